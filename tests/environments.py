@@ -107,7 +107,9 @@ def up_to_date(directory: Path, name: str) -> bool:
 def install(directory: Path, name: str) -> None:
     """Install the packages of a lock file. No code of a package runs meanwhile: all of them come built."""
     packages = REQUIREMENTS / f"{name}.txt"
-    uv("pip", "install", f"--python={directory}", "--no-build", "--require-hashes", f"--requirement={packages}")
+    # Unlike pip, uv compiles nothing unless asked. Where no bytecode is written, each run of Ansible would take a second more.
+    options = ("--no-build", "--require-hashes", "--compile-bytecode")
+    uv("pip", "install", f"--python={directory}", *options, f"--requirement={packages}")
     shutil.copy(packages, directory / "ready")
 
 

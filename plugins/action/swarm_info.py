@@ -9,6 +9,7 @@ these settings, and no key is ever in a variable.
 
 from __future__ import annotations
 
+import gc
 import re
 import signal
 import typing as t
@@ -64,6 +65,14 @@ class ActionModule(ActionBase):
             name = role._role_name if role._role_name != SITE else task_vars.get("swarm_operation", SITE)
             answer["msg"] = as_typed(answer["msg"], self._templar.template(name))
         return t.cast(Json, merge_hash(result, answer))
+
+    def _configure_module(self, *args: t.Any, **options: t.Any) -> t.Any:
+        """Pack the module as Ansible does. That parses some ninety files, and is a third faster without garbage collection."""
+        gc.disable()
+        try:
+            return super()._configure_module(*args, **options)
+        finally:
+            gc.enable()
 
     def _keep_key(self, escrow: Escrow | None, cluster: str, options: Json, task_vars: t.Any) -> Json:
         """Run swarm_unlock_key so that no key is lost: the current one is in the escrow before it is changed."""

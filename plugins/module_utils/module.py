@@ -5,7 +5,9 @@
 
 from __future__ import annotations
 
+import atexit
 import functools
+import gc
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
@@ -112,6 +114,7 @@ def run(work: t.Callable[[Host], dict[str, t.Any]], arguments: dict[str, t.Any],
         arguments: Its options, those of argspec.py included.
         rules: What else AnsibleModule is told about them, such as C(required_if).
     """
+    atexit.register(gc.freeze)  # to collect garbage at the exit would take a tenth of the time of a short module
     if "client_cert" in arguments:
         rules["required_together"] = [["client_cert", "client_key"]]
     module = AnsibleModule(argument_spec=arguments, supports_check_mode=True, **rules)

@@ -22,7 +22,7 @@ import zlib
 from pathlib import Path
 
 from ..errors import BadArchive, MissingLibrary
-from ..host.files import CHUNK, chunks_of, sha256_of
+from ..host.files import CHUNK, chunks_of, is_zeros, sha256_of
 
 try:
     import lzma
@@ -123,7 +123,7 @@ class TarStream:
             if self._content.last.count(0) != tarfile.BLOCKSIZE:
                 raise self.bad("a member's header is damaged or cut short")
             while rest := self._content.read(CHUNK):
-                if rest.count(0) != len(rest):
+                if not is_zeros(rest):
                     raise self.bad("data follows the end of the archive")
             if self._program is not None and self._program.wait() != 0:
                 raise self.bad("its data is damaged or cut short (zstd does not decompress it)")

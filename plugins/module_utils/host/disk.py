@@ -11,6 +11,7 @@ import typing as t
 from pathlib import Path
 
 from ..errors import Refused
+from .files import is_zeros
 
 #: Bytes that have to stay free on a disk of a running manager.
 MARGIN = 256 << 20
@@ -70,7 +71,7 @@ def sync_directory(directory: Path) -> None:
 def write_with_holes(file: t.BinaryIO, chunks: t.Iterable[bytes]) -> None:
     """Write chunks to an empty file, with a hole for each that is all zeros, as most of a WAL segment is."""
     for chunk in chunks:
-        if chunk.count(0) == len(chunk):
+        if is_zeros(chunk):
             file.seek(len(chunk), os.SEEK_CUR)
         else:
             file.write(chunk)

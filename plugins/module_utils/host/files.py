@@ -16,10 +16,16 @@ from pathlib import Path
 from ..errors import SwarmError
 
 CHUNK = 1 << 20
+_ZEROS = bytes(CHUNK)
 
 
 def chunks_of(file: t.IO[bytes]) -> t.Iterator[bytes]:
     return iter(lambda: file.read(CHUNK), b"")
+
+
+def is_zeros(chunk: bytes) -> bool:
+    """Whether a piece of at most CHUNK bytes has only zeros. Comparing is many times as fast as counting them."""
+    return _ZEROS.startswith(chunk)
 
 
 def sha256_of(chunks: t.Iterable[bytes], target: t.IO[bytes] | None = None) -> str:

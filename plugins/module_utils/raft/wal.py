@@ -19,6 +19,7 @@ import typing as t
 from pathlib import Path
 
 from ..errors import BadArchive
+from ..host.files import chunks_of, is_zeros
 from ..state.layout import NO_WAL, WAL
 from ..wait import wait_for
 from .crc32c import crc32c
@@ -28,7 +29,6 @@ SEGMENT_SIZE = 64_000_000
 
 METADATA, ENTRY, HARD_STATE, CRC, SNAPSHOT = 1, 2, 3, 4, 5
 
-_CHUNK = 1 << 20
 _NAME = re.compile(r"([0-9a-f]{16})-([0-9a-f]{16})\.wal")
 
 
@@ -208,8 +208,8 @@ def _record(record: Region) -> tuple[int, int, bytes]:
 def _first_data(file: t.BinaryIO, offset: int) -> int | None:
     """The offset of the first byte from there on that is not zero; None when only zeros follow, as preallocated."""
     file.seek(offset)
-    while chunk := file.read(_CHUNK):
-        if chunk.count(0) != len(chunk):
+    for chunk in chunks_of(file):
+        if not is_zeros(chunk):
             return offset + len(chunk) - len(chunk.lstrip(b"\0"))
         offset += len(chunk)
     return None

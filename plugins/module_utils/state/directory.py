@@ -20,9 +20,9 @@ from pathlib import Path
 
 from ..errors import BadArchive, Refused
 from ..host.disk import require_room, room, sync_directory, sync_tree, write_with_holes
+from ..host.files import chunks_of
 from .layout import SNAPSHOTS, WORKER
 
-_BLOCK = 1 << 20
 #: Folders of ours beside the state directory. Whatever has this prefix and is not in use was left by a killed run.
 _WORK_PREFIX = ".quorate-swarm-"
 
@@ -179,7 +179,7 @@ class StateDir:
             # The writer is buffered, because a plain one may write less than it was given when the disk is full.
             with open(source, "rb", buffering=0) as reader, open(copy, "wb") as writer:
                 os.fchmod(writer.fileno(), stat.S_IMODE(facts.st_mode))
-                write_with_holes(writer, iter(lambda: reader.read(_BLOCK), b""))
+                write_with_holes(writer, chunks_of(reader))
             self._copied[copy] = version
 
     def replace_with(self, new: Path, aside: Path) -> None:

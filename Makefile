@@ -6,7 +6,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help demo test lint unit integration long faults docs bench matrix update generate lab lab-down build clean checks-ready lab-ready
+.PHONY: help demo test lint unit integration long faults docs bench size matrix update generate lab lab-down build clean checks-ready lab-ready
 
 PYTHON := .venv/bin/python
 # One that a version manager puts first on PATH may be any version, or a shim.
@@ -46,6 +46,9 @@ docs: checks-ready ## build the documentation site
 bench: lab-ready ## measure what it costs beside doing it by hand, for an hour; ARGS="downtime fleet" measures some of it
 	@$(ROOT) $(PYTHON) benchmarks $(ARGS)
 	@$(PYTHON) benchmarks/page.py
+
+size: checks-ready ## count lines, options, and the task files of each operation
+	@$(PYTHON) benchmarks/size.py $(ARGS)
 
 matrix: lab-ready ## test with every supported version, for hours; ARGS="core --only 2.16" runs some of it
 	@$(PYTHON) tests/run_matrix.py $(ARGS)

@@ -175,7 +175,7 @@ class Lost:
             "restore",
             {
                 "restore_host": "m2",
-                "restore_archive": str(self.archive),
+                "swarm_archive": str(self.archive),
                 "restore_confirmed": True,
             },
         )

@@ -183,7 +183,7 @@ class Restore(Operation):
     def variables(self, scene: Scene, *, wrong_key: bool = False) -> dict[str, Any]:
         return {
             "restore_host": scene.archived_host,
-            "restore_archive": str(scene.archive),
+            "swarm_archive": str(scene.archive),
             "restore_lost_managers": [host.address for host in scene.hosts if host.name != scene.archived_host],
             "swarm_unlock_keys": [WRONG_KEY if wrong_key else scene.archived_key],
             "restore_rotate_unlock_key": False,
@@ -514,7 +514,7 @@ class Replay(BringBack):
     def variables(self, scene: Scene, *, wrong_key: bool = False) -> dict[str, Any]:
         return {
             **scene.escrow.configuration,
-            "replay_archive": self.archive,
+            "swarm_archive": self.archive,
             "swarm_archive_on": "m1",
             "replay_only": "service/lost",
             "replay_start": True,

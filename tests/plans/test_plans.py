@@ -156,7 +156,7 @@ def new_addresses(site: Site) -> Case:
 def new_site(site: Site) -> Case:
     """All managers are lost, and there are hosts with other addresses."""
     site.world.add_swarm(RED, ["m1", "m2", "m3"], ["w1"])
-    options = {"restore_host": "m2", "restore_archive": str(site.add_archive("m2")), "restore_confirmed": True}
+    options = {"restore_host": "m2", "swarm_archive": str(site.add_archive("m2")), "restore_confirmed": True}
     for name in ("m1", "m2", "m3"):
         site.world.lose(name)
     renumber(site)

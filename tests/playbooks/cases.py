@@ -95,14 +95,14 @@ def bootstrap(site: Site) -> Case:
 def bring_back(site: Site) -> Case:
     site.world.add_swarm(RED, ["m1", "m2", "m3"], ["w1"])
     archive = site.add_archive("m2")
-    options = {"bring_back": ["secret/password"], "bring_back_confirmed": True, "bring_back_archive": str(archive)}
+    options = {"bring_back": ["secret/password"], "bring_back_confirmed": True, "swarm_archive": str(archive)}
     return Case(lambda: site.world.swarms[RED].get("brought_back") == ["secret/password"], options)
 
 
 def replay(site: Site) -> Case:
     site.world.add_swarm(RED, ["m1", "m2", "m3"], ["w1"])
     archive = site.add_archive("m2")
-    options = {"replay_archive": str(archive), "replay_confirmed": True}
+    options = {"swarm_archive": str(archive), "replay_confirmed": True}
     return Case(lambda: site.world.swarms[RED].get("brought_back") == ["secret/password", "service/web"], options)
 
 
@@ -230,7 +230,7 @@ def restore(site: Site) -> Case:
     for name in ("m1", "m2", "m3"):
         site.world.lose(name)
     site.world.hosts["w1"]["strayed"] = True
-    options = {"restore_host": "m2", "restore_archive": str(archive), "restore_confirmed": True}
+    options = {"restore_host": "m2", "swarm_archive": str(archive), "restore_confirmed": True}
     return Case(lambda: all_up(site, 3, 4), options)
 
 

@@ -39,11 +39,25 @@ def test_each_archive_is_copied_and_a_place_that_is_down_keeps_no_other_from_its
 def test_archives_are_verified_from_another_host_by_their_names(site: Site) -> None:
     two_swarms(site)
     name = site.add_archive("m2").name
-    where = {"verify_backup_host": "b1", "verify_backup_archives_on": "m2"}
+    where = {"verify_backup_host": "b1", "swarm_archive_on": "m2"}
     for archive in ("latest", name, f"/var/backups/quorate-swarm/{name}", ""):
-        run = site.play("verify_backup", verify_backup_archive=archive, **where)
+        run = site.play("verify_backup", swarm_archive=archive, **where)
         assert run.status == 0, run.output
         assert "1 of 1 archives good at level raft" in run.output
-    run = site.play("verify_backup", verify_backup_archive="/gone.tar.gz", **where)
+    run = site.play("verify_backup", swarm_archive="/gone.tar.gz", **where)
     assert run.status == 2
     assert "/gone.tar.gz on b1: NOT GOOD: Could not fetch /gone.tar.gz: No such file or directory" in run.output
+
+
+def test_a_backup_copies_its_own_archive_whichever_one_is_named_for_reading(site: Site) -> None:
+    two_swarms(site)
+    copies = site.controller / "copies"
+    run = site.play("backup", "swarm_archive=/gone.tar.gz", f"swarm_copies={copies}", "backup_method=hot")
+    assert (run.status, len(list(copies.glob("swarm_*")))) == (0, 2), run.output
+
+
+def test_a_replay_asks_for_its_archive(site: Site) -> None:
+    two_swarms(site)
+    run = site.play("replay")
+    assert run.status == 2
+    assert "no archive is named. Set swarm_archive" in run.output

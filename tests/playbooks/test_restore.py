@@ -20,7 +20,7 @@ def test_an_archive_made_by_hand_of_an_autolocked_swarm(site: Site) -> None:
     archive.write_text(json.dumps({**json.loads(archive.read_text()), "made_by_hand": True}))
     site.world.lose("m1")
 
-    options = {"restore_host": "m1", "restore_archive": str(archive), "restore_confirmed": True}
+    options = {"restore_host": "m1", "swarm_archive": str(archive), "restore_confirmed": True}
     refused = site.play("restore", **options, **escrow)
     assert refused.status != 0 and "set restore_allow_missing_manifest" in refused.output, refused.output
     options["restore_allow_missing_manifest"] = True
@@ -58,7 +58,7 @@ def test_a_lost_manager_that_is_still_in_the_inventory_is_not_missed(site: Site)
     for name in ("m1", "m2", "m3"):
         site.world.lose(name)
     site.world.hosts["m3"].update(unreachable="No route to host", engine=False)
-    options = {"restore_host": "m1", "restore_archive": str(archive), "restore_lost_managers": ["m3"]}
+    options = {"restore_host": "m1", "swarm_archive": str(archive), "restore_lost_managers": ["m3"]}
     run = site.play("restore", restore_confirmed=True, **options, **escrow)
     assert run.status == 0 and all_up(site, 2, 3), run.output
     assert "m3 is lost, as you say" in run.output
@@ -73,10 +73,10 @@ def test_a_run_that_only_asks_leaves_no_archive_on_the_host(site: Site, name: st
     if name == "restore":
         for host in ("m1", "m2", "m3"):
             site.world.lose(host)
-        run = site.play(name, restore_host="m2", restore_archive=archive, swarm_archive_on="localhost")
+        run = site.play(name, restore_host="m2", swarm_archive=archive, swarm_archive_on="localhost")
     else:
         site.world.stop("m1")
-        run = site.play(name, bring_back="secret/password", bring_back_archive=archive)
+        run = site.play(name, bring_back="secret/password", swarm_archive=archive)
     assert f"Set {name}_confirmed to true to do it" in run.output, run.output
     assert "Bring it to this host" in run.output
     assert not list((site.world.folder / "tmp").rglob("swarm_*"))

@@ -61,7 +61,7 @@ def test_a_removed_stack_comes_back(lab_factory: LabFactory, module: RunModule, 
     # From an archive that was made after the accident; and what is in the way is told before anything is changed.
     remove(manager)
     archive = module(lab, "m2", "swarm_backup", method="hot")["archive"]
-    there = {"bring_back_archive": archive, "swarm_archive_on": "m2"}
+    there = {"swarm_archive": archive, "swarm_archive_on": "m2"}
     locked = playbook(lab, "bring_back", {**confirmed, **there}, check_rc=False)
     assert "the swarm is autolocked, and no unlock key was given" in locked.stdout
     there["swarm_unlock_keys"] = [lab.unlock_key]
@@ -92,7 +92,7 @@ def test_a_removed_stack_comes_back(lab_factory: LabFactory, module: RunModule, 
     assert specs(manager) == before
 
     # What is there is changed only when it is named in full: a service gets back what it was in the archive.
-    there["bring_back_archive"] = module(lab, "m2", "swarm_backup", method="hot")["archive"]
+    there["swarm_archive"] = module(lab, "m2", "swarm_backup", method="hot")["archive"]
     manager.docker("service", "update", "--detach", "--env-add", "COLOUR=red", "--replicas", "1", "shop_web")
     assert "Nothing of that is missing" in playbook(lab, "bring_back", {**confirmed, **there}).stdout
     there["bring_back"] = "service/shop_web"

@@ -220,7 +220,7 @@ def test_playbook_lets_all_archives_come_back_on_another_host(scene: Scene, play
     truncated = directory / "swarm_truncated_m1_20260104T000000Z.tar.gz"
     truncated.write_bytes(scene.archive("locked").read_bytes()[:-1000])
     variables = {
-        "verify_backup_archives_on": "localhost",
+        "swarm_archive_on": "localhost",
         "swarm_backup_directory": str(directory),
         "verify_backup_level": "boot",
         "swarm_unlock_keys": [scene.key],

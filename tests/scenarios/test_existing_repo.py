@@ -255,7 +255,7 @@ def test_restore_where_all_engines_are_down(
         engine_off(lab.hosts[name])
     variables = {
         "restore_host": f"manager{host.name[1:]}",
-        "restore_archive": archive,
+        "swarm_archive": archive,
         "swarm_archive_on": "",
         "restore_replace_state": True,
         "restore_confirmed": True,

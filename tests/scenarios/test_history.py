@@ -62,7 +62,7 @@ def test_what_was_done_is_told(lab_factory: LabFactory, module: RunModule, playb
     assert [(event["action"], event["name"], event["time"]) for event in compared] == [("create", "new", "")]
     after = module(lab, "m1", "swarm_backup", method="hot")["archive"]
     there = {"swarm_archive_on": "m1", "swarm_unlock_keys": [lab.unlock_key], "history_objects": "secret,service"}
-    for options in ({}, {"history_archive": after}):
+    for options in ({}, {"swarm_archive": after}):
         run = playbook(lab, "history", {**there, **options, "history_compared_with": backup["archive"]})
         head, *rows = run.told("Tell it")
         assert f"beside {backup['archive']}" in head

@@ -63,7 +63,7 @@ class Site:
     def variables(self, **more: Any) -> dict[str, Any]:
         given = {
             "restore_host": "n1",
-            "restore_archive": str(self.archive),
+            "swarm_archive": str(self.archive),
             "restore_move_address": True,
             "restore_lost_managers": self.lost,
         }

@@ -230,8 +230,8 @@ def encrypted(scene: Scene) -> dict[str, Any]:
 @pytest.mark.parametrize("place", ["host", "controller", "restic on the host"])
 def test_archives_are_verified_where_they_are(scene: Scene, playbook: RunPlaybook, place: str) -> None:
     places: dict[str, dict[str, Any]] = {
-        "host": {"verify_backup_archives_on": "store", **encrypted(scene)},
-        "controller": {"verify_backup_archives_on": "localhost", "swarm_backup_directory": str(scene.here / "plain")},
+        "host": {"swarm_archive_on": "store", **encrypted(scene)},
+        "controller": {"swarm_archive_on": "localhost", "swarm_backup_directory": str(scene.here / "plain")},
         "restic on the host": {"swarm_archive_restic": scene.copies()[2], "verify_backup_newest": "1"},
     }
     ran = run(scene, playbook, "verify_backup", {"verify_backup_host": "m1", **places[place]})
@@ -246,7 +246,7 @@ def test_an_archive_that_cannot_be_brought_is_not_good_and_the_others_are_verifi
     (good,) = directory.iterdir()
     bad = directory / re.sub(r"_\d{8}T", "_29991231T", good.name)
     bad.write_text("what age did not write")
-    given = {"verify_backup_host": "m1", "verify_backup_archives_on": "store", **encrypted(scene)}
+    given = {"verify_backup_host": "m1", "swarm_archive_on": "store", **encrypted(scene)}
     try:
         ran = run(scene, playbook, "verify_backup", given, check_rc=False, env=STATS)
     finally:
@@ -289,9 +289,9 @@ def test_a_user_with_sudo_gets_the_archive_as_a_stream(scene: Scene, playbook: R
     assert copied.stat().st_uid == 0
     assert on(scene.store, f"/srv/deployed/{copied.name}").read_bytes() == copied.read_bytes()
     where: dict[str, dict[str, Any]] = {
-        "store": {"verify_backup_archives_on": "store", "swarm_backup_directory": "/srv/deployed"},
-        "controller": {"verify_backup_archives_on": "localhost", "swarm_backup_directory": str(copied.parent)},
-        "restic": {"verify_backup_archives_on": "store", "swarm_archive_restic": copies[2], "verify_backup_newest": 1},
+        "store": {"swarm_archive_on": "store", "swarm_backup_directory": "/srv/deployed"},
+        "controller": {"swarm_archive_on": "localhost", "swarm_backup_directory": str(copied.parent)},
+        "restic": {"swarm_archive_on": "store", "swarm_archive_restic": copies[2], "verify_backup_newest": 1},
     }
     for place, variables in where.items():
         verified = run(scene, playbook, "verify_backup", {"verify_backup_host": "m1", **variables}, **given)
@@ -317,11 +317,11 @@ def test_the_swarm_comes_back_from_a_copy(scene: Scene, playbook: RunPlaybook, p
     scene.manager.docker("swarm", "leave", "--force")
     places: dict[str, dict[str, Any]] = {
         "encrypted on a host": {
-            "restore_archive": f"/srv/encrypted/{name}",
+            "swarm_archive": f"/srv/encrypted/{name}",
             "swarm_archive_on": "store",
             **encrypted(scene),
         },
-        "restic on the controller": {"restore_archive": "latest", "swarm_archive_restic": scene.copies()[3]},
+        "restic on the controller": {"swarm_archive": "latest", "swarm_archive_restic": scene.copies()[3]},
     }
     run(scene, playbook, "restore", {"restore_host": "m1", "restore_confirmed": True, **places[place]})
     assert local(scene.manager)["LocalNodeState"] == "active"

@@ -48,7 +48,7 @@ def test_a_swarm_is_moved(lab_factory: LabFactory, module: RunModule, playbook: 
     new = lab_factory(managers=1, workers=1, engine="28.5")
     other = new.hosts["m1"]
     other.docker("swarm", "update", "--task-history-limit", "7")
-    given: dict[str, Any] = {"replay_archive": str(archive), "swarm_unlock_keys": [old.unlock_key]}
+    given: dict[str, Any] = {"swarm_archive": str(archive), "swarm_unlock_keys": [old.unlock_key]}
     asked = playbook(new, "replay", given, check_rc=False)
     assert "Set replay_confirmed to true to do it" in " ".join(asked.stdout.split())
     assert running(other) == {}

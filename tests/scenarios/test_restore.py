@@ -73,7 +73,7 @@ class Loss:
     def variables(self, **more: Any) -> dict[str, Any]:
         given = {
             "restore_host": self.manager.name,
-            "restore_archive": str(self.archive),
+            "swarm_archive": str(self.archive),
             "restore_lost_managers": self.lost,
         }
         return {**given, **({"swarm_unlock_keys": [self.key]} if self.key else {}), **more}
@@ -340,7 +340,7 @@ PLAYBOOK = """\
     - role: quorate.swarm.restore
       vars:
         restore_host: m2
-        restore_archive: "{{ their_archive }}"
+        swarm_archive: "{{ their_archive }}"
         swarm_archive_on: ""
         swarm_unlock_keys: "{{ [their_key] }}"
         restore_replace_state: true

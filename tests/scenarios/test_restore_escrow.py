@@ -43,7 +43,7 @@ def test_an_archive_that_is_two_rotations_old(lab_factory: LabFactory, playbook:
     assert oldest["retired"]
     assert "1 of 1 archives good at level raft" in run("verify_backup", verify_backup_host="m1")
     on_controller: dict[str, Any] = {
-        "verify_backup_archives_on": "localhost",
+        "swarm_archive_on": "localhost",
         "swarm_backup_directory": str(collected),
     }
     assert "1 of 1 archives good at level raft" in run("verify_backup", verify_backup_host="m1", **on_controller)
@@ -55,7 +55,7 @@ def test_an_archive_that_is_two_rotations_old(lab_factory: LabFactory, playbook:
     address = host.address
     lab.rm("m1")
     host = lab.add("m1", address=address)
-    restore: dict[str, Any] = {"restore_host": "m1", "restore_archive": str(archive), "restore_confirmed": True}
+    restore: dict[str, Any] = {"restore_host": "m1", "swarm_archive": str(archive), "restore_confirmed": True}
     run("restore", **restore)
     assert [config["Spec"]["Name"] for config in ask(host, "GET", "/configs")] == ["kept"]
     now, *others = escrow.entries()
@@ -81,7 +81,7 @@ def test_an_archive_that_is_two_rotations_old(lab_factory: LabFactory, playbook:
     done = playbook(
         lab,
         "restore",
-        {**empty.configuration, "restore_host": "m1", "restore_archive": str(archive), "restore_replace_state": True},
+        {**empty.configuration, "restore_host": "m1", "swarm_archive": str(archive), "restore_replace_state": True},
         empty.args,
         False,
     )

@@ -418,7 +418,7 @@ def test_living_quorum_that_the_host_does_not_see(quorum: Quorum, playbook: RunP
     before = snapshot(quorum.stopped)
     variables = {
         "restore_host": "m2",
-        "restore_archive": str(quorum.archive),
+        "swarm_archive": str(quorum.archive),
         "restore_replace_state": True,
         "restore_confirmed": True,
         "restore_lost_managers": ["m1", "m3"],

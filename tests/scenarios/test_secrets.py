@@ -77,7 +77,7 @@ def test_no_playbook_shows_a_secret(lab: Lab, playbook: RunPlaybook, tmp_path: P
     address = lab.hosts["m1"].address
     lab.rm("m1")
     host = lab.add("m1", address=address)
-    restore: dict[str, Any] = {"restore_host": "m1", "restore_archive": str(archive)}
+    restore: dict[str, Any] = {"restore_host": "m1", "swarm_archive": str(archive)}
     run("restore", fails=True, **restore)
     run("restore", **restore, restore_confirmed=True)
     assert is_healthy(host)

@@ -25,7 +25,7 @@ def choose_manager(play: Play, attempted: str) -> Plan:
         hosts = ", ".join(str(found.host) for found in (swarm, *others))
         remedy = f"Choose the swarm by a manager of it: --limit with one of {hosts}"
         raise Refused(attempted, f"this play has {len(others) + 1} swarms", remedy)
-    if not play.options["archive"]:
+    if not play.options["swarm_archive"]:
         return Plan(facts={"host": swarm.host, "keys_of": swarm.cluster_id})
     there = play.options["swarm_archive_on"]
     has_it = swarm.infos.get(there, Answer()).state == "manager"
@@ -41,7 +41,7 @@ def ask(play: Play) -> Plan:
     if not objects:
         hint = (
             "A service that was removed before its stack was deployed last is brought back by its own name, and one that was "
-            "changed as well, from an archive (bring_back_archive)"
+            "changed as well, from an archive (swarm_archive)"
         )
         return Plan(lines=[f"Nothing of that is missing. {hint}"], facts={"missing": False})
     lines = [

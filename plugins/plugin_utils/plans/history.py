@@ -26,7 +26,7 @@ def plan(play: Play) -> Plan:
     """
     infos, attempted = play.infos, "tell the history"
     able = [host for host in play.hosts if not infos[host].is_silent]
-    if play.options["archive"]:
+    if play.options["swarm_archive"]:
         if not able:
             raise Refused(attempted, f"no host can read the archive ({fleet.unable(infos)})")
         where = play.options["swarm_archive_on"]
@@ -39,7 +39,7 @@ def plan(play: Play) -> Plan:
         else:
             unread.append(f"swarm {swarm.cluster_id}: nobody can read its log ({fleet.unable(swarm.infos)})")
     if not steps:
-        raise Refused(attempted, f"no manager can read its log ({fleet.unable(infos)})", "Set history_archive")
+        raise Refused(attempted, f"no manager can read its log ({fleet.unable(infos)})", "Set swarm_archive")
     return Plan(steps=steps, facts={"unread": unread})
 
 
@@ -48,7 +48,7 @@ def report(play: Play) -> Plan:
     decided, answer, events = play.result("plan"), Plan(), []
     for host, cluster in decided["steps"].items():
         told = play.said["told"].get(host, Answer(unreachable=True))
-        what = f"swarm {cluster}" if cluster != "any" else str(play.options["archive"])
+        what = f"swarm {cluster}" if cluster != "any" else str(play.options["swarm_archive"])
         if told.cause:
             answer.failures.append(f"{what} on {host}: FAILED: {told.cause}")
         else:
@@ -120,7 +120,7 @@ def _limits(told: Info) -> t.Iterator[str]:
         yield f"{told['older']} older changes are left out: see history_newest and history_since."
     yield (
         f"The log tells what happened from {_time(told['read_since'])} to {_time(told['read_until'])}, and not who did it. "
-        "For what was before, set history_archive to an archive."
+        "For what was before, set swarm_archive to an archive."
     )
     removed = [event for event in told["events"] if event["action"] == "remove" and event["kind"] in _COME_BACK]
     if removed:

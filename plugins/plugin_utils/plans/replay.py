@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans.bring_back import (
     answer_of,
@@ -16,7 +17,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.plans.bring_back imp
 
 def plan(play: Play) -> Plan:
     """See choose_manager()."""
-    return choose_manager(play, "replay an archive")
+    attempted = "replay an archive"
+    if not play.options["swarm_archive"]:
+        raise Refused(attempted, "no archive is named", "Set swarm_archive")
+    return choose_manager(play, attempted)
 
 
 def ask(play: Play) -> Plan:

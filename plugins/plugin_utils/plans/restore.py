@@ -28,8 +28,8 @@ def begin(play: Play) -> Plan:
         )
         remedy = "Set restore_host to the host of the inventory that has the address of the archived manager"
         raise Refused(attempted, cause, remedy)
-    if not options["archive"]:
-        raise Refused(attempted, "no archive is named", "Set restore_archive")
+    if not options["swarm_archive"]:
+        raise Refused(attempted, "no archive is named", "Set swarm_archive")
     unmet_expectations({}, options["swarm_expect"])
     # Without a manifest, the state directory in the archive says the same, once a key has opened it, and nobody knows
     # of which swarm.
@@ -178,7 +178,10 @@ def report(play: Play) -> Plan:
         )
     answer.lines.append(time_spent(result.get("steps") or (), seconds=play.now - play.result("begin")["began"]))
     answer.stats = {
-        **{"good": not answer.failures, "restored": bool(result), "cluster_id": decided["cluster_id"]},
-        **part(options, "host", "archive"),
+        "good": not answer.failures,
+        "restored": bool(result),
+        "cluster_id": decided["cluster_id"],
+        "host": options["host"],
+        "archive": options["swarm_archive"],
     }
     return answer

@@ -12,7 +12,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import NO_ANSWE
 
 def plan(play: Play) -> Plan:
     """Give each host the archives that it verifies, the newest first."""
-    answer, wanted = Plan(), play.options["archive"]
+    answer, wanted = Plan(), play.options["swarm_archive"]
     for host in play.hosts:
         listed = play.said["listed"].get(host, Answer(archives=[wanted]))
         if listed == NO_ANSWER:
@@ -21,8 +21,8 @@ def plan(play: Play) -> Plan:
             raise Refused("list the archives", f"{host}: {listed.cause}")
         answer.steps[host] = listed["archives"][: play.options["newest"] or None]
         if not answer.steps[host]:
-            cause = f"there is none in {listed['place']} on {play.options['archives_on'] or host}"
-            remedy = "Set swarm_backup_directory, verify_backup_archives_on or verify_backup_archive"
+            cause = f"there is none in {listed['place']} on {play.options['swarm_archive_on'] or host}"
+            remedy = "Set swarm_backup_directory, swarm_archive_on or swarm_archive"
             raise Refused("verify archives", cause, remedy)
     return answer
 

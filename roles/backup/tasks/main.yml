@@ -43,7 +43,7 @@
     name: quorate.swarm.swarm
     tasks_from: copy
   vars:
-    swarm_archive: "{{ __backup_made.archive }}"
+    swarm_copied: "{{ __backup_made.archive }}"
     swarm_copy_plan: "{{ __backup_plan.copies }}"
   when:
     - __backup_plan.copies | length > 0

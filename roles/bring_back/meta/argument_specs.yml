@@ -3,8 +3,8 @@ argument_specs:
   main:
     short_description: Create services, secrets, configs and networks again that were removed from a swarm
     description:
-      - Finds what was removed in the raft log of a manager, or in an archive, and creates it again as it was, with the
-        secrets, configs and networks that it needs and that are missing too.
+      - Finds what was removed in the raft log of a manager, or in C(swarm_archive), and creates it again as it was,
+        with the secrets, configs and networks that it needs and that are missing too.
       - What exists is not changed, but for a service that is named in full. It gets back what it was in the archive.
       - Run it on the managers of one swarm. Does nothing until O(bring_back_confirmed=true), but says what it would
         create.
@@ -21,9 +21,3 @@ argument_specs:
         description: Say yes to it. Without it nothing is created.
         type: bool
         default: false
-      bring_back_archive:
-        description:
-          - An archive of the swarm in which to look, where the log of the managers does not go back far enough. In
-            C(swarm_archive_restic) its file name, or V(latest).
-        type: path
-        default: ""

@@ -5,6 +5,5 @@
     tasks_from: create
   vars:
     swarm_operation: bring_back
-    swarm_archive: "{{ bring_back_archive }}"
     swarm_creation:
       objects: "{{ bring_back }}"

@@ -19,7 +19,7 @@
     name: quorate.swarm.swarm
     tasks_from: copy
   vars:
-    swarm_archive: "{{ __copy_archive_plan.steps[inventory_hostname] }}"
+    swarm_copied: "{{ __copy_archive_plan.steps[inventory_hostname] }}"
     swarm_copy_plan: "{{ __copy_archive_plan.copies }}"
 
 - name: Report what became of each copy

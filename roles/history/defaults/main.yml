@@ -3,5 +3,4 @@ history_objects: []
 history_since: ""
 history_newest: 50
 history_file: ""
-history_archive: ""
 history_compared_with: ""

@@ -3,8 +3,8 @@ argument_specs:
   main:
     short_description: Tell what was created, changed and removed in every swarm, and when
     description:
-      - Reads the raft log of one manager of each swarm, or of an archive, and prints a table of the services, secrets,
-        configs, networks, nodes and volumes that were created, changed or removed.
+      - Reads the raft log of one manager of each swarm, or of C(swarm_archive), and prints a table of the services,
+        secrets, configs, networks, nodes and volumes that were created, changed or removed.
       - Changes nothing. Who made a change, Swarm does not record.
     options:
       history_objects:
@@ -29,14 +29,9 @@ argument_specs:
         description: File on the controller for other programs. It gets the same changes, each as a line of JSON.
         type: path
         default: ""
-      history_archive:
-        description:
-          - An archive to read instead, which goes back further. In C(swarm_archive_restic) its file name, or V(latest).
-        type: path
-        default: ""
       history_compared_with:
         description:
           - An older archive, from the same place. Instead of what has happened, the run tells what is new, different or
-            missing beside it, in the swarm or in O(history_archive).
+            missing beside it, in the swarm or in C(swarm_archive).
         type: path
         default: ""

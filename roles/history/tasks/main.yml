@@ -16,12 +16,12 @@
 - name: Read the log there
   when: inventory_hostname in __history_plan.steps
   block:
-    - name: Bring the archive to its host with which it is compared
+    - name: Bring the archive to compare with
       ansible.builtin.include_role:
         name: quorate.swarm.swarm
         tasks_from: fetch
       vars:
-        swarm_archive: "{{ history_compared_with }}"
+        swarm_fetched: "{{ history_compared_with }}"
       when: history_compared_with | length > 0
 
     - name: Remember where that is
@@ -33,13 +33,11 @@
       ansible.builtin.include_role:
         name: quorate.swarm.swarm
         tasks_from: fetch
-      vars:
-        swarm_archive: "{{ history_archive }}"
-      when: history_archive | length > 0
+      when: swarm_archive | default('') | length > 0
 
     - name: Read what has happened
       quorate.swarm.swarm_history:
-        archive: "{{ swarm_archive_here.path if history_archive | length > 0 else omit }}"
+        archive: "{{ swarm_archive_here.path if swarm_archive | default('') | length > 0 else omit }}"
         compared_with: "{{ __history_other.path if history_compared_with | length > 0 else omit }}"
         objects: "{{ history_objects }}"
         since: "{{ history_since }}"
@@ -53,7 +51,7 @@
       ansible.builtin.include_role:
         name: quorate.swarm.swarm
         tasks_from: forget
-      when: history_archive | length > 0
+      when: swarm_archive | default('') | length > 0
 
     - name: Remove what it was compared with
       ansible.builtin.include_role:

@@ -1,5 +1,4 @@
 --- # written from meta/argument_specs.yml by make generate
-replay_archive: ""
 replay_only: []
 replay_except: []
 replay_start: false

@@ -3,18 +3,13 @@ argument_specs:
   main:
     short_description: Create all that an archive has in another swarm
     description:
-      - Gives a swarm the networks, secrets, configs and services of another one, by an archive of that, with the labels
+      - Gives a swarm the networks, secrets, configs and services of another one, from C(swarm_archive), with the labels
         and the availability of its nodes and its settings. What exists is never changed.
       - The new swarm has another root CA and other addresses, and may have other versions of the engine. The former one
         may go on.
       - Run it on the managers of the new swarm. Does nothing until O(replay_confirmed=true), but says what it would
         create.
     options:
-      replay_archive:
-        description:
-          - The archive. In C(swarm_archive_restic) its file name, or V(latest).
-        type: path
-        required: true
       replay_only:
         description:
           - Create only these, written as C(KIND/NAME), such as V(stack/shop), with what they need. Several are

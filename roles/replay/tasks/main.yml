@@ -5,7 +5,6 @@
     tasks_from: create
   vars:
     swarm_operation: replay
-    swarm_archive: "{{ replay_archive }}"
     swarm_creation:
       objects: "{{ replay_only }}"
       everything: true

@@ -1,6 +1,5 @@
 --- # written from meta/argument_specs.yml by make generate
 restore_host: ""
-restore_archive: ""
 restore_at: ""
 restore_rotate_unlock_key: true
 restore_confirmed: false

@@ -5,17 +5,13 @@ argument_specs:
     description:
       - Makes one host the first manager of the archived swarm, after every other manager of it was proven stopped or
         was named as lost, and then brings the managers and workers of the inventory back.
-      - Run it on all managers and workers in one play.
+      - Run it on all managers and workers in one play, and name the archive in C(swarm_archive).
       - Does nothing until O(restore_confirmed=true), but verifies everything and says what it would do. A second run
         does only what is still missing.
     options:
       restore_host:
         description: The host that has the address of the archived manager.
         type: str
-        required: true
-      restore_archive:
-        description: The archive. In C(swarm_archive_restic) its file name, or V(latest).
-        type: path
         required: true
       restore_at:
         description:

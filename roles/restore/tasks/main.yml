@@ -20,8 +20,6 @@
       ansible.builtin.include_role:
         name: quorate.swarm.swarm
         tasks_from: fetch
-      vars:
-        swarm_archive: "{{ restore_archive }}"
       when: inventory_hostname == restore_host
 
     - name: Verify it, check that no other manager is alive, and restore it

@@ -6,7 +6,7 @@ swarm_zone_label: zone
 swarm_expect: []
 swarm_interface: ""
 swarm_backup_directory: /var/backups/quorate-swarm
-swarm_archive_on: localhost
+swarm_archive: ""
 swarm_escrow_file: ""
 swarm_escrow_program: ""
 swarm_unlock_keys: []

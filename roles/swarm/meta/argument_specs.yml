@@ -3,8 +3,7 @@ argument_specs:
   main:
     short_description: The settings of a site, which all operations share
     description:
-      - Set these variables once, in the inventory. All other roles of this collection depend on this one, and read
-        them.
+      - Set these variables once, in the inventory. All other roles of this collection read them.
       - It does nothing by itself.
     options:
       swarm_managers_group:
@@ -58,12 +57,19 @@ argument_specs:
         description: Directory for archives on the managers. It is made with mode V(0700).
         type: path
         default: /var/backups/quorate-swarm
+      swarm_archive:
+        description:
+          - The archive that C(restore), C(replay), C(bring_back), C(history) or C(verify_backup) reads. Give it with
+            C(-e), for one run.
+          - A path; or a file name or V(latest), in C(swarm_archive_restic) or else in O(swarm_backup_directory).
+        type: str
+        default: ""
       swarm_archive_on:
         description:
-          - The inventory host with the archive that an operation reads, or on which restic runs. V(localhost) is the
-            controller, and an empty text the host that needs the archive, such as the one that is restored.
+          - The inventory host that has the archives, or on which restic runs. V(localhost) is the controller, and an
+            empty text the host that needs the archive, such as the one that is restored.
+          - By default the controller, but for C(verify_backup) the host that verifies.
         type: str
-        default: localhost
       swarm_escrow_file:
         description:
           - File on the controller that keeps the unlock keys of autolocked swarms, encrypted with Ansible Vault by a

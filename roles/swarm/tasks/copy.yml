@@ -1,8 +1,8 @@
 ---
-# Copies swarm_archive from this host to each place of swarm_copy_plan, and fails for none of them.
+# Copies the archive swarm_copied from this host to each place of swarm_copy_plan, and fails for none of them.
 - name: Take the archive from this host, for each copy that leaves it
   quorate.swarm.swarm_archive_fetch:
-    archive: "{{ swarm_archive }}"
+    archive: "{{ swarm_copied }}"
     recipients: "{{ item.recipients }}"
     to: "{{ item.host or inventory_hostname }}"
   loop: "{{ swarm_copy_plan }}"

@@ -1,7 +1,6 @@
 ---
-# Creates objects in a swarm by way of one of its managers, for the role swarm_operation:
-#   swarm_creation      the options of swarm_bring_back that say what
-#   swarm_archive       the archive in which it is, on the host swarm_archive_on, or an empty text
+# Creates objects in a swarm by way of one of its managers, for the role swarm_operation.
+# swarm_creation has the options of swarm_bring_back that say which objects.
 - name: Find out the state of every manager
   quorate.swarm.swarm_info:
     gather: [nodes, identity]

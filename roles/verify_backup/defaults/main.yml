@@ -1,6 +1,4 @@
 --- # written from meta/argument_specs.yml by make generate
-verify_backup_archive: ""
-verify_backup_archives_on: ""
 verify_backup_newest: 0
 verify_backup_level: raft
 verify_backup_at: ""

@@ -3,20 +3,10 @@ argument_specs:
   main:
     short_description: Verify archives of Docker Swarm state, up to a restore that nobody notices
     description:
-      - Verifies one archive, or those of a directory, on the host of the play, and fails if one of them is not good,
-        after all others were verified.
+      - Verifies C(swarm_archive), or else the archives in C(swarm_archive_restic) or C(swarm_backup_directory), on the
+        host of the play. Fails if one of them is not good, after all others were verified.
       - Changes nothing. The host may be a manager of a running swarm, whose engine is not touched.
     options:
-      verify_backup_archive:
-        description: One archive to verify. By default those in C(swarm_archive_restic) or C(swarm_backup_directory).
-        type: str
-        default: ""
-      verify_backup_archives_on:
-        description:
-          - The inventory host that has the archives, or on which restic runs; V(localhost) is the controller. By
-            default the host of the play. From elsewhere they are brought to it one at a time.
-        type: str
-        default: ""
       verify_backup_newest:
         description: How many of the newest archives to verify. 0 verifies all.
         type: int

@@ -2,9 +2,9 @@
 - name: List the archives
   quorate.swarm.swarm_archive_fetch:
     archive: "" # none, but their names
-  delegate_to: "{{ verify_backup_archives_on or inventory_hostname }}"
+  delegate_to: "{{ swarm_archive_on | default('') or inventory_hostname }}"
   register: __verify_backup_listed
-  when: verify_backup_archive | length == 0
+  when: swarm_archive | default('') | length == 0
 
 - name: Choose the newest ones
   quorate.swarm.swarm_plan:
@@ -17,7 +17,7 @@
   ansible.builtin.include_tasks: one.yml
   loop: "{{ __verify_backup_plan.steps[inventory_hostname] }}"
   loop_control:
-    loop_var: swarm_archive
+    loop_var: swarm_fetched
     index_var: __verify_backup_number
 
 - name: Report which archives are good

@@ -1,12 +1,12 @@
 ---
-- name: "Verify {{ swarm_archive }}"
+- name: "Verify {{ swarm_fetched }}"
   block:
     - name: Bring it to this host
       ansible.builtin.include_role:
         name: quorate.swarm.swarm
         tasks_from: fetch
       vars:
-        swarm_archive_on: "{{ verify_backup_archives_on or inventory_hostname }}"
+        swarm_fetched_from: "{{ inventory_hostname }}"
 
     - name: Read of which swarm it is
       quorate.swarm.swarm_backup_info:
@@ -30,8 +30,8 @@
     - name: Note what was found
       ansible.builtin.set_fact:
         __verify_backup_found: >-
-          {{ {swarm_archive: __verify_backup_info.archives[0]} if __verify_backup_number == 0
-             else __verify_backup_found | combine({swarm_archive: __verify_backup_info.archives[0]}) }}
+          {{ {swarm_fetched: __verify_backup_info.archives[0]} if __verify_backup_number == 0
+             else __verify_backup_found | combine({swarm_fetched: __verify_backup_info.archives[0]}) }}
 
     - name: Remove it from this host
       ansible.builtin.include_role:

@@ -36,7 +36,7 @@ swarm_surveys:
       type: text
       required: true
     - question_name: What is the path of the archive?
-      variable: restore_archive
+      variable: swarm_archive
       type: text
       required: true
     - question_name: On which host of the inventory is it, if not on that one?

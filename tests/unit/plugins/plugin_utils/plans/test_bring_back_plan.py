@@ -12,7 +12,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import bring_back
 from ansible_collections.quorate.swarm.tests.unit.hosts import UNREACHABLE, fleet, info, node, play
 
-WORDS: dict[str, Any] = {"bring_back": ["stack/shop"], "archive": ""}
+WORDS: dict[str, Any] = {"bring_back": ["stack/shop"], "swarm_archive": ""}
 
 
 def entry(word: str, **changes: Any) -> dict[str, Any]:
@@ -36,7 +36,7 @@ def test_one_manager_of_one_swarm_does_it() -> None:
     infos = fleet(m1=UNREACHABLE)
     assert bring_back.plan(play(infos, **WORDS)).facts == {"host": "m2", "keys_of": "blue"}
     for place, host in {"localhost": "m2", "m3": "m3", "m1": "m2"}.items():
-        options = {**WORDS, "archive": "/a", "swarm_archive_on": place}
+        options = {**WORDS, "swarm_archive": "/a", "swarm_archive_on": place}
         assert bring_back.plan(play(infos, **options)).facts == {"host": host, "keys_of": "any"}
     with pytest.raises(Refused, match="--limit with one of m1, r1"):
         bring_back.plan(play(fleet(r1=info("r1", of="red", nodes=[node("r1")])), **WORDS))

@@ -12,7 +12,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import history
 from ansible_collections.quorate.swarm.tests.unit.hosts import UNREACHABLE, fleet, info, node, play
 
-LIVE: dict[str, Any] = {"archive": "", "swarm_archive_on": "localhost", "compared_with": ""}
+LIVE: dict[str, Any] = {"swarm_archive": "", "swarm_archive_on": "localhost", "compared_with": ""}
 RED = info("r1", of="red", nodes=[node("r1")])
 
 
@@ -30,16 +30,16 @@ def test_one_manager_of_each_swarm_is_read_also_without_a_leader() -> None:
 def test_a_swarm_that_nobody_can_read_is_told() -> None:
     found = history.plan(play(fleet(g1=info("g1", "locked", of="green")), **LIVE))
     assert found.facts["unread"] == ["swarm green: nobody can read its log (g1: it is locked (autolock))"]
-    with pytest.raises(Refused, match="Set history_archive"):
+    with pytest.raises(Refused, match="Set swarm_archive"):
         history.plan(play({"m1": UNREACHABLE}, **LIVE))
 
 
 def test_an_archive_is_read_where_it_is_or_on_any_host() -> None:
     infos = fleet(m1=UNREACHABLE)
-    assert history.plan(play(infos, archive="/a", swarm_archive_on="localhost")).steps == {"m2": "any"}
-    assert history.plan(play(infos, archive="/a", swarm_archive_on="m3")).steps == {"m3": "any"}
+    assert history.plan(play(infos, swarm_archive="/a", swarm_archive_on="localhost")).steps == {"m2": "any"}
+    assert history.plan(play(infos, swarm_archive="/a", swarm_archive_on="m3")).steps == {"m3": "any"}
     with pytest.raises(Refused, match="no host can read the archive"):
-        history.plan(play({"m1": UNREACHABLE}, archive="/a", swarm_archive_on="m1"))
+        history.plan(play({"m1": UNREACHABLE}, swarm_archive="/a", swarm_archive_on="m1"))
 
 
 def event(action: str, kind: str, name: str, **more: Any) -> dict[str, Any]:

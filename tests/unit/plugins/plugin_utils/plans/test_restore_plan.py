@@ -18,7 +18,7 @@ from ansible_collections.quorate.swarm.tests.unit.hosts import LOST, UNREACHABLE
 OPTIONS: Json = {
     "at": "",
     "host": "m1",
-    "archive": "/srv/swarm.tar.gz",
+    "swarm_archive": "/srv/swarm.tar.gz",
     "swarm_expect": [],
     "swarm_interface": "",
     "allow_missing_manifest": False,
@@ -68,7 +68,7 @@ def play(infos: Json, *, checked: Json | None = None, **options: Any) -> Play:
         ({"host": ""}, "no host is named. Set restore_host"),
         ({"host": "m7"}, "m7 is no manager or worker of this run"),
         ({"host": "m2"}, "m2: the host cannot be reached"),
-        ({"archive": ""}, "Set restore_archive"),
+        ({"swarm_archive": ""}, "Set swarm_archive"),
         ({"swarm_expect": [{"query": "length(nodes", "is": 3}]}, "it is not valid JMESPath"),
         ({"swarm_interface": "eth0/x"}, "eth0/32"),
     ],

@@ -28,9 +28,9 @@ BOOT: dict[str, Any] = {
 def asked(name: str, answers: dict[str, Any], **options: Any) -> Play:
     """A play on the hosts m1 and m2, of which some have registered this."""
     defaults = {
-        "archive": "",
+        "swarm_archive": "",
         "newest": 0,
-        "archives_on": "",
+        "swarm_archive_on": "",
         "level": "raft",
         "swarm_metrics_directory": "/srv/metrics",
     }
@@ -41,7 +41,7 @@ def test_the_newest_archives_of_each_host_are_verified() -> None:
     listed = {"m1": LISTED, "m2": NO_ANSWER}
     assert verify_backup.plan(asked("listed", listed)).steps == {"m1": LISTED["archives"]}
     assert verify_backup.plan(asked("listed", listed, newest=2)).steps == {"m1": ["/srv/c", "/srv/b"]}
-    assert verify_backup.plan(asked("listed", {}, archive="latest")).steps == {"m1": ["latest"], "m2": ["latest"]}
+    assert verify_backup.plan(asked("listed", {}, swarm_archive="latest")).steps == {"m1": ["latest"], "m2": ["latest"]}
 
 
 @pytest.mark.parametrize(
@@ -50,7 +50,7 @@ def test_the_newest_archives_of_each_host_are_verified() -> None:
 )
 def test_nothing_to_verify_is_refused(listed: dict[str, Any], words: str) -> None:
     with pytest.raises(Refused) as refused:
-        verify_backup.plan(asked("listed", {"m1": listed}, archives_on="store"))
+        verify_backup.plan(asked("listed", {"m1": listed}, swarm_archive_on="store"))
     assert words in str(refused.value)
 
 

@@ -2,4 +2,3 @@
 rebalance_services: []
 rebalance_labels: []
 rebalance_method: force_update
-rebalance_minimum_moves: 1

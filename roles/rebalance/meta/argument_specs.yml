@@ -25,7 +25,3 @@ argument_specs:
         type: str
         choices: [force_update, scale]
         default: force_update
-      rebalance_minimum_moves:
-        description: Touch a service only when at least so many of its tasks are in the wrong place.
-        type: int
-        default: 1

@@ -18,7 +18,6 @@
     services: "{{ rebalance_services }}"
     labels: "{{ rebalance_labels }}"
     method: "{{ rebalance_method }}"
-    minimum_moves: "{{ rebalance_minimum_moves }}"
   register: __rebalance_outcome
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- told at the end, with the other swarms

@@ -57,7 +57,7 @@ DEVELOPMENT_DIRECTORIES = (
 #: The directories with tests on real hosts.
 REAL_HOSTS = ("tests/lab", "tests/scenarios")
 #: Test files there that run at the same time. They mostly wait, for elections, tasks and time-outs.
-TOGETHER = (f"--numprocesses={1 + (os.cpu_count() or 1)}", "--dist=loadfile")
+TOGETHER = (f"--numprocesses={1 + (os.cpu_count() or 1)}", "--dist=loadfile", "--no-loadscope-reorder")
 
 #: What pip and ansible-test say while they install the tools of a test; it would bury the findings.
 INSTALLATION = re.compile(

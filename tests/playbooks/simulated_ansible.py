@@ -43,6 +43,7 @@ ansible.cli.init_plugin_loader([])  # from here on, the collection can be import
 from simulated_modules import MODULES, PROGRAMS, Call, Failed, path_on  # noqa: E402
 from simulated_swarm import Json, World  # noqa: E402
 
+from ansible_collections.quorate.swarm.plugins.action.swarm_plan import PLANS  # noqa: E402
 from ansible_collections.quorate.swarm.plugins.module_utils.argspec import checked_arguments  # noqa: E402
 
 MODULES_OF_COLLECTION = "ansible_collections.quorate.swarm.plugins.modules"
@@ -154,8 +155,9 @@ def serve() -> None:
     """Run ansible-playbook for each line of the input, in a process and a process group of its own."""
     for name in ("command", "copy", "file", "find", "slurp", "stat"):
         importlib.import_module(f"ansible.modules.{name}")
-    for file in Path(importlib.import_module(MODULES_OF_COLLECTION).__path__[0]).glob("swarm_*.py"):
-        importlib.import_module(f"{MODULES_OF_COLLECTION}.{file.stem}")
+    for package in (MODULES_OF_COLLECTION, PLANS):  # else each task would compile its own
+        for file in Path(importlib.import_module(package).__path__[0]).glob("[!_]*.py"):
+            importlib.import_module(f"{package}.{file.stem}")
     gc.collect()  # what is there by now is never looked at again, nor copied for that by the processes that follow
     gc.freeze()
     gc.disable()

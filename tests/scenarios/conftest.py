@@ -23,6 +23,13 @@ from helpers.runner import RunModule, Runner, RunPlaybook
 from quorate_lab import Lab
 from quorate_lab.slots import borrowed_lab
 
+#: Files that take the longest. They begin first, or a run would wait for them at its end with nothing else to do.
+LONGEST = ("test_time_machine", "test_maintain_fleet", "test_maintain", "test_recover", "test_rotate_unlock_key")
+
+
+def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+    items.sort(key=lambda item: item.path.stem not in LONGEST)
+
 
 class LabFactory(Protocol):
     """The type of the fixture `lab_factory`."""

@@ -173,14 +173,10 @@ class Runner:
             "ignore_errors": True,
             "ignore_unreachable": True,
         }
-        content = "{{ hostvars[tested_host].result | to_json }}"
-        keep = {"ansible.builtin.copy": {"content": content, "dest": str(result), "mode": "0600"}}
-        local = {"ansible_python_interpreter": "{{ ansible_playbook_python }}", "tested_host": host}
-        plays: list[dict[str, Any]] = [
-            {"hosts": host, "gather_facts": False, "tasks": [task]},
-            {"hosts": "localhost", "connection": "local", "gather_facts": False, "vars": local, "tasks": [keep]},
-        ]
-        run = self.playbook(lab, plays, check_rc=False, timeout=timeout)
+        keep = {"write_text": {"text": "{{ result | to_json }}", "path": str(result)}}
+        play = {"hosts": host, "gather_facts": False, "tasks": [task, keep]}
+        actions = {"ANSIBLE_ACTION_PLUGINS": str(Path(__file__).parent / "action")}
+        run = self.playbook(lab, [play], check_rc=False, env=actions, timeout=timeout)
         if not result.exists():
             raise AssertionError(f"{name} on {host}: no result\n{run.readable()[-8000:]}")
         answer: dict[str, Any] = json.loads(result.read_text())

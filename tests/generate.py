@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Writes what follows from other files.
 
-From roles/NAME/meta/argument_specs.yml, the defaults of each role, and the table in its README. From
-plugins/module_utils/engine/releases.py, the table in docs/known_defects.md.
+From roles/NAME/meta/argument_specs.yml, the defaults of each role, its description for Galaxy, and the table in its README.
+From plugins/module_utils/engine/releases.py, the table in docs/known_defects.md.
 
 Usage: .venv/bin/python tests/generate.py [--check]
 
@@ -22,6 +22,7 @@ from typing import Any
 import yaml
 
 ROOT = Path(__file__).parent.parent
+WRITTEN = "--- # written from meta/argument_specs.yml by make generate\n"
 HEAD = "| variable | default | what it is |\n| --- | --- | --- |\n"
 DEFECTS_HEAD = (
     "| name | severity | engines | what happens, and what to do | source |\n| --- | --- | --- | --- | --- |\n"
@@ -30,10 +31,9 @@ DEFECTS_HEAD = (
 MARKUP = re.compile(r"\b(?:O|V|C|M|P|RV|E)\((?:[\w.]+#\w+:)?(?:main:)?((?:[^()]|\([^()]*\))*?)(?:#\w+)?\)")
 
 
-def options_of(role: Path) -> dict[str, dict[str, Any]]:
-    """The variables of a role, of all its entry points."""
-    specs = yaml.safe_load((role / "meta/argument_specs.yml").read_text())["argument_specs"]
-    return {name: option for entry_point in specs.values() for name, option in entry_point["options"].items()}
+def metadata(description: str) -> str:
+    """meta/main.yml, from which Galaxy takes the description of a role."""
+    return f"{WRITTEN}galaxy_info:\n  description: {description}\n  standalone: false\n"
 
 
 def defaults(role: str, options: dict[str, dict[str, Any]]) -> str:
@@ -41,7 +41,7 @@ def defaults(role: str, options: dict[str, dict[str, Any]]) -> str:
     remark = {role: " # noqa var-naming[no-role-prefix] -- it is the name of the role"}
     shown = {name: option for name, option in options.items() if "default" in option or option.get("required")}
     lines = [f"{name}: {value_of(option)}{remark.get(name, '')}\n" for name, option in shown.items()]
-    return "--- # written from meta/argument_specs.yml by make generate\n" + "".join(lines)
+    return WRITTEN + "".join(lines)
 
 
 def value_of(option: dict[str, Any]) -> str:
@@ -95,7 +95,9 @@ def main() -> int:
     """Write the files, or name those that are not up to date."""
     check, files = sys.argv[1:] == ["--check"], {}
     for role in sorted(path.parents[1] for path in (ROOT / "roles").glob("*/meta/argument_specs.yml")):
-        options = options_of(role)
+        specs = yaml.safe_load((role / "meta/argument_specs.yml").read_text())["argument_specs"]
+        options = {name: option for entry_point in specs.values() for name, option in entry_point["options"].items()}
+        files[role / "meta/main.yml"] = metadata(specs["main"]["short_description"])
         files[role / "defaults/main.yml"] = defaults(role.name, options)
         files[role / "README.md"] = with_table(role / "README.md", table(options))
     page = ROOT / "docs/known_defects.md"

@@ -1,0 +1,4 @@
+--- # written from meta/argument_specs.yml by make generate
+galaxy_info:
+  description: Write a report on every swarm of the inventory
+  standalone: false

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import cluster_of_name
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.metrics import verify_metrics
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import NO_ANSWER, Answer, Info, Plan, Play, part
@@ -19,12 +20,20 @@ def plan(play: Play) -> Plan:
             continue  # the role is not run there
         if listed.cause:
             raise Refused("list the archives", f"{host}: {listed.cause}")
-        answer.steps[host] = listed["archives"][: play.options["newest"] or None]
+        answer.steps[host] = _newest(listed["archives"], play.options["newest"])
         if not answer.steps[host]:
             cause = f"there is none in {listed['place']} on {play.options['swarm_archive_on'] or host}"
             remedy = "Set swarm_backup_directory, swarm_archive_on or swarm_archive"
             raise Refused("verify archives", cause, remedy)
     return answer
+
+
+def _newest(paths: list[str], count: int) -> list[str]:
+    """The first so many archives of each swarm; all of them for 0."""
+    by_swarm: dict[str, list[str]] = {}
+    for path in paths:
+        by_swarm.setdefault(cluster_of_name(path), []).append(path)
+    return [path for archives in by_swarm.values() for path in archives[: count or None]]
 
 
 def report(play: Play) -> Plan:

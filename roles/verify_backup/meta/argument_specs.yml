@@ -8,7 +8,7 @@ argument_specs:
       - Changes nothing. The host may be a manager of a running swarm, whose engine is not touched.
     options:
       verify_backup_newest:
-        description: How many of the newest archives to verify. 0 verifies all.
+        description: How many of the newest archives of each swarm to verify. 0 verifies all.
         type: int
         default: 0
       verify_backup_level:

@@ -44,6 +44,13 @@ def test_the_newest_archives_of_each_host_are_verified() -> None:
     assert verify_backup.plan(asked("listed", {}, swarm_archive="latest")).steps == {"m1": ["latest"], "m2": ["latest"]}
 
 
+def test_the_newest_archives_are_those_of_each_swarm() -> None:
+    made = [("blue", 4), ("blue", 3), ("green", 2), ("green", 1)]
+    archives = [f"/srv/swarm_{swarm}_m1_2026010{day}T000000Z.tar.gz" for swarm, day in made]
+    chosen = verify_backup.plan(asked("listed", {"m1": {"archives": archives}, "m2": NO_ANSWER}, newest=1))
+    assert chosen.steps == {"m1": [archives[0], archives[2]]}
+
+
 @pytest.mark.parametrize(
     ("listed", "words"),
     [({"archives": [], "place": "/srv"}, "there is none in /srv on store"), (UNREACHABLE, "m1: Failed to connect")],

@@ -74,7 +74,7 @@ state:
     - V(worker) - a worker.
     - V(quorum_lost) - a manager whose swarm has no leader, or whose leader reaches less than the majority.
     - V(unsettled) - a manager that gave no decisive answer in O(settle_timeout).
-    - V(manager) - a manager of a swarm with a leader and a reachable majority. Whether all is well says RV(quorum.healthy).
+    - V(manager) - a manager of a swarm with a leader and a reachable majority. RV(quorum.healthy) says whether all is well.
   returned: success
   type: str
   sample: manager

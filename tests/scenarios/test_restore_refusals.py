@@ -311,7 +311,7 @@ def test_unlock_key_malformed(stopped: Scene, refused: Callable[..., str]) -> No
 def test_unlock_key_of_another_swarm(running: Scene, refused: Callable[..., str]) -> None:
     """The engine runs and goes on running: the key is tried on the archive."""
     message = refused(give(running.sealed, running.host), error="wrong_key", live=True, unlock_key=ANOTHER_KEY)
-    assert "none of the keys fits that were tried" in message
+    assert "none of these keys fits" in message
 
 
 # -- hosts -----------------------------------------------------------------------------------------------------------

@@ -130,7 +130,7 @@ def require_own_state(directory: Path, cluster: Cluster, node: Node) -> None:
 
 
 class Backup:
-    """One backup of the manager on this host. What the options mean, the documentation of swarm_backup says."""
+    """One backup of the manager on this host. The options are documented in swarm_backup."""
 
     node: Node
     cluster: Cluster

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Change a node of a swarm from one of its managers, and wait until the change is seen.
 
-What may be changed, operations/membership.py decides.
+operations/membership.py decides which changes are allowed.
 """
 
 from __future__ import annotations

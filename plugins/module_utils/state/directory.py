@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Copy a swarm state directory, put another in its place, and put the old one back.
 
-What is in it, state/facts.py knows.
+state/facts.py reads what is in it.
 """
 
 from __future__ import annotations

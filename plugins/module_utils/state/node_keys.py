@@ -154,7 +154,7 @@ def fitting_key(
         if opens(node_key, key):
             return key
     tried = [fingerprint(key) for key in keys]
-    offered = f"none of the keys fits that were tried: {', '.join(tried)}" if tried else "no unlock key was given"
+    offered = f"none of these keys fits: {', '.join(tried)}" if tried else "no unlock key was given"
     raise WrongKey(
         attempted,
         f"the swarm is autolocked, and {offered}; this manager needs the key of kek-version {node_key.kek_version}",

@@ -20,6 +20,6 @@ argument_specs:
         elements: str
         default: []
       recover_quorum_confirmed:
-        description: Say yes to a forced new cluster. Without it lost managers are only tried to be brought back.
+        description: Say yes to a forced new cluster. Without it the run only starts and unlocks managers.
         type: bool
         default: false

@@ -62,6 +62,7 @@ argument_specs:
           - The archive that C(restore), C(replay), C(bring_back), C(history) or C(verify_backup) reads. Give it with
             C(-e), for one run.
           - A path; or a file name or V(latest), in C(swarm_archive_restic) or else in O(swarm_backup_directory).
+            V(latest) is the newest archive there, of whichever swarm.
         type: str
         default: ""
       swarm_archive_on:

@@ -1,6 +1,6 @@
 ---
 # For a play with all managers and workers. Brings them back into the swarm of the manager bring_nodes_back_host, or
-# into the only one that has a quorum. What became of it, the phase report of an operation says.
+# into the only one that has a quorum. The operation reports the outcome, in its phase report.
 - name: Start and unlock what only needs that
   ansible.builtin.include_tasks: wake.yml
   vars:

@@ -142,7 +142,7 @@ def test_sealed_archive_and_its_keys(state: RealState, folder: Path, tmp_path: P
     path = archive(state, tmp_path / "archives")
     assert "no unlock key was given" in str(refused(path, folder, []))
     error = refused(path, folder, [bytes(32)])
-    assert "none of the keys fits that were tried" in str(error)
+    assert "none of these keys fits" in str(error)
     assert fingerprint(state.unlock_key or b"") in str(error)
 
 

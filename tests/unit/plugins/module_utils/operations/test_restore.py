@@ -551,7 +551,7 @@ def refused(world: World, error: type[SwarmError], **more: Any) -> SwarmError:
     ("key", "cause"),
     [
         ("", "the swarm is autolocked, and no unlock key was given"),
-        (OTHER_UNLOCK_KEY, "none of the keys fits that were tried: uk1:"),
+        (OTHER_UNLOCK_KEY, "none of these keys fits: uk1:"),
         ("a slip", "Could not read unlock key 1 of 1: it is not"),
     ],
 )

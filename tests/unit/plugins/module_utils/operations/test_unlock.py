@@ -207,7 +207,7 @@ def test_a_lost_quorum_is_not_stuck_by_itself(host: FakeHost) -> None:
 def test_a_wrong_key_never_reaches_the_engine(host: FakeHost, check: bool) -> None:
     before = host.tree()
     seen = seen_of(host, OTHER_UNLOCK_KEY, check=check)
-    with pytest.raises(WrongKey, match=f"none of the keys fits that were tried: {OTHER}"):
+    with pytest.raises(WrongKey, match=f"none of these keys fits: {OTHER}"):
         module.unlock(seen)
     assert (asked(host), host.effects, host.tree()) == ([], [], before)
     numbers = {"managers": 3, "majority": 2, "reachable": None}

@@ -49,7 +49,7 @@ groups:
           severity: critical
         annotations:
           summary: The certificate of {{ $labels.hostname }} ends in {{ $value | humanizeDuration }}
-          description: The node should have renewed it. See that its engine runs and reaches the managers.
+          description: The node should have renewed it. Check that its engine runs and reaches the managers.
       - alert: SwarmRootCAExpires
         expr: quorate_swarm_root_ca_expiry_timestamp_seconds - time() < 60 * 86400
         for: 1h

@@ -23,7 +23,7 @@ DOCUMENTATION:
       required: true
     query:
       description:
-        - The expression. Texts stand in single quotes, numbers and booleans in backquotes.
+        - The expression. Put strings in single quotes, numbers and booleans in backquotes.
         - A field that is not there is null.
       type: str
       required: true

@@ -197,7 +197,7 @@ configs:
   contains: *item
 containers:
   description:
-    - Names of the containers that run on this engine and are no tasks of a swarm, with O(gather=containers). Draining the
+    - Names of the containers that run on this engine and are not tasks of a swarm, with O(gather=containers). Draining the
       node leaves them. Null when they cannot be read.
   returned: success
   type: list

@@ -20,7 +20,7 @@ except ImportError:
 else:
     HAS_JMESPATH = True
 
-_SYNTAX = "Texts stand in single quotes, numbers and booleans in backquotes, and values are compared with =="
+_SYNTAX = "Put strings in single quotes, numbers and booleans in backquotes, and values are compared with =="
 
 
 def swarm_query(facts: t.Any, query: str) -> t.Any:

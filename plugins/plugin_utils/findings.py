@@ -38,16 +38,16 @@ REMEDIES = {
     "backup_from_future": "Set the clocks right, run quorate.swarm.backup, and remove these archives: retention does not",
     "backup_missing": "Run quorate.swarm.backup",
     "backup_old": "Run quorate.swarm.backup, and find out why it has not run since",
-    "certificate": "See that the engine runs and reaches the managers: it renews the certificate by itself. One that has "
+    "certificate": "Check that the engine runs and reaches the managers: it renews the certificate by itself. One that has "
     "expired lets the node in only after it has left and joined: quorate.swarm.rejoin_manager",
     "disk_space": "Free space there: a manager whose disk is full stops, and may lose its raft log",
     "engines_mixed": "Bring all nodes to one version: quorate.swarm.maintain -e maintain_engine_version=newest",
     "escrow_not_configured": "Set swarm_escrow_file, and run quorate.swarm.rotate_unlock_key",
     "hostname_twice": "Give each host a name of its own with hostnamectl, and restart its engine",
-    "manager_not_asked": "Repair the connection of Ansible to it: what it has on its disk is not known",
+    "manager_not_asked": "Repair Ansible's connection to it, so that its disk can be checked",
     "manager_not_in_play": "Add them to the inventory: one that is cut off looks healthy to itself for some seconds",
     "manager_runs_tasks": "Run quorate.swarm.drain_managers",
-    "node_unknown": "See that its engine runs and reaches the managers, or remove it with quorate.swarm.remove_node",
+    "node_unknown": "Check that its engine runs and reaches the managers, or remove it with quorate.swarm.remove_node",
     "not_as_expected": "Fix this, or correct swarm_expect",
     "root_ca": "Renew it while all nodes are up: quorate.swarm.renew_trust",
     "root_ca_old": "Renew them while all nodes are up: quorate.swarm.renew_trust",
@@ -204,10 +204,10 @@ def _managers(scene: Scene) -> Found:
             continue
         first = {
             "": "Start its host",
-            "unreachable": "See that the host runs and reaches the others",
+            "unreachable": "Check that the host runs and reaches the others",
             "daemon_down": "Start its engine: quorate.swarm.health -e health_remedy=restart -e health_confirmed=true",
             "failed": "See why it does not answer; a host that is frozen needs a reboot",
-        }.get(info.state if info else "", "See that it reaches the others on TCP port 2377")
+        }.get(info.state if info else "", "Check that it reaches the others on TCP port 2377")
         last = f"gone for good: quorate.swarm.remove_node -e remove_node_node={host or node.id} -e remove_node_confirmed=true"
         if info and info.state != "unreachable":
             last = f"broken for good: quorate.swarm.rejoin_manager -e rejoin_manager_host={host} -e rejoin_manager_confirmed=true"

@@ -286,7 +286,7 @@ def fence_plan(
     called = {*infos}.union(*(info.words for info in infos.values()), *(manager.values() for manager in managers))
     if reasons and not called.issuperset(lost):
         strange = ", ".join(sorted(set(lost) - called))
-        reasons.append(f"{variable} names {strange}, but no manager here is called so")
+        reasons.append(f"{variable} names {strange}, but no manager has that name")
     return {"reasons": reasons, "stopped": stopped, "running": running, "lost": sorted(accepted)}
 
 

@@ -153,7 +153,7 @@ def test_managers_are_drained_when_all_services_have_another_place(scene: Scene)
     (host,) = scene.entries("m2")
     scene.done("drain_managers", nodes=[host["ID"]])
     run = scene.done("drain_managers")
-    assert "these containers are no tasks of a swarm, and stay: plain" in text_of(run)
+    assert "these containers are not tasks of a swarm, and stay: plain" in text_of(run)
     listed = ask(m1, "GET", '/tasks?filters={"service":["web"],"desired-state":["running"]}')
     running = [task["NodeID"] for task in listed if task["Status"]["State"] == "running"]
     assert running == [scene.entries("w1")[0]["ID"]] * 4

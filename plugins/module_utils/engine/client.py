@@ -251,7 +251,7 @@ class Engine:
         return self._read("/containers/json", "the containers", params={"all": "true"})
 
     def plain_containers(self) -> list[str]:
-        """Names of the containers that run on this engine and are no tasks of a swarm: nobody moves them."""
+        """Names of the containers that run on this engine and are not tasks of a swarm: nobody moves them."""
         return sorted(
             container["Names"][0].lstrip("/")
             for container in self._read("/containers/json", "the containers")

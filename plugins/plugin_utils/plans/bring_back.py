@@ -23,7 +23,7 @@ def choose_manager(play: Play, attempted: str) -> Plan:
     swarm, *others = fleet.quorate_swarms(attempted, play.infos).values()
     if others:
         hosts = ", ".join(str(found.host) for found in (swarm, *others))
-        remedy = f"Choose the swarm by a manager of it: --limit with one of {hosts}"
+        remedy = f"Choose the swarm: add --limit with one of {hosts}"
         raise Refused(attempted, f"this play has {len(others) + 1} swarms", remedy)
     if not play.options["swarm_archive"]:
         return Plan(facts={"host": swarm.host, "keys_of": swarm.cluster_id})
@@ -52,11 +52,11 @@ def ask(play: Play) -> Plan:
     if created:
         intent.append(
             f"{len(created)} {'object' if len(created) == 1 else 'objects'} would be created again as they were: "
-            f"{', '.join(created)}. Not the same will be their IDs, virtual addresses, and the ports and address "
-            "ranges that the swarm had chosen; a job runs again."
+            f"{', '.join(created)}. They get new IDs and virtual addresses. Ports and address "
+            "ranges that the swarm had chosen are chosen again, and a job runs again."
         )
     if changed:
-        intent.append(f"What it was in the archive would be given back to {', '.join(changed)}.")
+        intent.append(f"These would be set back to their version in the archive: {', '.join(changed)}.")
     return Plan(lines=lines, intent=" ".join(intent), facts={"missing": True})
 
 

@@ -103,7 +103,7 @@ def managers(play: Play) -> Plan:
     gone = [node for node in swarm.view.nodes if fleet.is_left_out(node) and node.id not in taken]
     if answer.facts["kept_out"]:
         gone = []  # one that joins later gets the labels of its entry
-    answer.lines += [f"{node.name} is a manager no more, and its entry is removed" for node in gone]
+    answer.lines += [f"{node.name} is no longer a manager, and its entry is removed" for node in gone]
     known = {info.node_id for info in play.latest("swarm_workers_group").values()}
     away = [node for node in swarm.view.nodes if node.state != "ready"]
     workers, managers = [node.id for node in away if node.id in known], [node.id for node in away if node.is_reachable]

@@ -28,7 +28,7 @@ def plan(play: Play) -> Plan:
                 containers = infos.get(host, Answer()).get("containers")
                 rest = "its other containers are not known" if containers is None else "no other container runs there"
                 if containers:
-                    rest = f"these containers are no tasks of a swarm, and stay: {', '.join(containers)}"
+                    rest = f"these containers are not tasks of a swarm, and stay: {', '.join(containers)}"
                 was = "is drained already" if node.availability == "drain" else "is to be drained"
                 answer.lines.append(f"{node.name} {was}; {rest}")
         if targets:

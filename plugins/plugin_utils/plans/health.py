@@ -237,7 +237,7 @@ def remedy(play: Play) -> Plan:
 def _problem(member: Info, how: str, doubt: t.Sequence[str], replacement: str) -> str:
     """Why nothing may be done about a manager; empty when something may."""
     if doubt:
-        return f"it is not certain how its swarm is: {', '.join(doubt)}"
+        return f"the state of its swarm is not certain: {', '.join(doubt)}"
     if member["state"] == "locked":
         return "it is locked, and another start does not unlock it: run quorate.swarm.unlock"
     if how == "replace":

@@ -57,7 +57,7 @@ def plan(play: Play) -> Plan:
         for node in nodes:
             host, upgrade = hosts.get(node.id), upgrades[node.id]
             if host is None:
-                answer.lines.append(f"{node.name} is left out: it is no host of this run")
+                answer.lines.append(f"{node.name} is left out: it is not a host of this run")
                 continue
             silent = Answer(state=members[node.id]["state"])
             why = silent.why if silent.is_silent else upgrade.problem

@@ -45,7 +45,7 @@ def plan(play: Play) -> Plan:
             continue
         answer.facts["moves"].append(host)
         intents.append(
-            f"{host} was moved by a run that was interrupted. What that has left is removed."
+            f"{host} was moved by a run that was interrupted. Its leftovers are removed."
             if step.is_there
             else f"The move makes {host} leave its swarm and join it again at {step.own} instead of {step.old}."
         )
@@ -191,7 +191,7 @@ def next_step(play: Play, target: str) -> Step:
         raise refused("it is a worker, and known by an address of its own", "Promote it if it is meant to be a manager")
     own = own_address(me, wanted=play.address_of(target), near=old)
     if not own:
-        remedy = "Set swarm_advertise_address of it to a fixed address that it has"
+        remedy = "Set its swarm_advertise_address to one of its fixed addresses"
         raise refused("it has no address that could be its own", remedy)
     cluster = infos[working[0]].cluster_id if working else cluster
     # Without the address by which the others know them, managers find no quorum.

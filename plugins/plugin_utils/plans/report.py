@@ -106,7 +106,7 @@ def _card(swarm: Info, name: str, now: float, history: Answer) -> Json:
         "zones": managers_by_zone(swarm["members"]),
         "slots": slots,
         "lines": [
-            quorum_words(quorum) if quorum else "✕ no leader: the swarm cannot be changed, its services run on",
+            quorum_words(quorum) if quorum else "✕ no leader: the swarm cannot be changed, its services keep running",
             f"Swarm {swarm['cluster_id']}, autolock {autolock}, {', '.join(counts)}",
         ],
         "parts": [part for part in parts if part["tables"] or part["notes"]],

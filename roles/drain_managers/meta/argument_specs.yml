@@ -6,7 +6,7 @@ argument_specs:
       - Drains one manager after the other, and waits each time until its tasks have stopped and run on other nodes. A
         drain that does not come true is undone.
       - Refuses before anything is changed where a service could not run without these managers.
-      - Run it on all managers in one play. Containers that are no tasks of a swarm are named, and left where they are.
+      - Run it on all managers in one play. Containers that are not tasks of a swarm are named, and left where they are.
     options:
       drain_managers_nodes:
         description: The managers, as inventory hosts, node IDs or host names. All managers when it is empty.

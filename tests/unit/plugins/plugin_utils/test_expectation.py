@@ -54,7 +54,7 @@ def test_types_of_a_template_engine_are_understood() -> None:
     [
         (
             "nodes[?state='down']",
-            "it is not valid JMESPath: it cannot be read before \"='down']\". Texts stand in single quotes",
+            "it is not valid JMESPath: it cannot be read before \"='down']\". Put strings in single quotes",
         ),
         ("nodes[?state=='down'", "it is not valid JMESPath: it ends too early"),
         ("nodes[", "it ends too early"),

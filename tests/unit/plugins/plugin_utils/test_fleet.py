@@ -190,7 +190,7 @@ def test_a_host_that_cannot_be_asked_is_named_by_any_of_its_names(word: str) -> 
 def test_a_name_that_nobody_has_excuses_nobody() -> None:
     plan = fence({**HERE, "m2": UNREACHABLE, "m3": ill("inactive")}, lost=["m4"])
     dummy, reason = plan["reasons"]
-    assert reason == "restore_lost_managers names m4, but no manager here is called so"
+    assert reason == "restore_lost_managers names m4, but no manager has that name"
     assert plan["lost"] == []
 
 

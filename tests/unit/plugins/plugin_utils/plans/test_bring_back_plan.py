@@ -59,7 +59,7 @@ def test_what_a_service_was_is_given_back_to_it() -> None:
     assert found.lines == [
         "service web: is there, and not as it was at 2026-01-31 02:03:04 UTC in TaskTemplate.ContainerSpec.Env"
     ]
-    assert found.intent == "What it was in the archive would be given back to service web."
+    assert found.intent == "These would be set back to their version in the archive: service web."
     done = {**changed, "created": True, "differences": []}
     told = bring_back.report(said("made", {"objects": [done, changed], "failed": True, "msg": "It broke."})).lines
     assert told == ["service web: set back as it was", "service web: NOT SET BACK"]

@@ -744,7 +744,7 @@ def test_nothing_is_done_without_a_quorum(how: str) -> None:
 def test_nothing_is_done_in_doubt(finding: str) -> None:
     answer = remedied("restart", member("m2", reachable=False, state="daemon_down"), findings=(finding,))
     assert not allowed(answer)
-    assert answer.lines == [f"m2 is not restarted: it is not certain how its swarm is: {finding}"]
+    assert answer.lines == [f"m2 is not restarted: the state of its swarm is not certain: {finding}"]
 
 
 @pytest.mark.parametrize(

@@ -144,7 +144,7 @@ def test_hosts_that_do_not_answer_are_left_out() -> None:
     answer = maintain.plan(play(found))
     assert order(answer) == [["m2"], ["m1"], ["w1"]]
     assert answer.facts["left_out"] == ["m3 is left out: the host cannot be reached"]
-    assert "w2 (id-w2) is left out: it is no host of this run" in answer.lines
+    assert "w2 (id-w2) is left out: it is not a host of this run" in answer.lines
 
 
 def test_without_a_swarm_it_refuses() -> None:

@@ -215,7 +215,7 @@ def test_obstacles(me: Any, words: str) -> None:
 
 def test_no_address_to_join_with() -> None:
     infos = {**HEALTHY, "n1": member("n1", "quorum_lost", raft=OLD["n1"])}
-    assert "Set swarm_advertise_address of it to a fixed address" in refused(infos, "10.0.0.77")
+    assert "Set its swarm_advertise_address to one of its fixed addresses" in refused(infos, "10.0.0.77")
 
 
 @pytest.mark.parametrize(

@@ -66,7 +66,7 @@ def play(infos: Json, *, checked: Json | None = None, **options: Any) -> Play:
     ("options", "words"),
     [
         ({"host": ""}, "no host is named. Set restore_host"),
-        ({"host": "m7"}, "m7 is no manager or worker of this run"),
+        ({"host": "m7"}, "m7 is not a manager or worker of this run"),
         ({"host": "m2"}, "m2: the host cannot be reached"),
         ({"swarm_archive": ""}, "Set swarm_archive"),
         ({"swarm_expect": [{"query": "length(nodes", "is": 3}]}, "it is not valid JMESPath"),

@@ -107,18 +107,17 @@ def provide_pip_bootstrap(environment: Path = VENV_BIN.parent) -> None:
     """Put a stand-in for the script get-pip.py where the ansible-test of a virtual environment looks before it downloads it.
 
     ansible-test fetches that script from a server of its own, by the version of pip it wants. The stand-in installs the
-    same version from the package index: Python brings a pip to start with.
+    same version from the package index, with the pip of .venv.
     """
     (requirements,) = environment.glob("lib/python*/site-packages/ansible_test/_internal/python_requirements.py")
     cache = HOME / ".ansible" / "test" / "cache"
     cache.mkdir(parents=True, exist_ok=True)
     for version in re.findall(r"\bpip='([0-9.]+)'", requirements.read_text()):
         (cache / f"get_pip_{version.replace('.', '_')}.py").write_text(
-            "import subprocess\n"
-            "import sys\n"
-            "subprocess.check_call([sys.executable, '-m', 'ensurepip'])\n"
+            "import subprocess, sys, sysconfig\n"
             "wanted = [word for word in sys.argv[1:] if word not in ('--no-setuptools', '--no-wheel')]\n"
-            "sys.exit(subprocess.call([sys.executable, '-m', 'pip', 'install'] + wanted))\n"
+            "install = ['install', '--no-compile', '--target', sysconfig.get_path('purelib')]\n"
+            f"sys.exit(subprocess.call({list(environments.PIP)} + install + wanted))\n"
         )
 
 
@@ -452,7 +451,7 @@ ANSIBLE_TEST: Steps = {"sanity": sanity, "units": units}
 LANES: tuple[Steps, ...] = (
     {"scenarios": scenarios},
     ANSIBLE_TEST,
-    {**LINT, "plans": plans, "playbooks": playbooks, "package": package, "docs": docs},
+    {**LINT, "package": package, "docs": docs, "plans": plans, "playbooks": playbooks},
 )
 #: These follow, with nothing beside them.
 AFTERWARDS: Steps = {"alone": alone, "long": long_scenarios, "long-alone": long_alone}

@@ -104,6 +104,11 @@ def defaults_of(module: str) -> Json:
 
 
 @functools.cache
+def role_defaults(role: str) -> Json:
+    return yaml.safe_load((COLLECTION / f"roles/{role}/defaults/main.yml").read_text()) or {}
+
+
+@functools.cache
 def tasks_of(path: Path) -> list[Json]:
     tasks: list[Json] = yaml.safe_load(path.read_text()) or []
     return tasks
@@ -225,7 +230,7 @@ class Run:
     # Tasks
 
     def _role(self, role: str, tasks: str, more: Json) -> None:
-        defaults = yaml.safe_load((COLLECTION / f"roles/{role}/defaults/main.yml").read_text()) or {}
+        defaults = role_defaults(role)
         own = COLLECTION / f"roles/{role}/vars/main.yml"
         scope = {**more, "__defaults": {**more.get("__defaults", {}), **defaults}, "__role": role}
         if own.exists():
@@ -306,7 +311,7 @@ class Run:
             self._tasks(tasks_of(COLLECTION / f"roles/{scope['__role']}/tasks" / path), scope, hosts)
             return
         role = what["name"].rpartition(".")[2]
-        defaults = yaml.safe_load((COLLECTION / f"roles/{role}/defaults/main.yml").read_text()) or {}
+        defaults = role_defaults(role)
         inner = {**scope, "__role": role, "__defaults": {**scope["__defaults"], **defaults}}
         file = what.get("tasks_from", "main").removesuffix(".yml")
         self._tasks(tasks_of(COLLECTION / f"roles/{role}/tasks/{file}.yml"), inner, hosts)

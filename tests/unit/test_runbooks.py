@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import functools
 import re
 from pathlib import Path
 
@@ -33,6 +34,7 @@ def ids(path: Path) -> str:
     return path.parent.name if path.stem == "README" else path.stem
 
 
+@functools.cache
 def known_variables() -> set[str]:
     """The options and results of all roles, the settings of hosts, the hosts that playbooks take, the modules and filters."""
     found = {

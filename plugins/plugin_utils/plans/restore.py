@@ -24,7 +24,11 @@ def begin(play: Play) -> Plan:
     me = play.infos.get(host)
     if me is None or me.is_silent:
         cause = (
-            f"{host}: {me.why}" if me else f"{host} is not a manager or worker of this run" if host else "no host is named"
+            f"{host}: {me.why}"
+            if me
+            else f"{host} is not a manager or worker of this run"
+            if host
+            else "no host is named"
         )
         remedy = "Set restore_host to the host of the inventory that has the address of the archived manager"
         raise Refused(attempted, cause, remedy)

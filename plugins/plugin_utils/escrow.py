@@ -104,11 +104,14 @@ def dump(entries: t.Iterable[Entry], *, over: str | None = None) -> str:
 class Store(t.Protocol):
     """Where the text of an escrow is kept."""
 
-    def read(self) -> str | None: ...
+    def read(self) -> str | None:
+        """Return the text, or None when there is none yet."""
 
-    def replace(self, text: str) -> None: ...
+    def replace(self, text: str) -> None:
+        """Store this text instead."""
 
-    def locked(self, *, timeout: float) -> t.ContextManager[None]: ...
+    def locked(self, *, timeout: float) -> t.ContextManager[None]:
+        """Keep other runs from writing, where the store can."""
 
 
 class Program:

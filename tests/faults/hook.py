@@ -22,7 +22,7 @@ BETWEEN = {
     },
     "operations/changed_settings": {"put_back(engine)": "put the settings back"},
     "operations/node": {
-        "engine.update_node(node.id, lambda": "change the node",
+        "engine.update_node(node.id,": "change the node",
         '_wait_for_membership(engine, node, ("follower", "leader")': "wait for the role",
         "reasons = watch(": "wait until it is drained",
         "engine.remove_node(": "remove the node",

@@ -10,6 +10,7 @@ is taken out of service meanwhile.
 from __future__ import annotations
 
 import dataclasses
+import functools
 import typing as t
 
 from ..engine.model import Node, is_version
@@ -164,7 +165,7 @@ class Maintenance:
 
     def _change(self, **change: t.Any) -> None:
         self.engine.update_node(
-            self.node.id, lambda spec: changed_spec(spec, **change), attempted=f"change {self.node.name}"
+            self.node.id, functools.partial(changed_spec, **change), attempted=f"change {self.node.name}"
         )
 
     def _wait_for_log(self) -> None:

@@ -8,6 +8,7 @@ operations/membership.py decides which changes are allowed.
 
 from __future__ import annotations
 
+import functools
 import time
 import typing as t
 from pathlib import Path
@@ -205,7 +206,7 @@ def change_node(engine: Engine, node: Node, *, timeout: float, **change: t.Any) 
     Raises:
         TimedOut: The spec is changed, but the node did not follow in time.
     """
-    engine.update_node(node.id, lambda spec: membership.changed_spec(spec, **change), attempted=f"change {node.name}")
+    engine.update_node(node.id, functools.partial(membership.changed_spec, **change), attempted=f"change {node.name}")
     if change.get("role"):
         wait_for_role(engine, node, change["role"], timeout=timeout)
 

@@ -155,7 +155,7 @@ def test_upgrades_that_are_killed_at_any_moment(fleet: Fleet) -> None:
                 time.sleep(random.uniform(20, 120))  # most nodes have their turn after half a minute
                 kill_ansible(fleet.inventory)
                 run()
-            print(f"kill {number + 1} after {time.monotonic() - began:.0f} s: {Counter(fleet.versions().values())}")
+            print(f"kill {number + 1} after {time.monotonic() - began:.0f} s")  # any manager may be down or locked now
         told = fleet.maintain(**options).told("Report what became of each node")
     print("\n".join(told))
     assert fleet.versions() == {**dict.fromkeys(before, "28.5"), "w5": "26.1"}

@@ -19,7 +19,7 @@ except ImportError:  # before ansible-core 2.22
     secrets = None
 try:
     from ansible.module_utils import _internal
-except ImportError:  # before ansible-core 2.19
+except ImportError:  # before ansible-core 2.18
     _internal = None
 
 # What run_module returns: the module's JSON result, as the controller receives it.
@@ -63,7 +63,8 @@ def run_module(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[st
         monkeypatch.setattr(basic, "_ANSIBLE_ARGS", json.dumps({"ANSIBLE_MODULE_ARGS": arguments}).encode())
         # ansible-core 2.19 and newer ask for the serialization profile as well.
         monkeypatch.setattr(basic, "_ANSIBLE_PROFILE", "legacy", raising=False)
-        if _internal:  # other tests in this process may be of the controller, where a warning goes to the terminal
+        # Other tests in this process may be of the controller, where a warning goes to the terminal.
+        if hasattr(_internal, "is_controller"):
             monkeypatch.setattr(_internal, "is_controller", False)
         warnings._global_warnings.clear()  # a module begins without the warnings and the secrets of others
         if secrets:

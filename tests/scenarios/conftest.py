@@ -24,7 +24,7 @@ from quorate_lab import Lab
 from quorate_lab.slots import borrowed_lab
 
 #: Files that take the longest. They begin first, or a run would wait for them at its end with nothing else to do.
-LONGEST = ("test_time_machine", "test_maintain_fleet", "test_maintain", "test_recover", "test_rotate_unlock_key")
+LONGEST = ("test_time_machine", "test_recover", "test_move", "test_maintain_fleet", "test_maintain")
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:

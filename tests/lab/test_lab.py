@@ -309,6 +309,7 @@ def test_demonstration_that_is_ended_from_outside_leaves_nothing() -> None:
 def _end_from_outside(argv: list[str], mark: str, way: signal.Signals) -> None:
     """Start a program that names its lab, send it a signal when it prints *mark*, and see that nothing is left."""
     path = {**os.environ, "PYTHONPATH": str(Path(COMMAND).parent)}
+    argv = ["env", "--default-signal", *argv]  # under nohup it would ignore SIGHUP, and this test would hang
     with subprocess.Popen(argv, stdout=subprocess.PIPE, text=True, env=path, start_new_session=True) as program:
         assert program.stdout
         printed = ""

@@ -40,6 +40,7 @@ class Cluster:
         root_ca_key: PEM, its private key; empty when an external CA signs.
         unlock_keys: The unlock key, 32 bytes; none without autolock.
         fips: Whether it was made by a FIPS build of the engine.
+        force_rotate: C(Spec.CAConfig.ForceRotate), a counter. Swarm rotates the root CA whenever it changes.
     """
 
     autolock: bool
@@ -47,6 +48,7 @@ class Cluster:
     root_ca_key: bytes = dataclasses.field(repr=False)
     unlock_keys: tuple[bytes, ...] = dataclasses.field(repr=False)
     fips: bool
+    force_rotate: int = 0
 
     def is_unlocked_by(self, key: bytes) -> bool:
         """Whether that is the unlock key the swarm would tell today, at the end of the log."""
@@ -151,6 +153,7 @@ def _cluster(message: Region) -> Cluster:
         root_ca_certificate=root_ca.part(2).octets(),
         unlock_keys=tuple(key.part(3).octets() for key in message.parts(9) if key.part(1).octets() == _UNLOCK_KEYS),
         fips=bool(message.integer(10)),
+        force_rotate=message.part(3).part(6).integer(5),
     )
 
 

@@ -48,6 +48,7 @@ class ActionModule(ActionBase):
         for line in [*lines, *([intent] if intent and play.check else [])]:
             self._display.display(f"  {line}")
         result.update(plan.facts, changed=play.check and bool(intent), lines=lines, steps=plan.steps, failures=failures)
+        result["decided_at"] = play.now
         if plan.stats is not None:
             stats = {f"quorate_{operation}": plan.stats}
             result["ansible_stats"] = {"data": stats, "per_host": False, "aggregate": False}

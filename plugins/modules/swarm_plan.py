@@ -63,6 +63,10 @@ steps:
   description: What each host does next, by its name in the inventory.
   returned: when a decision was made
   type: dict
+decided_at:
+  description: When the decision was made, in seconds since 1970 by the clock of the controller.
+  returned: when a decision was made
+  type: float
 failures:
   description: Why the run fails.
   returned: when a decision was made

@@ -15,7 +15,8 @@ import typing as t
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.swarm.plugins.action.swarm_info import stay_user
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import ENCRYPTED
+from ansible_collections.quorate.swarm.plugins.action.swarm_plan import printable
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import ENCRYPTED, cluster_of_name
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.places import PLACE_ARGUMENTS
 from ansible_collections.quorate.swarm.plugins.plugin_utils.copies import PLACES, place_options, stage
 
@@ -32,7 +33,8 @@ class ActionModule(ActionBase):
         here = self._task.delegate_to or task_vars["inventory_hostname"]
         to, archive = options.pop("to", ""), options.get("archive") or ""
         if archive and self._task.check_mode:
-            return {**result, "path": archive, "remote_src": True, "checksum": ""}
+            named = {"name": os.path.basename(archive), "cluster_id": cluster_of_name(archive)}
+            return {**result, **named, "path": archive, "remote_src": True, "checksum": ""}
         if os.sep not in archive and not PLACES & options.keys():
             options.update(self._place(task_vars))
         if archive:
@@ -41,6 +43,10 @@ class ActionModule(ActionBase):
         answer.pop("invocation", None)  # since ansible-core 2.22 it has the passwords
         if not archive or answer.get("failed"):
             return {**result, **answer}
+        if archive == "latest":
+            self._display.display(
+                printable(f"  The latest archive of swarm {answer['cluster_id']} is {answer['name']}")
+            )
         path = answer["path"]
         answer["remote_src"] = to == here and not path.endswith(ENCRYPTED)
         if answer["remote_src"] and path.startswith(options["folder"]):

@@ -17,8 +17,17 @@ extends_documentation_fragment:
   - quorate.swarm.attributes
 options:
   archive:
-    description: Path of the archive, or its file name in O(directory) or the repository. V(latest) is the newest one there.
+    description:
+      - Path of the archive, or its file name in O(directory) or the repository.
+      - V(latest) is the newest archive of one swarm there, see O(cluster_ids).
     type: str
+  cluster_ids:
+    description:
+      - The swarms that V(latest) may refer to, by cluster ID. By default any swarm.
+      - Exactly one of them must have archives there. Otherwise the module fails, and lists the newest archive of each swarm.
+    type: list
+    elements: str
+    default: []
   to:
     description: The inventory host that should have the archive. If that is this host, the archive is not brought to the controller.
     type: str
@@ -57,6 +66,11 @@ archives:
   type: list
   elements: str
 place: {description: "Where they are, in words.", returned: when no archive was asked for, type: str}
+name: {description: File name of the archive., returned: when an archive was asked for, type: str}
+cluster_id:
+  description: The ID of its swarm, from the file name. Empty if the file was renamed.
+  returned: when an archive was asked for
+  type: str
 path:
   description: Where the archive is now, in a temporary folder of the controller, or on this host.
   returned: when an archive was asked for
@@ -73,25 +87,51 @@ import shutil
 import typing as t
 from pathlib import Path
 
-from ..module_utils.archive.manifest import ENCRYPTED
+from ..module_utils.archive.manifest import ENCRYPTED, cluster_of_name
 from ..module_utils.archive.places import ONE_PLACE, PLACE_ARGUMENTS, Directory, Place, place_of
-from ..module_utils.errors import CopyFailed
+from ..module_utils.errors import CopyFailed, Refused
 from ..module_utils.host.files import new_file, remove_leftovers, told_as
 from ..module_utils.module import Host, run
 
 ARGUMENTS: dict[str, t.Any] = {
     "archive": {"type": "str"},
+    "cluster_ids": {"type": "list", "elements": "str", "default": []},
     "to": {"type": "str"},  # for the action plugin
     "recipients": {"type": "list", "elements": "str", "default": []},
     "folder": {"type": "path"},
 }
 
 
-def chosen(place: Place, wanted: str) -> str:
+def latest(names: t.Sequence[str], cluster_ids: t.Sequence[str]) -> str:
+    """Choose the newest archive of the swarm that is meant, from names that are sorted newest first.
+
+    Raises:
+        Refused: None of the given swarms has an archive, or more than one has.
+    """
+    newest: dict[str, str] = {}
+    for name in names:
+        newest.setdefault(cluster_of_name(name), name)
+    candidates = [cluster for cluster in newest if not cluster_ids or cluster in cluster_ids]
+    if len(candidates) == 1:
+        return newest[candidates[0]]
+    if candidates:
+        cause = f"'latest' is ambiguous, because there are archives of {len(candidates)} swarms"
+    else:
+        cause = f"there is no archive of swarm {' or '.join(cluster_ids)}"
+    listing = "; ".join(f"swarm {cluster}: {name}" for cluster, name in newest.items())
+    raise Refused(
+        "choose the latest archive",
+        f"{cause}. The newest of each swarm: {listing}",
+        "Choose a swarm with -e swarm_archive_cluster_id=ID (module option cluster_ids), or name the archive",
+        newest=newest,
+    )
+
+
+def chosen(place: Place, wanted: str, cluster_ids: t.Sequence[str]) -> str:
     """The name of the archive that is wanted. Raises CopyFailed when it is not there."""
     names = place.archives()
     if wanted == "latest" and names:
-        return names[0]
+        return latest(names, cluster_ids)
     if wanted not in names:
         raise CopyFailed(
             f"fetch {wanted if wanted != 'latest' else 'the newest archive'}",
@@ -127,7 +167,13 @@ def hand_out(host: Host, place: Place, archive: Path) -> dict[str, t.Any]:
             place.read(archive.name, file)
     if path.parent == folder:
         os.chown(str(path), owner, -1)
-    return {"changed": False, "path": str(path), "checksum": Directory(path.parent).read(path.name)}
+    return {
+        "changed": False,
+        "name": archive.name,
+        "cluster_id": cluster_of_name(archive.name),
+        "path": str(path),
+        "checksum": Directory(path.parent).read(path.name),
+    }
 
 
 def fetch(host: Host) -> dict[str, t.Any]:
@@ -138,7 +184,7 @@ def fetch(host: Host) -> dict[str, t.Any]:
             return hand_out(host, Directory(archive.parent), archive)
         place = place_of(host.params, os.environ)
         if wanted:
-            return hand_out(host, place, directory / chosen(place, wanted))
+            return hand_out(host, place, directory / chosen(place, wanted, host.params["cluster_ids"]))
         names = [str(directory / name) for name in place.archives()]
         return {"changed": False, "archives": names, "place": host.params["directory"] or "the restic repository"}
 

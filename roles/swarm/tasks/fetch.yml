@@ -4,9 +4,30 @@
 # swarm_archive_here.path, until forget.yml removes it. A role may set
 #   swarm_fetched       another archive than swarm_archive
 #   swarm_fetched_from  another default for swarm_archive_on
+#   swarm_fetched_for   the cluster IDs that "latest" may refer to, [] for any; by default those of this host and of
+#                       swarm_archive_on. The operator's swarm_archive_cluster_id takes precedence
+- name: Find out which swarm the latest archive must belong to
+  quorate.swarm.swarm_info:
+    gather: [identity]
+    settle_timeout: 0
+  loop: "{{ [inventory_hostname] | union([swarm_archive_on | default('')] | difference(['', 'localhost'])) }}"
+  loop_control:
+    loop_var: swarm_asked_host
+  delegate_to: "{{ swarm_asked_host }}"
+  register: __swarm_identities
+  failed_when: false # a host that only stores or verifies archives needs no Docker
+  when:
+    - swarm_fetched | default(swarm_archive) == 'latest'
+    - swarm_fetched_for is not defined
+
 - name: Take the archive from where it is
   quorate.swarm.swarm_archive_fetch:
     archive: "{{ swarm_fetched | default(swarm_archive) }}"
+    cluster_ids: >-
+      {{ [swarm_archive_cluster_id] if swarm_archive_cluster_id | default('')
+         else swarm_fetched_for if swarm_fetched_for is defined
+         else __swarm_identities.results | default([]) | map(attribute='state_directory.cluster_id', default='')
+              | select | unique | list }}
     to: "{{ inventory_hostname }}"
   delegate_to: "{{ swarm_archive_on | default(swarm_fetched_from | default('localhost')) or inventory_hostname }}"
   register: __swarm_archive_taken

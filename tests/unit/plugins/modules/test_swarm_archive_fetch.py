@@ -45,12 +45,28 @@ def test_archives_are_listed_newest_first(fetch: Fetch) -> None:
     assert Path(fetch(archive=listed["archives"][1])["path"]).read_text() == NAMES[1]
 
 
-@pytest.mark.parametrize(("wanted", "name"), [("latest", NAMES[2]), (NAMES[0], NAMES[0])])
+@pytest.mark.parametrize(("wanted", "name"), [("latest", NAMES[1]), (NAMES[2], NAMES[2])])
 def test_an_archive_is_handed_out(fetch: Fetch, wanted: str, name: str) -> None:
-    result = fetch(archive=wanted)
+    result = fetch(archive=wanted, cluster_ids=["blue"])
     path = Path(result["path"])
     assert (path.name, path.read_text(), path.stat().st_mode & 0o777) == (name, name, 0o600)
     assert result["checksum"] == hashlib.sha256(name.encode()).hexdigest()
+
+
+@pytest.mark.parametrize(
+    ("cluster_ids", "cause"),
+    [([], "is ambiguous"), (["blue", "green"], "is ambiguous"), (["red"], "no archive of swarm red")],
+)
+def test_latest_never_guesses_the_swarm(fetch: Fetch, cluster_ids: list[str], cause: str) -> None:
+    result = fetch(archive="latest", cluster_ids=cluster_ids)
+    assert result["failed"] and cause in result["msg"]
+    assert f"swarm green: {NAMES[2]}; swarm blue: {NAMES[1]}" in result["msg"]
+    assert "-e swarm_archive_cluster_id=" in result["msg"]
+
+
+def test_the_result_names_the_archive_and_its_swarm(fetch: Fetch) -> None:
+    result = fetch(archive="latest", cluster_ids=["red", "blue"])
+    assert (result["name"], result["cluster_id"]) == (NAMES[1], "blue")
 
 
 def test_one_that_is_not_there_is_named_with_those_that_are(fetch: Fetch, tmp_path: Path) -> None:
@@ -61,7 +77,7 @@ def test_one_that_is_not_there_is_named_with_those_that_are(fetch: Fetch, tmp_pa
 
 
 def test_a_short_value_of_the_environment_masks_no_path(fetch: Fetch) -> None:
-    assert Path(fetch(archive="latest", environment=["GOGC=20"])["path"]).name == NAMES[2]
+    assert Path(fetch(archive="latest", cluster_ids=["green"], environment=["GOGC=20"])["path"]).name == NAMES[2]
 
 
 def test_an_archive_is_encrypted_before_it_leaves(

@@ -292,6 +292,16 @@ class Lab:
             self._state.complete = True
             self.files.save(self._state)
 
+    def form_swarm(self, *, autolock: bool, addresses: Mapping[str, Mapping[str, str]]) -> None:
+        """Form a swarm of the hosts m1 ... and w1 ..., which are in none; see `swarm.form`."""
+        with self.files.lock():
+            self._reload()
+            groups = inventory.default_groups(list(self.hosts))
+            managers = [self.hosts[name] for name in groups["swarm_managers"]]
+            workers = [self.hosts[name] for name in groups["swarm_workers"]]
+            self._state.unlock_key = swarm.form(managers, workers, autolock=autolock, addresses=addresses)
+            self.files.save(self._state)
+
     def down(self) -> None:
         """Take everything of this lab away, whatever state it is in; base images stay."""
         with self.files.lock():

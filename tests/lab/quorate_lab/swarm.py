@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any, Protocol
 
@@ -42,21 +42,30 @@ def _ask(host: EngineHost, method: str, path: str, body: object = None, timeout:
     return answer
 
 
-def form(managers: Sequence[EngineHost], workers: Sequence[EngineHost], *, autolock: bool) -> str | None:
+def form(
+    managers: Sequence[EngineHost],
+    workers: Sequence[EngineHost],
+    *,
+    autolock: bool,
+    addresses: Mapping[str, Mapping[str, str]] | None = None,
+) -> str | None:
     """Make one swarm of the hosts, the first manager first, and return the unlock key with *autolock*.
 
     Returns when every node is ready and every manager reachable; with autolock also when every manager has sealed
-    its node key. Raises LabError.
+    its node key. *addresses* maps host names to request fields such as ListenAddr and DataPathAddr. Raises LabError.
     """
+
+    def addresses_of(host: EngineHost) -> dict[str, str]:
+        return {"ListenAddr": LISTEN, "AdvertiseAddr": host.address, **(addresses or {}).get(host.name, {})}
+
     first = managers[0]
     spec = {"EncryptionConfig": {"AutoLockManagers": autolock}}
-    _ask(first, "POST", "/swarm/init", {"ListenAddr": LISTEN, "AdvertiseAddr": first.address, "Spec": spec})
+    _ask(first, "POST", "/swarm/init", {**addresses_of(first), "Spec": spec})
     tokens = _ask(first, "GET", "/swarm")["JoinTokens"]
 
     def join(host: EngineHost) -> None:
         body = {
-            "ListenAddr": LISTEN,
-            "AdvertiseAddr": host.address,
+            **addresses_of(host),
             "RemoteAddrs": [f"{first.address}:2377"],
             "JoinToken": tokens["Manager" if host in managers else "Worker"],
         }

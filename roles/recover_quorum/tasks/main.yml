@@ -67,7 +67,7 @@
     operation: recover_quorum
     phase: report
     seen: [__swarm_info, __swarm_later, __swarm_managers, __swarm_joined, __swarm_after, __recover_quorum_plan,
-           __recover_quorum_result]
+           __recover_quorum_result, __swarm_workers, __swarm_replaced, __swarm_released]
   register: __recover_quorum_report
   run_once: true
   when: __recover_quorum_plan.through | length > 0

@@ -50,5 +50,6 @@
   quorate.swarm.swarm_plan:
     operation: "{{ swarm_operation }}"
     phase: report
-    seen: "{{ swarm_seen + ['__swarm_joined', '__swarm_now', '__swarm_changed', '__swarm_end'] }}"
+    seen: "{{ swarm_seen + ['__swarm_joined', '__swarm_now', '__swarm_changed', '__swarm_end',
+                            '__swarm_replaced', '__swarm_released'] }}"
   run_once: true

@@ -99,7 +99,8 @@ class FakeApi:
         request = Request(method, url[len(start) :], dict(params or {}), copy.deepcopy(json), timeout, headers)
         self.requests.append(request)
         query = "&".join(f"{key}={value}" for key, value in request.params.items())
-        for key in (f"{request.path}?{query}" if query else request.path, request.path):
+        full = f"{request.path}?{query}" if query else request.path
+        for key in (full, full.partition("&filters=")[0], request.path):
             for name in (f"{method} {key}", key if method == "GET" else ""):
                 if name in self.answers:
                     return self._answer(self.answers[name], request)

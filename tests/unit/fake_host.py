@@ -111,6 +111,7 @@ def store_of(*, managers: int, leader: str, unlock_key: str) -> dict[str, Any]:
         "heartbeat": HEARTBEAT,
         "raft": dict(RAFT_OPTIONS),
         "labels": {},
+        "force_rotate": 0,
         "nodes": [*nodes, api_node("w1", address="192.0.2.101")],
         "services": [item("web", ServiceStatus={"RunningTasks": 1, "DesiredTasks": 1})],
         "networks": [item("backend", Scope="swarm"), item("bridge", Scope="local")],
@@ -174,6 +175,7 @@ def raft_contents(directory: Path, dummy: RaftKeys) -> RaftContents:
         root_ca_key=b"",
         unlock_keys=(node_keys.parse_unlock_key(store["unlock_key"]),) if store["unlock_key"] else (),
         fips=False,
+        force_rotate=store["force_rotate"],
     )
     objects = [StoreObject("clusters", _subject_of(directory, NameOID.ORGANIZATION_NAME), "default", 1, {}, cluster)]
     members: list[RaftMember] = []
@@ -530,6 +532,7 @@ class FakeHost:
                 "Labels": self.store["labels"],
                 "EncryptionConfig": {"AutoLockManagers": bool(self.store["unlock_key"])},
                 "Dispatcher": {"HeartbeatPeriod": self.store["heartbeat"]},
+                "CAConfig": {"ForceRotate": self.store["force_rotate"]},
                 "Raft": self.store["raft"],
             },
             "TLSInfo": {"TrustRoot": (self.state.path / "certificates/swarm-root-ca.crt").read_text()},
@@ -612,6 +615,7 @@ class FakeHost:
                     node["Status"]["State"] = "unknown"
             if not autolock:
                 store["unlock_key"] = ""
+            store["force_rotate"] = request.body["Spec"].get("CAConfig", {}).get("ForceRotate", 0)
             self.on_force(store)
 
         self.change(force)

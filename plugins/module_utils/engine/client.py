@@ -17,6 +17,7 @@ import time
 import typing as t
 
 from ..errors import (
+    EngineError,
     MissingLibrary,
     OutOfSequence,
     PermissionDenied,
@@ -45,6 +46,9 @@ PATIENT = 25.0
 #: Forced new cluster and Time limits).
 LONG = 120.0
 
+#: What the SDK raises when it does not fit the installed requests or urllib3 (docker/docker-py issue 3113).
+_INCOMPATIBLE = (TypeError, AttributeError, ImportError)
+
 _CHUNK = 64 << 10
 _DATA = b'"Data":"'
 
@@ -70,6 +74,23 @@ def without_data(chunks: t.Iterable[bytes]) -> bytes:
 def as_list(chunks: t.Iterable[bytes]) -> bytes:
     """Make a list of a stream of JSON objects, one a line."""
     return b"[" + b",".join(b"".join(chunks).splitlines()) + b"]"
+
+
+def _causes(error: BaseException) -> t.Iterator[BaseException]:
+    """An error and, where the SDK has only wrapped it, the original."""
+    yield error
+    original = error.__cause__ or error.__context__
+    if original is not None and isinstance(error, docker.errors.DockerException):
+        yield from _causes(original)
+
+
+def _is_socket_error(error: Exception) -> bool:
+    """Whether a connection failed or broke. Every error of requests is an OSError, even an unsupported URL."""
+    broken = (requests.exceptions.ConnectionError, requests.exceptions.ChunkedEncodingError)
+    return any(
+        isinstance(cause, broken if isinstance(cause, requests.exceptions.RequestException) else OSError)
+        for cause in _causes(error)
+    )
 
 
 class Engine:
@@ -145,8 +166,21 @@ class Engine:
                 f"the engine at {self.base_url} did not answer in time",
                 "An election may be running, or an unlock request hangs: wait half a minute and run again",
             )
+        if not _is_socket_error(error):
+            return self._client_error(attempted, error)
         remedy = "Start it (systemctl start docker) or correct docker_host"
         return Unreachable(attempted, f"no engine answers at {self.base_url} ({text})", remedy)
+
+    def _client_error(self, attempted: str, error: Exception) -> SwarmError:
+        """Explain a failure that says nothing about whether the engine runs."""
+        if "http+docker" in str(error) or any(isinstance(cause, _INCOMPATIBLE) for cause in _causes(error)):
+            return MissingLibrary(
+                attempted,
+                f"the Docker SDK for Python cannot use {self.base_url} with the installed requests and urllib3 ({error})",
+                "Upgrade the package python3-docker, or run: pip install 'docker>=7.1'",
+            )
+        cause = f"the Docker SDK for Python cannot use {self.base_url} ({error})"
+        return EngineError(attempted, cause, "Check docker_host, api_version and the TLS options")
 
     def call(
         self,
@@ -179,7 +213,7 @@ class Engine:
                 method, url, params=params, json=body, headers=headers, timeout=timeout, stream=True
             ) as answer:
                 content = keep(answer.iter_content(_CHUNK)) if answer.status_code < 400 else answer.content
-        except (requests.exceptions.RequestException, OSError) as error:
+        except (requests.exceptions.RequestException, OSError, *_INCOMPATIBLE) as error:
             self.close()
             raise self._connection_error(attempted, error) from error
         if answer.status_code >= 400:
@@ -235,7 +269,9 @@ class Engine:
         return Cluster.from_api(self.swarm())
 
     def services(self) -> list[Json]:
-        return self._read("/services", "the services", params={"status": "true"})
+        """All services. Plugin services, which the engine lists only on request, have no C(ContainerSpec)."""
+        params = {"status": "true", "filters": json.dumps({"runtime": ["container", "plugin"]})}
+        return self._read("/services", "the services", params=params)
 
     def service(self, service_id: str) -> Json:
         """GET /services/ID. It has no ServiceStatus; the list has."""
@@ -264,7 +300,16 @@ class Engine:
         return self._read("/events", "the events of containers", params=params, keep=as_list)
 
     def networks(self) -> list[Json]:
-        return self._read("/networks", "the networks")
+        """The networks of the swarm and of this host. Only on a manager with a leader.
+
+        When the swarm does not answer, GET /networks hides the error and lists only the networks that exist on this host
+        (moby router/network/network_routes.go). So they are listed before and after a call that does report such errors.
+        An election that ends or begins in between shortens only one of the lists.
+        """
+        listed = self._read("/networks", "the networks")
+        self._read("/nodes", "the networks of the swarm", params={"filters": json.dumps({"role": ["manager"]})})
+        again = self._read("/networks", "the networks")
+        return max(again, listed, key=lambda networks: sum(each.get("Scope") == "swarm" for each in networks))
 
     def swarm_network(self, name: str) -> str:
         """The ID of a network of the swarm, also of those that every swarm has and no list shows."""
@@ -301,21 +346,23 @@ class Engine:
         """
         self.call("POST", "/swarm/unlock", attempted="unlock this manager", body={"UnlockKey": key}, timeout=timeout)
 
-    def init(self, addresses: Json, *, autolock: bool = False, attempted: str = "create a swarm") -> None:
+    def init(self, addresses: Json, *, autolock: bool = False) -> None:
         """POST /swarm/init, with C(AdvertiseAddr), C(ListenAddr) and C(DataPathAddr)."""
         body = {**addresses, "Spec": {"EncryptionConfig": {"AutoLockManagers": autolock}}}
-        self.call("POST", "/swarm/init", attempted=attempted, body=body, timeout=LONG)
+        self.call("POST", "/swarm/init", attempted="create a swarm", body=body, timeout=LONG)
 
-    def force_new_cluster(self, addresses: Json, *, autolock: bool) -> None:
+    def force_new_cluster(self, addresses: Json, *, autolock: bool, force_rotate: int) -> None:
         """POST /swarm/init with ForceNewCluster.
 
-        Everything of the spec is kept but autolock, which follows the request (docs/how_swarm_behaves.md, Forced new
-        cluster). It never says no, so the caller has checked the state directory before and compares the inventory
-        after. The addresses are those of docker-state.json: an engine on a host with several addresses would not guess
-        them, and writes what it is given to its state.
+        The engine keeps the swarm's spec, except for autolock and the CA rotation counter, which it takes from the request
+        (moby daemon/cluster/convert/swarm.go). Any counter but the stored one starts a root CA rotation.
+
+        The engine never refuses, so the caller checks the state directory before and compares the inventory after. The
+        addresses are those of docker-state.json: an engine on a host with several addresses would not guess them.
         """
-        attempted = "force a new cluster on this manager"
-        self.init({**addresses, "ForceNewCluster": True}, autolock=autolock, attempted=attempted)
+        spec = {"EncryptionConfig": {"AutoLockManagers": autolock}, "CAConfig": {"ForceRotate": force_rotate}}
+        body = {**addresses, "ForceNewCluster": True, "Spec": spec}
+        self.call("POST", "/swarm/init", attempted="force a new cluster on this manager", body=body, timeout=LONG)
 
     def join(self, addresses: Json, *, token: str, remote_addresses: t.Sequence[str]) -> None:
         """POST /swarm/join. The engine answers after 20 s at the latest, and goes on joining."""

@@ -133,7 +133,8 @@ class LoneManager:
                     "AdvertiseAddr": state.get("AdvertiseAddr") or facts.address or "",
                     "DataPathAddr": state.get("DataPathAddr") or "",
                 }
-                self.engine.force_new_cluster(addresses, autolock=bool(facts.autolock))
+                counter = t.cast(RaftContents, facts.contents).cluster.force_rotate
+                self.engine.force_new_cluster(addresses, autolock=bool(facts.autolock), force_rotate=counter)
         with self.steps.step("wait for the leader"):
             self.wait_until_leading(facts.node_id)
         with self.steps.step("compare"):
@@ -162,7 +163,12 @@ class LoneManager:
         cluster, inventory = self.engine.cluster(), self.engine.inventory()
         manager = next((node for node in self.engine.nodes() if node.id == facts.node_id), None)
         address = host_of(manager.manager.address) if manager and manager.manager else ""
-        problems, difference = losses(inventory_of_store(t.cast(RaftContents, facts.contents)), inventory)
+        stored = t.cast(RaftContents, facts.contents)
+        problems, difference = losses(inventory_of_store(stored), inventory)
+        # A rotation keeps the old root CA until every node has followed, so only the counter shows that one has begun.
+        counter = (self.engine.swarm()["Spec"].get("CAConfig") or {}).get("ForceRotate", 0)
+        if counter != stored.cluster.force_rotate:
+            problems.append("the engine has started a root CA rotation")
         for what, expected, seen in (
             ("cluster ID", facts.cluster_id, cluster.id),
             ("root CA digest", facts.root_ca_sha256, certificates.digest(cluster.root_ca.encode())),

@@ -123,6 +123,11 @@ TRANSPORT_ERRORS = [
     ),
     (requests.exceptions.ConnectTimeout("Connection to m1 timed out. (connect timeout=5.0)"), Unreachable),
     (OSError("Broken pipe"), Unreachable),
+    (requests.exceptions.ChunkedEncodingError("Connection broken: IncompleteRead(0 bytes read)"), Unreachable),
+    # docker 6.1.3 with requests 2.32, and docker 5.0.3 with urllib3 2
+    (requests.exceptions.InvalidURL("Not supported URL scheme http+docker"), MissingLibrary),
+    (TypeError("request() got an unexpected keyword argument 'chunked'"), MissingLibrary),
+    (requests.exceptions.HTTPError("403 Client Error: Forbidden"), EngineError),
 ]
 
 
@@ -147,6 +152,13 @@ def test_transport_errors_of_the_version_negotiation_are_told_apart(
     with pytest.raises(SwarmError) as caught:
         Engine().info()
     assert caught.value.__class__ is kind
+
+
+@pytest.mark.parametrize("version", ["auto", "1.41"])
+def test_the_real_sdk_finds_no_engine_at_a_missing_socket(tmp_path, monkeypatch, version) -> None:
+    monkeypatch.chdir(tmp_path)
+    with pytest.raises(Unreachable, match="No such file"):
+        Engine("unix:///proc/self/cwd/missing.sock", api_version=version).info()
 
 
 def test_a_certificate_that_is_refused_is_no_engine_that_is_down(api: FakeApi) -> None:
@@ -208,7 +220,14 @@ def test_an_error_answer_is_named(api: FakeApi, answer: list[Any], kind: type) -
         (lambda e: e.version(), "GET", "/version", {}, None, QUICK),
         (lambda e: e.info(timeout=3), "GET", "/info", {}, None, 3),
         (lambda e: e.nodes(), "GET", "/nodes", {}, None, PATIENT),
-        (lambda e: e.services(), "GET", "/services", {"status": "true"}, None, PATIENT),
+        (
+            lambda e: e.services(),
+            "GET",
+            "/services",
+            {"status": "true", "filters": '{"runtime": ["container", "plugin"]}'},
+            None,
+            PATIENT,
+        ),
         (lambda e: e.leave(), "POST", "/swarm/leave", {"force": "false"}, None, 60),
         (lambda e: e.leave(force=True), "POST", "/swarm/leave", {"force": "true"}, None, 60),
         (lambda e: e.remove_node("n1"), "DELETE", "/nodes/n1", {"force": "false"}, None, PATIENT),
@@ -261,14 +280,16 @@ def test_the_registry_login_of_a_service_is_in_the_head_of_its_request(api: Fake
     assert [request.headers for request in api.requests] == [{"X-Registry-Auth": "e30="}, None]
 
 
-def test_force_new_cluster_says_what_shall_become_of_autolock(api: FakeApi) -> None:
+def test_force_new_cluster_sends_the_settings_that_the_engine_would_reset(api: FakeApi) -> None:
     api.answers["POST /swarm/init"] = [200, '"the-node"']
-    Engine().force_new_cluster({"ListenAddr": "0.0.0.0:2377", "AdvertiseAddr": "10.0.0.1:2377"}, autolock=True)
+    Engine().force_new_cluster(
+        {"ListenAddr": "0.0.0.0:2377", "AdvertiseAddr": "10.0.0.1:2377"}, autolock=True, force_rotate=3
+    )
     assert api.requests[0].body == {
         "ForceNewCluster": True,
         "ListenAddr": "0.0.0.0:2377",
         "AdvertiseAddr": "10.0.0.1:2377",
-        "Spec": {"EncryptionConfig": {"AutoLockManagers": True}},
+        "Spec": {"EncryptionConfig": {"AutoLockManagers": True}, "CAConfig": {"ForceRotate": 3}},
     }
 
 
@@ -324,6 +345,22 @@ def test_configs_are_read_without_their_data(api: FakeApi) -> None:
     spec = {"Name": "settings", "Data": "Q" * 1_000_000}
     api.answers["/configs"] = lambda dummy: [200, json.dumps([{"ID": "c1", "Spec": spec}], separators=(",", ":"))]
     assert Engine().configs() == [{"ID": "c1", "Spec": {"Name": "settings", "Data": ""}}]
+
+
+ON_THIS_HOST = [{"Name": "bridge", "Scope": "local"}, {"Name": "ingress", "Scope": "swarm"}]
+ALL_NETWORKS = [*ON_THIS_HOST, {"Name": "backend", "Scope": "swarm"}]
+
+
+def test_networks_are_not_listed_without_a_leader(api: FakeApi) -> None:
+    api.answers = {"/networks": [200, ON_THIS_HOST], "/nodes": [500, {"message": NO_LEADER}]}
+    with pytest.raises(QuorumLost, match="read the networks"):
+        Engine().networks()
+
+
+@pytest.mark.parametrize("lists", [(ON_THIS_HOST, ALL_NETWORKS), (ALL_NETWORKS, ON_THIS_HOST)])
+def test_an_election_that_ends_or_begins_hides_no_network(api: FakeApi, lists) -> None:
+    api.answers = {"/networks": in_turn(*([200, each] for each in lists)), "/nodes": [200, []]}
+    assert Engine().networks() == ALL_NETWORKS
 
 
 def test_unlock_key(api: FakeApi) -> None:

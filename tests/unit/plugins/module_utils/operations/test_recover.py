@@ -622,6 +622,16 @@ def no_service(world: World) -> None:
     world.host.on_force = lambda store: store["services"].clear()
 
 
+def rotating(world: World) -> None:
+    world.host.on_force = lambda store: store.update(force_rotate=7)
+
+
+def test_a_root_ca_that_was_rotated_before_is_not_rotated_again(world: World) -> None:
+    world.host.change(lambda store: store.update(force_rotate=2))
+    world.make()
+    assert (world.effects, world.host.store["force_rotate"]) == (UP, 2)
+
+
 def no_copy(world: World) -> None:
     def fail() -> None:
         raise OSError(28, "No space left on device")
@@ -633,6 +643,7 @@ def no_copy(world: World) -> None:
     ("break_it", "effects", "cause"),
     [
         (no_copy, ["arm", "stop", "copy"], "No space left on device"),
+        (rotating, [*STOPPED, *OUTSIDE, "force new cluster"], "started a root CA rotation"),
         (no_force, [*STOPPED, *OUTSIDE, "force new cluster"], "manager stopped"),
         (no_service, [*STOPPED, *OUTSIDE, "force new cluster"], "1 services are missing: web"),
         (moved, [*STOPPED, *OUTSIDE, "force new cluster"], "which is not an address of this host"),

@@ -35,7 +35,11 @@ def wake(play: Play) -> Plan:
     running = members(infos, swarm.cluster_id, answer.facts["start"])
     if swarm.host:
         away = [node.id for node in swarm.view.nodes if node.role == "manager" and not node.is_reachable]
-        awaited = [infos[host].node_id for host in running if infos[host].node_id in away]
+        awaited = [
+            infos[host].node_id
+            for host in running
+            if infos[host].node_id in away and _can_reconnect(infos[host], swarm)
+        ]
         if awaited:
             answer.lines.append(f"managers that come back by themselves get {WAY_BACK} s to do so")
             answer.facts.update(ask=[swarm.host], awaited=awaited, seconds=WAY_BACK)
@@ -74,12 +78,27 @@ def rouse(infos: Answers, swarm: fleet.Swarm) -> Plan:
 
 
 def members(infos: Answers, cluster_id: str, started: t.Container[str] = ()) -> list[str]:
-    """The hosts that run as managers of a swarm, or are about to, because they are started."""
+    """The hosts that run as managers of a swarm, or are about to, because they are started.
+
+    A worker that finds no manager is C(pending) or in C(error), like a manager. Its certificate tells them apart.
+    """
     return [
         host
         for host, info in infos.items()
-        if info.cluster_id == cluster_id != "" and (info.state not in APART or host in started)
+        if info.cluster_id == cluster_id != "" and (info.state not in APART or host in started) and not _is_worker(info)
     ]
+
+
+def _is_worker(info: Answer) -> bool:
+    """Whether a host has the certificate of a worker, and its engine does not claim to be a manager."""
+    return info.disk.get("role") == "worker" and info.state not in ("manager", "quorum_lost")
+
+
+def _can_reconnect(info: Answer, swarm: fleet.Swarm) -> bool:
+    """Whether a host can come back without joining again: not if it trusts another root CA than the swarm has."""
+    cluster = swarm.view["cluster"] or {}
+    trusted, current = info.disk.get("root_ca_sha256"), cluster.get("root_ca_sha256")
+    return not trusted or not current or trusted == current or bool(cluster.get("root_rotation_in_progress"))
 
 
 def _members_of_quorum(infos: Answers, swarm: fleet.Swarm) -> set[str]:
@@ -104,15 +123,27 @@ def managers(play: Play) -> Plan:
     if answer.facts["kept_out"]:
         gone = []  # one that joins later gets the labels of its entry
     answer.lines += [f"{node.name} is no longer a manager, and its entry is removed" for node in gone]
-    known = {info.node_id for info in play.latest("swarm_workers_group").values()}
-    away = [node for node in swarm.view.nodes if node.state != "ready"]
-    workers, managers = [node.id for node in away if node.id in known], [node.id for node in away if node.is_reachable]
-    answer.facts.update(
-        through=swarm.through,
-        gone=fleet.named(gone),
-        awaited=[*workers, *managers],
-        patience=play.options["swarm_wait_timeout"] or (WORKERS if workers else _REGISTERED),
-    )
+    answer.facts.update(through=swarm.through, gone=fleet.named(gone))
+    return answer
+
+
+def wait(play: Play) -> Plan:
+    """Choose the nodes that get time to reconnect by themselves: C(awaited), for up to C(patience) seconds."""
+    swarm = _swarm(play, play.everybody())
+    away = {node.id: node for node in swarm.view.nodes if node.state != "ready"}
+    answer, workers = Plan(), []
+    for host, info in play.latest("swarm_workers_group").items():
+        if info.node_id not in away:
+            continue
+        if _can_reconnect(info, swarm):
+            workers.append(away[info.node_id])
+        else:
+            answer.lines.append(f"Will not wait for {host}: it trusts another root CA, and has to join again")
+    awaited = [*workers, *(node for node in away.values() if node.is_reachable)]
+    patience = play.options["swarm_wait_timeout"] or (WORKERS if workers else _REGISTERED)
+    if awaited:
+        answer.lines.append(f"Will wait up to {patience} s for {', '.join(node.name for node in awaited)} to reconnect")
+    answer.facts.update(awaited=[node.id for node in awaited], patience=patience)
     return answer
 
 
@@ -130,7 +161,7 @@ def workers(play: Play) -> Plan:
     leader = next((node.id for node in back if node.manager and node.manager.leader), "")
     managers = play.latest("swarm_managers_group").items()
     others = [host for host, info in managers if info.state == "manager" and info.node_id != leader]
-    answer.facts.update(leader="", steps_down_on="")
+    answer.facts.update(leader="", steps_down_on="", wait_began=play.result("wait").get("decided_at"))
     if stuck and others:
         answer.lines.append(f"{', '.join(stuck)}: the leader takes it for down though it reaches it, and steps down")
         answer.facts.update(leader=leader, steps_down_on=others[0])
@@ -167,6 +198,17 @@ def _joining(play: Play, role: str, through: Info, nodes: t.Sequence[Node]) -> P
             f"{host} gets the labels and the availability that it had" if is_settled else f"{host}: {found}, and joins"
         )
     return answer
+
+
+def timeline(play: Play) -> list[tuple[str, float]]:
+    """The phases that have run, each with the controller's time at which it began."""
+    phases = [
+        ("start and unlock nodes", play.result("wake").get("decided_at")),
+        ("join managers", play.result("managers").get("decided_at")),
+        ("wait for nodes to reconnect", play.result("workers").get("wait_began")),
+        ("join workers", play.result("workers").get("decided_at")),
+    ]
+    return [(name, began) for name, began in phases if began is not None]
 
 
 def report(play: Play, *, before: Info | None = None, lost: t.Iterable[str] = ()) -> Plan:

@@ -23,21 +23,29 @@
     swarm_through: "{{ __swarm_managers.through }}"
   when: inventory_hostname in __swarm_managers.joining
 
-- name: "Give nodes time to come back by themselves, seconds at most: {{ __swarm_managers.patience }}"
+- name: Decide which nodes can reconnect by themselves
+  quorate.swarm.swarm_plan:
+    operation: bring_nodes_back
+    phase: wait
+    seen: [__swarm_info, __swarm_later]
+  register: __swarm_wait
+  run_once: true
+
+- name: Wait for nodes to reconnect
   quorate.swarm.swarm_info:
     gather: [nodes]
-    settle_timeout: "{{ __swarm_managers.patience }}"
-    await_nodes: "{{ __swarm_managers.awaited }}"
+    settle_timeout: "{{ __swarm_wait.patience }}"
+    await_nodes: "{{ __swarm_wait.awaited }}"
   register: __swarm_back
   when:
     - inventory_hostname == __swarm_managers.through.host
-    - __swarm_managers.awaited | length > 0
+    - __swarm_wait.awaited | length > 0
 
 - name: Decide which workers join
   quorate.swarm.swarm_plan:
     operation: bring_nodes_back
     phase: workers
-    seen: [__swarm_info, __swarm_later, __swarm_managers, __swarm_back]
+    seen: [__swarm_info, __swarm_later, __swarm_managers, __swarm_wait, __swarm_back]
   register: __swarm_workers
   run_once: true
 

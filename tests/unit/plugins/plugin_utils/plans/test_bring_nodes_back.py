@@ -42,9 +42,10 @@ def test_managers_that_are_missing_join_in_the_order_of_the_inventory() -> None:
     fresh = info("m2", "inactive", node={"hostname": "m2", "id": "", "address": ""})
     infos = {"m3": info("m3", "pending"), "m1": leader(ALONE), "m2": fresh, "m4": info("m4", "inactive")}
     assert joining(infos) == {"m3": (True, ["id-m3"]), "m2": (False, ["id-m2"]), "m4": (False, [])}
-    found = module.managers(play(infos, swarm_wait_timeout=7)).facts
+    found = module.managers(play(infos)).facts
     assert found["through"] == {"host": "m1", "cluster_id": "blue", "address": f"{address_of('m1')}:2377"}
-    assert (found["gone"], found["patience"]) == ([], 7)
+    assert found["gone"] == []
+    assert module.wait(play(infos, swarm_wait_timeout=7)).facts["patience"] == 7
 
 
 @pytest.mark.parametrize(
@@ -97,7 +98,7 @@ def test_workers_that_come_back_are_waited_for_and_the_others_join() -> None:
     workers = {name: info(name, "worker") for name in ("w1", "w2", "w3", "w4")}
     infos = {"m1": leader(away), **workers, "w5": info("w5", "inactive"), "w6": UNREACHABLE}
     managers = module.managers(play(infos))
-    assert managers.facts["awaited"] == ["id-w1", "id-w2"]
+    assert module.wait(play(infos)).facts["awaited"] == ["id-w1", "id-w2"]
     back = [{**entry, "state": "ready"} if entry["id"] == "id-w1" else entry for entry in away]
     said = {"managers": {"m1": {"steps": {}, **managers.facts}}, "back": {"m1": {"nodes": back}}}
     found = module.workers(play(infos, said)).facts["joining"]
@@ -123,7 +124,8 @@ def test_a_leader_that_takes_a_reachable_manager_for_down_steps_down() -> None:
     nodes = [node("m1"), node("m2", state="down"), node("m3")]
     infos = {"m1": leader(nodes), "m2": info("m2", nodes=nodes), "m3": info("m3", nodes=nodes)}
     managers = module.managers(play(infos))
-    assert (managers.facts["awaited"], managers.facts["patience"]) == (["id-m2"], 20)
+    waiting = module.wait(play(infos)).facts
+    assert (waiting["awaited"], waiting["patience"]) == (["id-m2"], 20)
     said = {"managers": {"m1": {"steps": {}, **managers.facts}}, "back": {"m1": {"nodes": nodes}}}
     found = module.workers(play(infos, said)).facts
     assert (found["leader"], found["steps_down_on"]) == ("id-m1", "m2")
@@ -156,6 +158,46 @@ def test_survivors_that_were_left_out_get_time_to_come_back() -> None:
     infos = {"m1": leader(ALONE), "m2": info("m2", "locked", **disk("m2")), "m3": info("m3", "pending", **disk("m3"))}
     found = module.wake(play(infos)).facts
     assert (found["start"], found["unlock"], found["awaited"]) == ({}, ["m2"], ["id-m2", "id-m3"])
+
+
+@pytest.mark.parametrize("state", ["pending", "error", "unsettled"])
+def test_a_worker_that_finds_no_manager_is_not_taken_for_one(state: str) -> None:
+    infos = {
+        "w1": info("w1", state, **disk("w1", "worker")),
+        "w2": info("w2", state, **disk("w2")),
+        "w3": info("w3", state),
+    }
+    assert module.members(play(infos).infos, "blue") == ["w2", "w3"]
+
+
+def test_nobody_waits_for_dead_managers_or_for_nodes_that_trust_another_root_ca() -> None:
+    nodes = [*ALONE[:3], *(node(name, role="worker", state="unknown") for name in ("w1", "w2"))]
+    infos = {
+        "m1": leader(nodes, cluster={"id": "blue", "root_ca_sha256": "archived"}),
+        "m2": info("m2", "pending", **disk("m2", root_ca_sha256="newer")),
+        "m3": UNREACHABLE,
+        "w1": info("w1", "worker", **disk("w1", "worker", root_ca_sha256="newer")),
+        "w2": info("w2", "worker", **disk("w2", "worker", root_ca_sha256="archived")),
+    }
+    assert module.wake(play(infos)).facts["awaited"] == []
+    waiting = module.wait(play(infos))
+    assert waiting.facts["awaited"] == ["id-w2"]
+    assert waiting.lines == [
+        "Will not wait for w1: it trusts another root CA, and has to join again",
+        "Will wait up to 90 s for w2 (id-w2) to reconnect",
+    ]
+
+
+def test_the_timeline_has_the_wait_as_a_phase_of_its_own() -> None:
+    infos, said = {"m1": leader([node("m1")])}, {"back": {}}
+    for now, phase in ((100, "wake"), (102, "managers"), (110, "wait"), (135, "workers")):
+        said[phase] = {"m1": {**getattr(module, phase)(play(infos, said)).facts, "decided_at": now}}
+    assert module.timeline(play(infos, said)) == [
+        ("start and unlock nodes", 100),
+        ("join managers", 102),
+        ("wait for nodes to reconnect", 110),
+        ("join workers", 135),
+    ]
 
 
 def test_a_second_manager_on_its_way_in_is_waited_for() -> None:

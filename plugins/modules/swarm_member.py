@@ -51,9 +51,11 @@ options:
     type: str
     default: ""
   listen_address:
-    description: The address and port to listen at as a manager.
+    description:
+      - The address or interface to listen on, with an optional port.
+      - By default V(0.0.0.0:2377), or with O(rejoin) that of the previous node.
     type: str
-    default: 0.0.0.0:2377
+    default: ""
   data_path_address:
     description: The address or interface for the traffic of overlay networks, when it is another one.
     type: str
@@ -86,8 +88,19 @@ options:
       - With O(state=manager) and O(state=worker), leave the swarm first, whatever the state of this host is, and join it anew. For a
         host that the managers have given up, or that does not find them any more.
       - A host that is a reachable manager of O(cluster_id) stays as it is. Demote it first with M(quorate.swarm.swarm_node).
+      - The new node keeps the advertised address and port, the listen address and the data path address of the previous one,
+        unless they are given. Standalone containers are reconnected to their overlay networks.
+      - Both are recorded in C(quorate-swarm-rejoin.json) beside the state directory until the rejoin is finished, so a later run
+        with the same O(cluster_id) continues an interrupted one.
     type: bool
     default: false
+  finish_rejoin:
+    description:
+      - Reconnect the standalone containers after a rejoin, and remove its record.
+      - The previous node holds the IP addresses of these containers until it is removed. So set this to V(false), replace that node
+        with M(quorate.swarm.swarm_node), and run this module again without O(rejoin).
+    type: bool
+    default: true
 seealso:
   - module: quorate.swarm.swarm_node
   - module: quorate.swarm.swarm_info
@@ -132,6 +145,7 @@ cluster_id:
   returned: success
   type: str
 address: {description: The address of this host as it is known to the swarm., returned: success, type: str}
+rejoin_unfinished: {description: Whether a rejoin still needs a run with O(finish_rejoin=true)., returned: success, type: bool}
 quarantine:
   description: Where the state of an engine that did not answer was put aside, or null.
   returned: success
@@ -149,13 +163,14 @@ ARGUMENTS: dict[str, t.Any] = {
     "join_token": {"type": "str", "no_log": True},
     "remote_addresses": {"type": "list", "elements": "str", "default": []},
     "advertise_address": {"type": "str", "default": ""},
-    "listen_address": {"type": "str", "default": "0.0.0.0:2377"},
+    "listen_address": {"type": "str", "default": ""},
     "data_path_address": {"type": "str", "default": ""},
     "cluster_id": {"type": "str"},
     "init": {"type": "bool", "default": False},
     "autolock": {"type": "bool", "default": False},
     "force": {"type": "bool", "default": False},
     "rejoin": {"type": "bool", "default": False},
+    "finish_rejoin": {"type": "bool", "default": True},
 }
 
 

@@ -23,9 +23,11 @@ from ..errors import (
 )
 from ..host import fence
 from ..module import Host
-from ..state import certificates
+from ..state import certificates, rejoin_record
 from ..state.layout import NODE_CERTIFICATE
+from ..state.network_settings import NetworkSettings
 from ..wait import wait_for, watch
+from . import rejoin
 from .membership import membership
 
 Json = t.Dict[str, t.Any]
@@ -52,9 +54,17 @@ def become(host: Host) -> Json:
     quarantine: Path | None = None
     is_meant = before["cluster_id"] in (None, cluster_id)
     rejoins = params["rejoin"] and found.state != "inactive" and not _is_member(found) and is_meant
+    record = rejoin.unfinished(host)
     if rejoins:
+        record = record or rejoin.record_of_node(host, before["node_id"] or "")
+    will_enter = wanted != "absent" and (rejoins or found.state == "inactive")
+    network = rejoin.network_settings(host, record if will_enter else None)
+    if rejoins and record:
         _require_way_back(host)
-        quarantine = None if host.check else leave(host, found, force=True)
+        if not host.check:
+            record = rejoin.save(host, record, with_containers=found.state != "daemon_down")
+            quarantine = leave(host, found, force=True)
+            record = rejoin.save(host, record, with_containers=found.state == "daemon_down")
         found = Survey("inactive")
     step = member_step(
         found,
@@ -71,7 +81,7 @@ def become(host: Host) -> Json:
     elif step == "leave":
         quarantine, after = leave(host, found, force=params["force"]), _NOWHERE
     elif step != "none":
-        after = _facts(enter(host, creates=step == "init"), directory)
+        after = _facts(enter(host, network, creates=step == "init"), directory)
         if cluster_id and after["cluster_id"] not in (None, cluster_id):
             raise Refused(
                 f"join swarm {cluster_id}",
@@ -79,9 +89,16 @@ def become(host: Host) -> Json:
                 "Let it leave (state absent), and correct the token and the addresses",
                 cluster_id=after["cluster_id"],
             )
+    finishes = record is not None and params["finish_rejoin"]
+    if record and finishes and not host.check:
+        if wanted == "absent":
+            rejoin_record.discard(directory)
+        else:
+            rejoin.finish(host, record)
     return {
-        "changed": step != "none",
+        "changed": step != "none" or finishes,
         **after,
+        "rejoin_unfinished": record is not None and not finishes,
         "previous_node_id": before["node_id"],
         "quarantine": str(quarantine) if quarantine else None,
         "diff": {"before": before, "after": after},
@@ -236,7 +253,7 @@ def _exit(attempted: str, found: Survey, *, has_state: bool, force: bool) -> str
 # -- in and out ----------------------------------------------------------------------------------------------------
 
 
-def enter(host: Host, *, creates: bool) -> Survey:
+def enter(host: Host, network: NetworkSettings, *, creates: bool) -> Survey:
     """Create a swarm, or join one, and wait until this side is ready.
 
     An engine that joins answers after 20 s at the latest and may go on in the background, so its state counts, not its
@@ -249,11 +266,7 @@ def enter(host: Host, *, creates: bool) -> Survey:
         TimedOut: This host has not become what it should, or is still trying.
     """
     params, engine = host.params, host.engine
-    addresses = {
-        "AdvertiseAddr": params["advertise_address"],
-        "ListenAddr": params["listen_address"],
-        "DataPathAddr": params["data_path_address"],
-    }
+    addresses = network.as_request()
     if creates:
         engine.init(addresses, autolock=params["autolock"])
         return _wait_until_member(host)

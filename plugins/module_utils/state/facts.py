@@ -22,6 +22,7 @@ from ..raft import store as raft_store
 from . import certificates, node_keys
 from .inventory import inventory_of_store, position_facts
 from .layout import DOCKER_STATE, KNOWN_MANAGERS, NODE_CERTIFICATE, NODE_KEY, RAFT, REQUIRED, ROOT_CA
+from .network_settings import NetworkSettings
 
 Found = t.TypeVar("Found")
 
@@ -88,6 +89,10 @@ class StateFacts:
         not arrived at it.
         """
         return self.contents.cluster.autolock if self.contents else self.sealed
+
+    @property
+    def network(self) -> NetworkSettings:
+        return NetworkSettings.from_docker_state(self.docker_state)
 
     @property
     def address(self) -> str | None:
@@ -298,6 +303,12 @@ def read_cluster_id(directory: Path) -> str | None:
         return certificates.describe((directory / NODE_CERTIFICATE).read_bytes()).cluster_id
     except (SwarmError, OSError):
         return None
+
+
+def read_network_settings(directory: Path) -> NetworkSettings | None:
+    """The network settings in a state directory; None when docker-state.json is missing or damaged."""
+    state = _Reader(directory).file(DOCKER_STATE, _parse_docker_state)
+    return None if state is None else NetworkSettings.from_docker_state(state)
 
 
 def manifest_of(facts: StateFacts, *, unlock_key: bytes | None) -> dict[str, t.Any]:

@@ -22,6 +22,8 @@
     join_token: "{{ __swarm_token.stdout | default('') }}"
     remote_addresses: ["{{ swarm_through.address }}"]
     advertise_address: "{{ swarm_joining[inventory_hostname].address }}"
+    listen_address: "{{ swarm_listen_address | default('', true) }}"
+    data_path_address: "{{ swarm_data_path_address | default('', true) }}"
     rejoin: "{{ swarm_joining[inventory_hostname].rejoin }}"
   register: __swarm_joined
   throttle: "{{ 1 if swarm_role == 'manager' else 0 }}"

@@ -12,7 +12,9 @@ import pytest
 import requests.exceptions
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorate.swarm.plugins.module_utils import module
 from ansible_collections.quorate.swarm.plugins.module_utils.host import daemon
+from ansible_collections.quorate.swarm.plugins.module_utils.host.addresses import HostAddress
 from ansible_collections.quorate.swarm.plugins.module_utils.operations import member
 from ansible_collections.quorate.swarm.plugins.module_utils.state.certificates import Certificate
 from ansible_collections.quorate.swarm.plugins.modules import swarm_member
@@ -47,6 +49,7 @@ class Host:
             {
                 "/info": lambda dummy: [200, {**self.info, "DockerRootDir": str(directory.parent)}],
                 "/nodes": lambda dummy: [200, self.nodes],
+                "/containers/json": [200, []],
                 "POST /swarm/join": self._become(lambda body: MANAGER if "manager" in body["JoinToken"] else WORKER),
                 "POST /swarm/init": self._become(lambda dummy: MANAGER),
                 "POST /swarm/leave": self._become(lambda dummy: INACTIVE),
@@ -446,3 +449,77 @@ def test_the_state_of_a_stopped_engine_is_put_aside_before_it_joins(
     done = run_module(swarm_member.main, **options)
     assert (done["state"], host.done) == ("manager", ["/swarm/join"])
     assert (Path(done["quarantine"]) / "state.json").exists()
+
+
+# -- what a rejoin keeps -----------------------------------------------------------------------------------------
+
+SETTINGS = {"AdvertiseAddr": "10.0.0.3:2400", "ListenAddr": "10.0.0.3:2400", "DataPathAddr": "10.1.0.3"}
+AS_WORKER = {"state": "worker", "cluster_id": "the-cluster", **JOIN}
+
+
+@pytest.fixture
+def record(host, peers, monkeypatch):
+    """The path of the rejoin record, on a host with two addresses."""
+    addresses = [HostAddress(address, 24, "eth0", "permanent") for address in ("10.0.0.3", "10.1.0.3")]
+    monkeypatch.setattr(module, "host_addresses", lambda run: addresses)
+    return host.directory.parent / "quorate-swarm-rejoin.json"
+
+
+def joined_with(host):
+    body = [request.body for request in host.api.asked("POST") if request.path == "/swarm/join"][-1]
+    return {key: body[key] for key in SETTINGS}
+
+
+def test_network_settings_survive_a_run_that_ends_between_leaving_and_joining(run_module, host, record):
+    host.info, state = WORKER, host.directory / "docker-state.json"
+    state.write_text(json.dumps(SETTINGS))
+    assert run_module(swarm_member.main, check=True, rejoin=True, **AS_WORKER)["changed"]
+    assert not record.exists()
+    join, host.api.answers["POST /swarm/join"] = host.api.answers["POST /swarm/join"], DOWN
+    assert run_module(swarm_member.main, rejoin=True, **AS_WORKER)["failed"]
+    state.unlink()
+    host.api.answers["POST /swarm/join"] = join
+    assert run_module(swarm_member.main, **AS_WORKER)["state"] == "worker"
+    assert joined_with(host) == SETTINGS
+    assert not record.exists()
+
+
+def test_a_host_that_lost_its_data_path_address_does_not_leave(run_module, host, record):
+    host.info = WORKER
+    (host.directory / "docker-state.json").write_text(json.dumps({**SETTINGS, "DataPathAddr": "10.9.0.3"}))
+    assert "data path address 10.9.0.3" in run_module(swarm_member.main, rejoin=True, **AS_WORKER)["msg"]
+    assert host.done == []
+
+
+STORED = Path(__file__).parents[2] / "fixtures/rejoin-record-1.json"
+
+
+def test_a_stored_record_stays_until_its_containers_are_connected(run_module, host, record):
+    record.write_bytes(STORED.read_bytes())
+    host.api.answers.update(
+        {
+            "/containers/json": [200, [{"Id": "c1"}]],
+            "/containers/c1/json": [200, {"State": {"Running": True}, "NetworkSettings": {"Networks": {}}}],
+            "POST /networks/back/connect": [404, {"message": "network back not found"}],
+        }
+    )
+    assert run_module(swarm_member.main, finish_rejoin=False, **AS_WORKER)["rejoin_unfinished"]
+    assert joined_with(host) == SETTINGS
+    assert "connect container tool to network back" in run_module(swarm_member.main, **AS_WORKER)["msg"]
+    host.api.answers["POST /networks/back/connect"] = [200, None]
+    assert run_module(swarm_member.main, **AS_WORKER)["changed"]
+    assert host.api.asked("POST")[-1].body == {"Container": "c1", "EndpointConfig": {"Aliases": ["helper"]}}
+    assert not run_module(swarm_member.main, **AS_WORKER)["changed"]
+
+
+def test_the_record_of_another_swarm_is_not_used(run_module, host, record):
+    record.write_bytes(STORED.read_bytes())
+    run_module(swarm_member.main, **{**AS_WORKER, "cluster_id": "another"})
+    assert joined_with(host) == {"AdvertiseAddr": "", "ListenAddr": "0.0.0.0:2377", "DataPathAddr": ""}
+
+
+@pytest.mark.parametrize(("content", "words"), [("", "damaged"), ("[]", "damaged"), ('{"version": 2}', "Upgrade")])
+def test_an_unreadable_record_is_refused(run_module, host, record, content, words):
+    record.write_text(content)
+    assert words in run_module(swarm_member.main, **AS_WORKER)["msg"]
+    assert host.done == []

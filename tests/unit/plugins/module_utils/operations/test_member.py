@@ -25,6 +25,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import (
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.module import Host
 from ansible_collections.quorate.swarm.plugins.module_utils.operations import member as module
+from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settings import NetworkSettings
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import (
     NO_LEADER,
     Answer,
@@ -35,6 +36,7 @@ from ansible_collections.quorate.swarm.tests.unit.fake_engine import (
 )
 from ansible_collections.quorate.swarm.tests.unit.plugins.conftest import Clock
 
+NETWORK = NetworkSettings("eth0", "10.0.0.1:2377", "eth1")
 HANG = requests.exceptions.ReadTimeout("Read timed out.")
 DOWN = requests.exceptions.ConnectionError("FileNotFoundError(2, 'No such file or directory')")
 
@@ -158,8 +160,7 @@ TIMEOUT = [503, {"message": "Timeout was reached before node joined. The attempt
 
 def host(**options: Any) -> Host:
     """This host, as a module with these options works on it."""
-    addresses = {"advertise_address": "eth0", "listen_address": "10.0.0.1:2377", "data_path_address": "eth1"}
-    params = {"autolock": False, "wait_timeout": 60, **addresses, **options}
+    params = {"autolock": False, "wait_timeout": 60, **options}
     seen = Host(params, lambda argv: (0, "", ""), check=False, hide=print, warn=print)
     seen.engine = Engine()
     return seen
@@ -167,7 +168,7 @@ def host(**options: Any) -> Host:
 
 def join(role: str) -> Survey:
     seen = host(state=role, join_token="SWMTKN-1-secret", remote_addresses=["10.0.0.1:2377"])
-    return module.enter(seen, creates=False)
+    return module.enter(seen, NETWORK, creates=False)
 
 
 def states(api: FakeApi, *infos: Answer, joining: Answer) -> None:
@@ -261,7 +262,7 @@ def test_an_engine_that_goes_down_while_joining(api: FakeApi, clock: Clock) -> N
 
 def test_create(api: FakeApi, clock: Clock) -> None:
     api.answers.update({"/info": in_turn(MANAGER), "/nodes": [200, managers(3)], "POST /swarm/init": [200, '"id-m3"']})
-    assert module.enter(host(state="manager"), creates=True).state == "manager"
+    assert module.enter(host(state="manager"), NETWORK, creates=True).state == "manager"
     assert api.asked("POST")[0].body == {
         "AdvertiseAddr": "eth0",
         "ListenAddr": "10.0.0.1:2377",

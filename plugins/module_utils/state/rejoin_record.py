@@ -1,0 +1,79 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a host remembers between leaving its swarm and the end of its rejoin.
+
+Leaving empties the state directory, so the record is a file beside it. A run that follows an interrupted one continues from it.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+import typing as t
+from pathlib import Path
+
+from ..errors import Refused
+from ..host.disk import replace_file
+from ..host.files import told_as
+from .network_settings import NetworkSettings
+
+FILE_NAME = "quorate-swarm-rejoin.json"
+_VERSION = 1
+
+
+@dataclasses.dataclass(frozen=True)
+class AttachedContainer:
+    """A standalone container that needs the swarm's networks."""
+
+    id: str
+    name: str
+    endpoints: dict[str, t.Any]  #: for each network name, the EndpointConfig that connects the container as before
+
+
+@dataclasses.dataclass(frozen=True)
+class RejoinRecord:
+    """The node that a host was before it left."""
+
+    cluster_id: str
+    node_id: str
+    network: NetworkSettings
+    containers: tuple[AttachedContainer, ...] = ()
+
+
+def read(state_directory: Path) -> RejoinRecord | None:
+    """Return the record of an unfinished rejoin, if there is one. Raises Refused when it cannot be read."""
+    path = state_directory.parent / FILE_NAME
+    try:
+        stored = json.loads(path.read_bytes())
+        if stored["version"] != _VERSION:
+            raise Refused(f"read {path}", f"its format version is {stored['version']}", "Upgrade quorate.swarm")
+        containers = tuple(AttachedContainer(**container) for container in stored["containers"])
+        return RejoinRecord(stored["cluster_id"], stored["node_id"], NetworkSettings(**stored["network"]), containers)
+    except FileNotFoundError:
+        return None
+    except OSError as error:
+        raise Refused(f"read {path}", error.strerror or str(error), "Run the task with become") from error
+    except (ValueError, KeyError, TypeError) as error:
+        remedy = "Remove the file, and set the addresses of this host in the inventory"
+        raise Refused(f"read {path}", f"the file is damaged ({error})", remedy) from error
+
+
+def write(state_directory: Path, record: RejoinRecord) -> None:
+    """Store the record so that it survives a power cut."""
+    content = json.dumps({"version": _VERSION, **dataclasses.asdict(record)}, indent=2)
+    with told_as("save the network settings of this node"):
+        replace_file(state_directory.parent / FILE_NAME, content.encode())
+
+
+def discard(state_directory: Path) -> None:
+    with told_as("remove the record of the rejoin"):
+        (state_directory.parent / FILE_NAME).unlink(missing_ok=True)
+
+
+def summary(state_directory: Path) -> dict[str, t.Any] | None:
+    """The record as swarm_info returns it."""
+    record = read(state_directory)
+    if record is None:
+        return None
+    return {"cluster_id": record.cluster_id, "node_id": record.node_id, "network": dataclasses.asdict(record.network)}

@@ -25,7 +25,9 @@ from ansible.plugins.filter.core import FilterModule as CoreFilters
 from ansible.plugins.filter.mathstuff import FilterModule as SetFilters
 from jinja2 import Template, Undefined
 from jinja2.nativetypes import NativeEnvironment
-from simulated_modules import MODULES, PROGRAMS, Call, Failed, path_on
+from simulated.call import Call, Failed, path_on
+from simulated.system import PROGRAMS
+from simulated_modules import MODULES
 from simulated_swarm import Json, World
 
 from ansible_collections.quorate.swarm.plugins.action import swarm_escrow, swarm_info, swarm_plan

@@ -15,7 +15,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from conftest import Site
-from simulated_modules import new_key
+from simulated.facts import new_key
 from simulated_swarm import FIRST_ROOT_CA, NEW
 
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.membership import IN_MAINTENANCE

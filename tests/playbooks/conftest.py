@@ -19,7 +19,8 @@ from typing import Any
 import pytest
 from environments import core_environment
 from forms import differences
-from simulated_modules import MODULES, Call
+from simulated.call import Call
+from simulated_modules import MODULES
 from simulated_swarm import World
 
 HERE = Path(__file__).parent

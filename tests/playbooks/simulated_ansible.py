@@ -40,7 +40,9 @@ from ansible.utils.unsafe_proxy import wrap_var
 
 ansible.cli.init_plugin_loader([])  # from here on, the collection can be imported
 
-from simulated_modules import MODULES, PROGRAMS, Call, Failed, path_on  # noqa: E402
+from simulated.call import Call, Failed, path_on  # noqa: E402
+from simulated.system import PROGRAMS  # noqa: E402
+from simulated_modules import MODULES  # noqa: E402
 from simulated_swarm import Json, World  # noqa: E402
 
 from ansible_collections.quorate.swarm.plugins.action.swarm_plan import PLANS  # noqa: E402

@@ -1,0 +1,101 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Simulated swarm_backup and swarm_backup_info."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import time
+
+from simulated_swarm import Json
+
+from ansible_collections.quorate.swarm.plugins.module_utils.archive import manifest as manifest_module
+from simulated.call import STEPS, Call, Failed
+from simulated.facts import FAR, fingerprint, inventory_of, root_ca_of
+
+
+def swarm_backup(call: Call) -> Json:
+    call.require_manager()
+    world, host, options = call.world, call.host, call.options
+    cluster, swarm = host["cluster"], world.swarm(call.name)
+    stops, others = options["method"] == "cold", len(world.members(cluster)) - 1
+    if stops and world.leader(cluster) == host["node"] and others and options["leader"] == "refuse":
+        raise Failed("Could not back up: this host is the leader.")
+    if stops and not others and not options["allow_control_plane_outage"]:
+        raise Failed("Could not back up: it is the only manager. Set allow_control_plane_outage to accept that.")
+    created = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
+    name = manifest_module.archive_name(cluster=cluster, node=host["node"], created=created)
+    archive = f"{options['directory']}/{name}"
+    if call.check:
+        return {"changed": True, "archive": archive}
+    key = fingerprint(swarm["key"])
+    manifest = {
+        "schema": 1,
+        "created": created,
+        "method": options["method"],
+        "collection_version": "0.1.0",
+        "cluster": {"id": cluster, "root_ca_sha256": root_ca_of(world, cluster), "root_ca_expires": FAR},
+        "node": {
+            "id": host["node"],
+            "hostname": host["hostname"],
+            "address": swarm["nodes"][host["node"]]["address"],
+            "advertise_address": f"{host['address']}:2377",
+            "certificate_expires": FAR,
+        },
+        "engine": {"version": host["version"]},
+        "autolock": bool(key),
+        "unlock_key_fingerprint": key,
+        "kek_version": 1,
+        "raft": {"term": 1, "commit_index": 1, "last_index": 1, "snapshot_index": 0},
+        "inventory": inventory_of(world, cluster),
+    }
+    file = call.path(archive)
+    file.parent.mkdir(parents=True, exist_ok=True)
+    file.write_text(json.dumps({"manifest": manifest, "swarm": swarm}))
+    world.changes += 1
+    return {
+        "changed": True,
+        "archive": archive,
+        "checksum": hashlib.sha256(file.read_bytes()).hexdigest(),
+        "size": file.stat().st_size,
+        "manifest": manifest,
+        "downtime": 0.5 if options["method"] == "cold" else 0.0,
+        "removed": [],
+        "steps": STEPS,
+    }
+
+
+def read_archive(call: Call, archive: str) -> Json:
+    try:
+        content: Json = json.loads(call.path(archive).read_text())
+        return content
+    except (OSError, ValueError):
+        raise Failed(f"Could not read the archive {archive}: it is damaged or not there.", "bad_archive") from None
+
+
+def swarm_backup_info(call: Call) -> Json:
+    options, directory = call.options, call.options["directory"]
+    found = [options["archive"]] if options["archive"] else []
+    if not found:
+        found = sorted((f"{directory}/{file.name}" for file in call.path(directory).glob("swarm_*")), reverse=True)
+        found = found[: options["newest"]]
+    archives: list[Json] = []
+    for path in found:
+        answer: Json = {"path": path, "size": 0, "good": True, "problem": None, "error": None, "manifest": None}
+        try:
+            content = read_archive(call, path)
+            deep, by_hand = options["level"] in ("raft", "boot"), "made_by_hand" in content
+            answer.update(size=call.path(path).stat().st_size, manifest=None if by_hand else content["manifest"])
+            if deep and content["swarm"]["key"] not in ("", *(options["unlock_keys"] or ())):
+                raise Failed(
+                    "Could not open it: none of the keys does. Give the right one in unlock_keys.", "wrong_key"
+                )
+            if by_hand and not deep:
+                raise Failed("Could not read the archive: it has no manifest.", "bad_archive")
+            answer["manifest"] = content["manifest"]
+        except Failed as error:
+            answer.update(good=False, problem=str(error), error=error.answer["error"])
+        archives.append(answer)
+    return {"changed": False, "archives": archives}

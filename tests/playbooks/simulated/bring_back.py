@@ -1,0 +1,29 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Simulated swarm_bring_back."""
+
+from __future__ import annotations
+
+from simulated_swarm import Json
+
+from simulated.backup import read_archive
+from simulated.call import Call
+from simulated.facts import FAR
+
+
+def swarm_bring_back(call: Call) -> Json:
+    """All that is asked for was removed once."""
+    call.require_manager()
+    if call.options["archive"]:
+        read_archive(call, call.options["archive"])
+    there = call.world.swarm(call.name).setdefault("brought_back", [])
+    wanted = ["secret/password", "service/web"] if call.options["everything"] else call.options["objects"]
+    missing = [word for word in wanted if word not in there]
+    facts = {"time": FAR, "was_removed": True, "asked_for": True, "exists": False, "released": False, "differences": []}
+    facts["created"] = not call.check
+    if not call.check:
+        there += missing
+    split = [word.split("/") for word in missing]
+    objects = [{"kind": f"{kind}s", "name": name, **facts} for kind, name in split]
+    return {"changed": bool(missing), "objects": objects, "nodes": [], "settings": []}

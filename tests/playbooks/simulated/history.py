@@ -1,0 +1,21 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Simulated swarm_history."""
+
+from __future__ import annotations
+
+from simulated_swarm import Json
+
+from simulated.backup import read_archive
+from simulated.call import Call
+from simulated.facts import FAR
+
+
+def swarm_history(call: Call) -> Json:
+    """Somebody has removed a secret."""
+    if call.options["archive"]:
+        read_archive(call, call.options["archive"])
+    event = {"index": 7, "time": FAR, "until": "", "action": "remove", "kind": "secrets", "id": "x", "name": "password"}
+    events = [{**event, "stack": None, "changes": {}}]
+    return {"changed": False, "events": events, "older": 0, "read_since": FAR, "read_until": FAR, "sealed": 0}

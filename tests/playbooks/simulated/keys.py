@@ -1,0 +1,102 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Simulated modules for unlock keys and the root CA."""
+
+from __future__ import annotations
+
+import time
+
+from simulated_swarm import Json
+
+from simulated.call import STEPS, Call, Failed
+from simulated.facts import fingerprint, new_key, root_ca_of
+
+
+def swarm_unlock(call: Call) -> Json:
+    world, host = call.world, call.host
+    locked, cluster = host["locked"], host["cluster"]
+    if not cluster or world.role(call.name) == "worker" or not host["engine"]:
+        state = world.state(call.name)
+        raise Failed(f"Could not unlock: this host is {state}.", "not_a_manager", **unlock_facts(call, None))
+    key, keys = world.seal(call.name), call.options["unlock_keys"]
+    recovered = key not in keys and host.get("copy") in keys
+    if locked and key not in keys and not recovered:
+        raise Failed("Could not unlock: none of these keys fits.", "wrong_key", **unlock_facts(call, None))
+    if locked and not call.check:
+        host["locked"] = False
+        world.return_to_quorum(call.name)
+        host.pop("seal", None)
+    return {
+        "changed": locked,
+        "outcome": "already_unlocked" if not locked else "unlocked",
+        "stuck": False,
+        **unlock_facts(call, key if locked else None),
+        "recovered": locked and recovered,
+    }
+
+
+def unlock_facts(call: Call, key: str | None) -> Json:
+    world, cluster = call.world, call.host["cluster"]
+    members = world.members(cluster) if cluster else {}
+    led = world.state(call.name) == "manager"
+    return {
+        "state": world.state(call.name),
+        "quorum": {
+            "managers": len(members) or None,
+            "majority": len(members) // 2 + 1 if members else None,
+            "reachable": sum(members.values()) if led else None,
+        },
+        "unlock_key_fingerprint": fingerprint(key or ""),
+        "recovered": False,
+        "cluster_id": cluster or None,
+        "steps": STEPS,
+    }
+
+
+def swarm_unlock_key(call: Call) -> Json:
+    call.require_manager()
+    world, options, swarm = call.world, call.options, call.world.swarm(call.name)
+    before, wanted = swarm["key"], options["autolock"]
+    change = "none"
+    if wanted is not None and wanted != bool(before):
+        change = "enable" if wanted else "disable"
+    elif before and options["rotate"]:
+        change = "rotate"
+    after = {"none": before, "disable": ""}.get(change, new_key(before, swarm["index"]))
+    if options["keep_key_file"] and before:
+        call.host["copy"] = before
+    if change != "none" and not call.check:
+        for node, is_up in world.members(call.host["cluster"]).items():
+            if not is_up and world.host_of(node):
+                world.hosts[world.host_of(node)].setdefault("seal", before)
+        swarm.update(key=after, former_key=before, index=swarm["index"] + 1)
+    key = swarm["key"]
+    if options["keep_key_file"] is False and (not key or key in options["unlock_keys"]):
+        call.host.pop("copy", None)
+    return {
+        "changed": change != "none",
+        "change": change,
+        "autolock": bool(key),
+        "unlock_key_fingerprint": fingerprint(key),
+        "previous_fingerprint": fingerprint(before),
+        **({"unlock_key": key or swarm["former_key"]} if options["return_key"] else {}),
+        "key_file": {
+            "sealed": bool(key),
+            "opened_by": [fingerprint(key)] if key else [],
+            "proven": True,
+        },
+        "cluster_id": call.host["cluster"],
+        "steps": STEPS,
+    }
+
+
+def swarm_ca(call: Call) -> Json:
+    call.require_manager()
+    world, cluster, swarm = call.world, call.host["cluster"], call.world.swarm(call.name)
+    away = [node for node in swarm["nodes"] if not world.is_up(node)]
+    if away:
+        raise Failed(f"Could not rotate the root CA: {away} are down.")
+    swarm["root_ca"] = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
+    answer = {"cluster_id": cluster, "root_ca_sha256": root_ca_of(world, cluster), "root_ca_issued": swarm["root_ca"]}
+    return {"changed": True, **answer}

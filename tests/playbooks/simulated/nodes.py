@@ -1,0 +1,139 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Simulated modules that change nodes and move tasks."""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+
+from simulated_swarm import Json
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine import model
+from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.membership import (
+    IN_MAINTENANCE,
+    MAINTAINED,
+    Absence,
+    Visit,
+)
+from simulated.call import Call, Failed
+
+
+def swarm_node(call: Call) -> Json:
+    call.require_manager()
+    world, options = call.world, call.options
+    cluster = call.host["cluster"]
+    swarm = world.swarms[cluster]
+    node, entry = call.node(options["node"])
+    if entry is None:
+        if options["state"] == "absent":
+            return {"changed": False, "node": None, "drained": None}
+        raise Failed(f"Could not change {node}: there is no such node.")
+    before = json.dumps([swarm, entry])
+    if options["replaces"] is not None:
+        for former, old in list(swarm["nodes"].items()):
+            is_namesake = old["hostname"] == entry["hostname"] and not world.is_up(former)
+            if former != node and (former in options["replaces"] or is_namesake):
+                if old["member"]:
+                    raise Failed(f"Could not replace {former}: it is a member of the quorum.")
+                if not entry["labels"]:
+                    entry.update(labels=old["labels"], availability=old["availability"])
+                del swarm["nodes"][former]
+    if options["role"] == "manager" and entry["role"] == "worker" and not world.is_up(node):
+        raise Failed(f"Could not promote {node}: it is down, not ready.")
+    leaves = options["role"] == "worker" or options["state"] == "absent"
+    if leaves and entry["member"]:
+        left = {other: is_up for other, is_up in world.members(cluster).items() if other != node}
+        if sum(left.values()) <= len(left) // 2:
+            raise Failed(f"Could not demote {node}: the quorum would be lost.")
+    if options["state"] == "absent":
+        if world.is_up(node) and not options["force"]:
+            raise Failed(f"Could not remove {node}: it is not down.")
+        del swarm["nodes"][node]
+    if options["step_down"]:
+        swarm["leader"] = next((other for other, up in world.members(cluster).items() if up and other != node), node)
+    entry.update({name: options[name] for name in ("role", "availability") if options[name]})
+    entry["member"] = entry["role"] == "manager" and (entry["member"] or options["role"] == "manager")
+    entry["labels"] = {
+        name: value for name, value in {**entry["labels"], **(options["labels"] or {})}.items() if value is not None
+    }
+    drained = {"services": swarm["services"], "moved_first": [], "stranded": [], "interrupted": [], "containers": []}
+    return {
+        "changed": json.dumps([swarm, entry]) != before,
+        "node": None
+        if options["state"] == "absent"
+        else {name: entry[name] for name in ("hostname", "role", "availability", "labels")}
+        | {"id": node, "state": "ready" if world.is_up(node) else "down"},
+        "drained": drained if options["availability"] == "drain" else None,
+    }
+
+
+def swarm_maintenance(call: Call) -> Json:
+    call.require_manager()
+    options = call.options
+    node, entry = call.node(options["node"])
+    if entry is None:
+        raise Failed(f"Could not maintain {node}: there is no such node.")
+    nodes = call.world.swarm(call.name)["nodes"]
+    absence = Absence.of(entry["labels"])
+    answer = {
+        "drained": None,
+        "since": absence and absence.since,
+        "engine_version": call.world.hosts[entry["host"]]["version"],
+    }
+    if options["state"] == "ended":
+        if absence is None:
+            return {"changed": False, **answer}
+        if absence.run != options["run"] or not call.world.is_up(node):
+            raise Failed(f"Could not put {node} back into service: another run has it, or it is down.")
+        if not model.is_version(answer["engine_version"], options["engine_version"]):
+            raise Failed(f"Could not put {node} back into service: its engine is {answer['engine_version']}.")
+        entry["availability"] = absence.availability
+        del entry["labels"][IN_MAINTENANCE]
+        if options["work"]:
+            entry["labels"][MAINTAINED] = str(Visit(moment_text(), 1, options["work"]))
+        return {"changed": True, **answer}
+    others = [other for other in nodes if other != node and IN_MAINTENANCE in nodes[other]["labels"]]
+    if set(others) - set(options["together"]):
+        raise Failed(f"Could not take {node} out of service: {others} are in maintenance.")
+    left = [is_up for other, is_up in call.world.members(call.host["cluster"]).items() if other != node]
+    if entry["member"] and sum(left) <= (len(left) + 1) // 2 and not options["allow_outage"]:
+        raise Failed(f"Could not take {node} out of service: the quorum would be lost. Set allow_outage.")
+    absence = absence or Absence(entry["role"], entry["availability"], moment_text(), "")
+    entry["labels"][IN_MAINTENANCE] = str(dataclasses.replace(absence, run=options["run"]))
+    entry["availability"] = "drain"
+    swarm = call.world.swarm(call.name)
+    if call.world.leader(call.host["cluster"]) == node:
+        members = call.world.members(call.host["cluster"])
+        swarm["leader"] = next((other for other, is_up in members.items() if is_up and other != node), node)
+    return {
+        "changed": True,
+        **answer,
+        "drained": {"services": swarm["services"], "moved_first": [], "stranded": [], "interrupted": []},
+    }
+
+
+def swarm_rebalance(call: Call) -> Json:
+    call.require_manager()
+    swarm = call.world.swarm(call.name)
+    chosen = [name for name in swarm["services"] if {"*", name}.intersection(call.options["services"])]
+    moved = [name for name in chosen if name not in swarm.setdefault("even", [])]
+    if not call.check:
+        swarm["even"] += moved
+    return {
+        "changed": bool(moved),
+        "services": [
+            {
+                "id": f"id-{name}",
+                "name": name,
+                "outcome": "rebalanced" if name in moved else "even",
+                "reason": "",
+                "moves": int(name in moved),
+                "before": {call.name: 2 if name in moved else 1},
+                "after": {call.name: 1},
+            }
+            for name in chosen
+        ],
+    }

@@ -1,0 +1,61 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Simulated swarm_restore."""
+
+from __future__ import annotations
+
+from simulated_swarm import Json
+
+from simulated.backup import read_archive
+from simulated.call import STEPS, Call, Failed
+from simulated.facts import inventory_of
+
+
+def swarm_restore(call: Call) -> Json:
+    world, host, options = call.world, call.host, call.options
+    archive = read_archive(call, options["archive"])
+    manifest, swarm = archive["manifest"], archive["swarm"]
+    cluster, node = manifest["cluster"]["id"], manifest["node"]["id"]
+    if "made_by_hand" in archive and not options["allow_missing_manifest"]:
+        raise Failed(
+            "Could not restore: the archive has no manifest. If it was made by hand, set allow_missing_manifest."
+        )
+    if host["cluster"] and not options["replace_state"]:
+        state = {"state": world.state(call.name)}
+        raise Failed("Could not restore: this host is in a swarm. Set replace_state.", error_details=state)
+    if swarm["key"] not in ("", *options["unlock_keys"]):
+        raise Failed("Could not restore: the unlock key does not fit.", "wrong_key")
+    lent = manifest["node"]["address"] != host["address"]
+    if lent and not options["lend_address"]:
+        raise Failed(f"Could not restore: this host does not have the address {manifest['node']['address']}.")
+    members = {member: entry for member, entry in swarm["nodes"].items() if entry["member"]}
+    answer = {
+        "changed": True,
+        "cluster_id": cluster,
+        "node_id": node,
+        "address": manifest["node"]["address"],
+        "lent": lent,
+        "autolock": bool(swarm["key"]),
+        "certificate_reissued": None,
+        "peers": [
+            {"address": f"{entry['address']}:2377", "state": "closed", "detail": "refused"}
+            for member, entry in members.items()
+            if member != node
+        ],
+        "managers": [
+            {"id": member, "hostname": entry["hostname"], "address": entry["address"]}
+            for member, entry in members.items()
+        ],
+        "manifest": manifest,
+        "steps": STEPS,
+    }
+    if call.check:
+        return answer
+    quarantine = "/var/lib/docker/swarm.replaced" if host["cluster"] else None
+    world.swarms[cluster] = swarm
+    for member, entry in swarm["nodes"].items():
+        entry["member"] = member == node
+    swarm["nodes"][node]["host"] = call.name
+    host.update(engine=True, cluster=cluster, node=node, locked=False, lent=manifest["node"]["address"] if lent else "")
+    return answer | {"inventory": inventory_of(world, cluster), "difference": {}, "quarantine": quarantine}

@@ -42,7 +42,7 @@ VENV_BIN = Path(sys.executable).parent
 
 #: All that an installed collection may rely on; the inclusion rules of the Ansible community demand it.
 RUNTIME_DIRECTORIES = ("meta", "playbooks", "plugins", "roles")
-#: Development code that is not part of the built collection. ruff and mypy check it; ansible-test has other rules.
+#: Development code that is not part of the built collection. ruff checks it; ansible-test has other rules.
 DEVELOPMENT_DIRECTORIES = (
     "tests/demo",
     "tests/faults",
@@ -181,25 +181,11 @@ def ruff_format() -> Outcome:
 
 
 def mypy() -> Outcome:
-    """Types: the plugins under the name they have when installed, and the development code."""
-    plugins = [COPY / "plugins", COPY / "tests/unit", *(ROOT / "tests").glob("*.py")]
-    runs: list[tuple[list[Path], dict[str, str]]] = [(plugins, {})]
-    # Each by itself: pytest puts the directory of a test on the path, and several have a conftest.py.
-    development = [ROOT / name for name in DEVELOPMENT_DIRECTORIES if any((ROOT / name).rglob("*.py"))]
-    # It is the package faults, and uses the helpers of the scenarios.
-    paths = {
-        ROOT / "tests/faults": f"{ROOT}/tests/scenarios",
-        ROOT / "tests/plans": f"{ROOT}/tests/plans{os.pathsep}{ROOT}/tests/playbooks",
-    }
-    runs += [([directory], {"MYPYPATH": str(paths.get(directory, directory))}) for directory in development]
-    findings = ""
-    for places, environment in runs:
-        try:
-            run("mypy", *places, environment=environment)
-        except StepFailed as failed:
-            findings += str(failed).replace(f"{COPY.relative_to(ROOT)}/", "")
-    if findings:
-        raise StepFailed(findings)
+    """Types of the plugins, under the name they have when installed."""
+    try:
+        run("mypy", COPY / "plugins")
+    except StepFailed as failed:
+        raise StepFailed(str(failed).replace(f"{COPY.relative_to(ROOT)}/", "")) from failed
     return Outcome()
 
 

@@ -354,6 +354,8 @@ class FakeHost:
             return 0, f"Docker version {self.engine_version}, build 1234567\n", ""
         if argv == ["ip", "-json", "address"]:
             return 0, json.dumps([{"addr_info": [{"local": address} for address in self.addresses]}]), ""
+        if argv[0] == "journalctl" or (argv[:2] == ["systemctl", "show"] and "ExecStart" in argv[2]):
+            return 0, "", ""
         if argv[:2] == ["systemctl", "show"]:
             active = "active" if self.running else "inactive"
             told = {
@@ -458,6 +460,9 @@ class FakeHost:
         answers: dict[str, Callable[[Request], list[Any]]] = {
             "/version": lambda dummy: [200, {"Version": self.engine_version}],
             "/info": lambda dummy: [200, self._info()],
+            "/containers/json": lambda dummy: [200, []],
+            "/volumes": lambda dummy: [200, {"Volumes": []}],
+            "/tasks": self._managers_only(lambda dummy: []),
             "/nodes": self._managers_only(lambda dummy: self._nodes()),
             "/swarm": self._managers_only(lambda dummy: self._swarm()),
             "/swarm/unlockkey": self._managers_only(lambda dummy: {"UnlockKey": self.store["unlock_key"]}),

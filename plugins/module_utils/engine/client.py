@@ -158,7 +158,7 @@ class Engine:
             return PermissionDenied(attempted, f"this user may not use {self.base_url}", remedy)
         if "SSLError" in text:
             remedy = "Correct ca_path, client_cert and client_key, or the address in docker_host"
-            return Unreachable(attempted, f"there is no TLS connection to {self.base_url} ({text})", remedy)
+            return Unreachable(attempted, f"there is no TLS connection to {self.base_url} ({text})", remedy, tls=True)
         hangs = isinstance(error, requests.exceptions.Timeout) or "timed out" in text.lower()
         if hangs and "connect timeout" not in text.lower():  # a host that is off hangs too, but does not even connect
             return Unsettled(

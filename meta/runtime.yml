@@ -15,6 +15,7 @@ action_groups:
     - swarm_ca
     - swarm_engine
     - swarm_history
+    - swarm_hold
     - swarm_info
     - swarm_maintenance
     - swarm_member
@@ -42,6 +43,8 @@ plugin_routing:
     swarm_engine:
       action_plugin: quorate.swarm.swarm_info
     swarm_history:
+      action_plugin: quorate.swarm.swarm_info
+    swarm_hold:
       action_plugin: quorate.swarm.swarm_info
     swarm_maintenance:
       action_plugin: quorate.swarm.swarm_info

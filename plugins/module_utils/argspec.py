@@ -83,6 +83,13 @@ UNLOCK_KEYS: dict[str, t.Any] = {
     "unlock_keys": {"type": "list", "elements": "str", "default": [], "no_log": True, "aliases": ["unlock_key"]}
 }
 
+#: What the user declares about the storage of services.
+VOLUMES: dict[str, t.Any] = {
+    "disposable_volumes": {"type": "list", "elements": "str", "default": []},
+    "shared_volumes": {"type": "list", "elements": "str", "default": []},
+    "allow_empty_volumes": {"type": "bool", "default": False},
+}
+
 #: All three are in timeouts.py. A module may have another default.
 WAIT: dict[str, t.Any] = {"wait_timeout": {"type": "int", "default": 120}}
 SETTLE: dict[str, t.Any] = {"settle_timeout": {"type": "int", "default": 30}}

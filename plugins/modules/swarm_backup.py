@@ -25,6 +25,7 @@ extends_documentation_fragment:
   - quorate.swarm.escrow
   - quorate.swarm.timeouts.wait
   - quorate.swarm.timeouts.dead_man
+  - quorate.swarm.volumes
   - quorate.swarm.attributes
 requirements:
   - cryptography, to read the certificates
@@ -135,7 +136,7 @@ steps:
 
 import typing as t
 
-from ..module_utils.argspec import DAEMON, DEAD_MAN, DOCKER, ESCROW, WAIT
+from ..module_utils.argspec import DAEMON, DEAD_MAN, DOCKER, ESCROW, VOLUMES, WAIT
 from ..module_utils.module import Host, run
 from ..module_utils.operations.backup import Backup
 
@@ -157,7 +158,7 @@ def back_up(host: Host) -> dict[str, t.Any]:
 
 
 def main() -> None:
-    run(back_up, {**DOCKER, **DAEMON, **ESCROW, **WAIT, **DEAD_MAN, **ARGUMENTS})
+    run(back_up, {**DOCKER, **DAEMON, **ESCROW, **WAIT, **DEAD_MAN, **VOLUMES, **ARGUMENTS})
 
 
 if __name__ == "__main__":

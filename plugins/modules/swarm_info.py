@@ -29,9 +29,10 @@ options:
         another host. V(identity) does so too, but does not check the raft store, which takes seconds where it is large.
       - V(containers) and V(addresses) are those of this host. V(addresses) need C(ip).
       - V(packages) and V(reboot) are what its package manager says, which is apt or dnf. For V(packages) it refreshes its lists.
+      - V(workloads) is what the roles need to predict the effect of a restart or a drain on the applications.
     type: list
     elements: str
-    choices: [nodes, services, networks, secrets, configs, disk, identity, containers, addresses, packages, reboot]
+    choices: [nodes, services, networks, secrets, configs, disk, identity, containers, addresses, packages, reboot, workloads]
     default: [nodes, services, networks, secrets, configs, disk]
   await_nodes:
     description:
@@ -40,6 +41,10 @@ options:
       - What is so after that time is returned.
     type: list
     elements: str
+  await_settled:
+    description: With V(false), O(await_nodes) waits for its nodes alone, although others are in state V(unknown).
+    type: bool
+    default: true
 seealso:
   - module: quorate.swarm.swarm_quorum
   - module: quorate.swarm.swarm_node
@@ -202,6 +207,20 @@ containers:
   returned: success
   type: list
   elements: str
+workloads:
+  description: What runs where, with O(gather=workloads). Null when it cannot be read.
+  returned: success
+  type: dict
+  contains:
+    services:
+      description:
+        - The services in the form of the Engine API, reduced to placement, mounts and policies. Empty unless RV(state=manager).
+      type: list
+      elements: dict
+    tasks: {description: "The tasks that run or are about to, likewise.", type: list, elements: dict}
+    nodes: {description: "The nodes as the scheduler sees them, likewise.", type: list, elements: dict}
+    containers: {description: Names of the standalone containers that run on this host., type: list, elements: str}
+    shared: {description: Volumes and directories of this host that are shared storage., type: list, elements: str}
 state_directory:
   description:
     - What the state directory on this host holds, whether the engine runs or not. Null when it may not be read, or when
@@ -277,10 +296,11 @@ ARGUMENTS: dict[str, t.Any] = {
     "gather": {
         "type": "list",
         "elements": "str",
-        "choices": [*GATHER, "identity", "containers", "addresses", "packages", "reboot"],
+        "choices": [*GATHER, "identity", "containers", "addresses", "packages", "reboot", "workloads"],
         "default": GATHER,
     },
     "await_nodes": {"type": "list", "elements": "str"},
+    "await_settled": {"type": "bool", "default": True},
 }
 
 

@@ -21,6 +21,7 @@ description:
 extends_documentation_fragment:
   - quorate.swarm.docker
   - quorate.swarm.daemon
+  - quorate.swarm.volumes
   - quorate.swarm.attributes
 options:
   node:
@@ -114,7 +115,7 @@ engine_version:
 
 import typing as t
 
-from ..module_utils.argspec import DAEMON, DOCKER
+from ..module_utils.argspec import DAEMON, DOCKER, VOLUMES
 from ..module_utils.module import Host, run
 from ..module_utils.operations.maintenance import Maintenance
 
@@ -146,7 +147,7 @@ def change(host: Host) -> dict[str, t.Any]:
 
 
 def main() -> None:
-    run(change, {**DOCKER, **DAEMON, **ARGUMENTS})
+    run(change, {**DOCKER, **DAEMON, **VOLUMES, **ARGUMENTS})
 
 
 if __name__ == "__main__":

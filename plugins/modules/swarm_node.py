@@ -19,6 +19,7 @@ description:
 extends_documentation_fragment:
   - quorate.swarm.docker
   - quorate.swarm.timeouts.wait
+  - quorate.swarm.volumes
   - quorate.swarm.attributes
 attributes:
   diff_mode:
@@ -157,7 +158,7 @@ drained:
 
 import typing as t
 
-from ..module_utils.argspec import DOCKER
+from ..module_utils.argspec import DOCKER, VOLUMES
 from ..module_utils.module import run
 from ..module_utils.operations.node import CHANGES, NodeChange
 
@@ -178,7 +179,7 @@ ARGUMENTS: dict[str, t.Any] = {
 
 def main() -> None:
     exclusive = [("step_down", name) for name in CHANGES[:-1]] + [("replaces", name) for name in CHANGES]
-    run(lambda host: NodeChange(host).run(), {**DOCKER, **ARGUMENTS}, mutually_exclusive=exclusive)
+    run(lambda host: NodeChange(host).run(), {**DOCKER, **VOLUMES, **ARGUMENTS}, mutually_exclusive=exclusive)
 
 
 if __name__ == "__main__":

@@ -19,6 +19,7 @@ description:
 extends_documentation_fragment:
   - quorate.swarm.docker
   - quorate.swarm.timeouts.wait
+  - quorate.swarm.volumes
   - quorate.swarm.attributes
 attributes:
   diff_mode:
@@ -124,7 +125,7 @@ error_details:
 
 import typing as t
 
-from ..module_utils.argspec import DOCKER, WAIT
+from ..module_utils.argspec import DOCKER, VOLUMES, WAIT
 from ..module_utils.errors import Refused
 from ..module_utils.module import Host, run
 from ..module_utils.operations.rebalance import Rebalance
@@ -153,7 +154,7 @@ def rebalance(host: Host) -> dict[str, t.Any]:
 
 
 def main() -> None:
-    run(rebalance, {**DOCKER, **WAIT, **ARGUMENTS})
+    run(rebalance, {**DOCKER, **WAIT, **VOLUMES, **ARGUMENTS})
 
 
 if __name__ == "__main__":

@@ -17,8 +17,11 @@ ROLES = Path(__file__).parents[2] / "roles"
 SITE = "swarm"
 #: Variables of a host that say how its swarm knows it, or what it should be there.
 HOST_VARIABLES = frozenset(
-    "ansible_host health_reboot_command swarm_advertise_address swarm_availability swarm_labels swarm_zone".split()
+    "ansible_host health_reboot_command swarm_advertise_address swarm_availability swarm_labels swarm_zone "
+    "swarm_listen_address swarm_data_path_address".split()
 )
+#: The modules that stop or move tasks.
+_WITH_VOLUMES = frozenset("backup hold maintenance node rebalance".split())
 #: Options of modules that a site sets once: the variable, and the modules that have the option.
 SITE_OPTIONS: dict[str, tuple[str, frozenset[str]]] = {
     "service_name": (
@@ -30,12 +33,17 @@ SITE_OPTIONS: dict[str, tuple[str, frozenset[str]]] = {
     ),
     "wait_timeout": (
         "swarm_wait_timeout",
-        frozenset("backup backup_info bring_back ca maintenance member node rebalance recover restore unlock".split()),
+        frozenset(
+            "backup backup_info bring_back ca hold maintenance member node rebalance recover restore unlock".split()
+        ),
     ),
     "unlock_keys": (
         "swarm_unlock_keys",
         frozenset("backup_info bring_back history recover restore unlock unlock_key".split()),
     ),
+    "disposable_volumes": ("swarm_disposable_volumes", _WITH_VOLUMES),
+    "shared_volumes": ("swarm_shared_volumes", _WITH_VOLUMES),
+    "allow_empty_volumes": ("swarm_allow_empty_volumes", _WITH_VOLUMES),
     "directory": ("swarm_backup_directory", frozenset({"backup", "backup_info"})),
     "dead_man_timeout": ("swarm_dead_man_timeout", frozenset("backup engine recover restore".split())),
 }

@@ -23,6 +23,7 @@ from simulated.nodes import swarm_maintenance, swarm_node, swarm_rebalance
 from simulated.recover import swarm_recover
 from simulated.restore import swarm_restore
 from simulated.system import cron, package, setup, systemd, wait_for
+from simulated.workloads import swarm_hold
 from simulated_swarm import Json
 
 #: Each takes the call and returns what the module returns.
@@ -37,6 +38,7 @@ MODULES: dict[str, Callable[[Call], Json]] = {
             swarm_ca,
             swarm_engine,
             swarm_history,
+            swarm_hold,
             swarm_info,
             swarm_maintenance,
             swarm_member,

@@ -19,7 +19,9 @@ from ..module import Host
 from ..state import certificates
 from ..state.facts import StateFacts, read_state
 from .model import item_of
+from .storage import Policy
 from .survey import Survey, survey
+from .workload import Workloads, read_workloads, shared_storage
 
 Json = t.Dict[str, t.Any]
 
@@ -27,7 +29,8 @@ Json = t.Dict[str, t.Any]
 def report(host: Host) -> Json:
     """Gather everything. Raises SwarmError only for what says nothing about the swarm."""
     engine, gather, awaited = host.engine, host.params["gather"], host.params["await_nodes"]
-    found = survey(engine, timeout=host.params["settle_timeout"], settled=awaited is not None, awaited=awaited or ())
+    settled = awaited is not None and host.params["await_settled"]
+    found = survey(engine, timeout=host.params["settle_timeout"], settled=settled, awaited=awaited or ())
     local, health, is_usable = found.local, found.health, found.state == "manager"
     readers: dict[str, t.Callable[[], t.Any]] = {
         "services": lambda: [service_facts(entry) for entry in engine.services()],
@@ -51,6 +54,9 @@ def report(host: Host) -> Json:
         "quorum": health.as_dict() if health else None,
         **{kind: attempt(host, read) if is_usable and kind in gather else None for kind, read in readers.items()},
         "containers": attempt(host, engine.plain_containers) if local and "containers" in gather else None,
+        "workloads": attempt(host, lambda: workload_facts(host, is_usable))
+        if local and "workloads" in gather
+        else None,
         "state_directory": on_disk(host) if {"disk", "identity"}.intersection(gather) else None,
         "addresses": attempt(host, lambda: addresses(host)) if "addresses" in gather else None,
         "packages": attempt(host, lambda: package_manager(host.run).facts()) if "packages" in gather else None,
@@ -67,6 +73,12 @@ def attempt(host: Host, read: t.Callable[[], t.Any]) -> t.Any:
     except SwarmError as error:
         host.warn(str(error))
         return None
+
+
+def workload_facts(host: Host, is_manager: bool) -> Json:
+    """What runs in the swarm, as far as this host knows."""
+    swarm = read_workloads(host.engine, Policy()) if is_manager else Workloads()
+    return {**swarm.as_facts(), "containers": host.engine.plain_containers(), "shared": shared_storage(host.engine)}
 
 
 def addresses(host: Host) -> list[Json]:

@@ -10,9 +10,9 @@ import math
 import typing as t
 
 from ..engine.model import Node, Task
+from ..engine.placement import ENDED, REPLACED, Json, Place, may_run
 from ..errors import Refused
 from .move_first import can_move_first
-from .spread import ENDED, REPLACED, Json, Place, may_run
 
 
 @dataclasses.dataclass

@@ -14,9 +14,9 @@ import typing as t
 
 from ..engine.client import Engine
 from ..engine.model import Task
+from ..engine.placement import Json, Place, is_active, rooms
 from ..errors import QuorumLost, TimedOut, Unsettled
 from ..wait import watch
-from .spread import Json, Place, is_active, rooms
 
 #: Label of a service whose tasks leave nodes: the IDs of these nodes.
 LEAVES = "quorate.swarm.leaves"

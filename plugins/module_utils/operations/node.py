@@ -16,6 +16,7 @@ from pathlib import Path
 from ..engine import releases
 from ..engine.client import Engine
 from ..engine.model import Node
+from ..engine.placement import Place
 from ..engine.survey import survey, wait_until_settled
 from ..errors import QuorumLost, Refused, SwarmError, TimedOut, Unsettled
 from ..module import Host
@@ -23,7 +24,6 @@ from ..state.directory import StateDir
 from ..wait import wait_for, watch
 from . import drain, membership
 from .move_first import move_first
-from .spread import Place
 
 Json = t.Dict[str, t.Any]
 #: Whether there was a change, and the node before and after it.

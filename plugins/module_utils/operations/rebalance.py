@@ -14,12 +14,14 @@ import fnmatch
 import typing as t
 
 from ..engine.model import Task
+from ..engine.placement import Place, is_active
 from ..engine.survey import survey
 from ..errors import QuorumLost, Refused, SwarmError, Unsettled, UpdateFailed
 from ..host.critical import uninterrupted
 from ..module import Host
 from ..wait import wait_for
-from .spread import Place, Spread, is_active, judge
+from .hold import forced
+from .spread import Spread, judge
 
 Json = t.Dict[str, t.Any]
 
@@ -46,12 +48,6 @@ def choose(services: t.Iterable[Json], params: t.Mapping[str, t.Any]) -> list[Js
         attempted = f"rebalance {', '.join(sorted(unknown))}"
         raise Refused(attempted, "the swarm has no such service", "Correct the name; see docker service ls")
     return chosen
-
-
-def forced(spec: Json) -> Json:
-    """The spec of a service that restarts its tasks, as its update_config says (docs/how_swarm_behaves.md, Tasks)."""
-    template = spec["TaskTemplate"]
-    return {**spec, "TaskTemplate": {**template, "ForceUpdate": (template.get("ForceUpdate") or 0) + 1}}
 
 
 def replicas_of(spec: Json) -> int:

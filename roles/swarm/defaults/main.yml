@@ -10,6 +10,9 @@ swarm_archive: ""
 swarm_escrow_file: ""
 swarm_escrow_program: ""
 swarm_unlock_keys: []
+swarm_disposable_volumes: []
+swarm_shared_volumes: []
+swarm_allow_empty_volumes: false
 swarm_accepted_findings: []
 swarm_metrics_directory: ""
 swarm_metrics_host: localhost

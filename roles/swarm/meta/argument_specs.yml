@@ -91,6 +91,27 @@ argument_specs:
         elements: str
         no_log: true
         default: []
+      swarm_disposable_volumes:
+        description:
+          - Volumes and bind mounts whose content may be lost, such as caches. Their tasks may move to other nodes.
+          - Each is a volume name or a host path, optionally after C(SERVICE:). V(*) matches any text, and a path
+            includes everything below it.
+        type: list
+        elements: str
+        default: []
+      swarm_shared_volumes:
+        description:
+          - Volumes and bind mounts that have the same content on every node, written like
+            O(swarm_disposable_volumes). Needed only for shared storage that is not recognised.
+        type: list
+        elements: str
+        default: []
+      swarm_allow_empty_volumes:
+        description:
+          - Go on although a task with local data cannot be kept on its node. It may then start on an empty volume
+            elsewhere. Give it with C(-e), for one run.
+        type: bool
+        default: false
       swarm_accepted_findings:
         description:
           - Findings of P(quorate.swarm.health#role) that you accept, by their names, such as V(even_managers), or a

@@ -9,6 +9,7 @@ from simulated_swarm import NEW, OLD, Json
 
 from simulated.call import Call, Failed
 from simulated.facts import FAR, KINDS, items_of, nodes_of, quorum_of, root_ca_of
+from simulated.workloads import workload_facts
 
 
 def swarm_info(call: Call) -> Json:
@@ -76,6 +77,7 @@ def swarm_info(call: Call) -> Json:
         if led and "networks" in gather
         else None,
         "containers": [] if runs and "containers" in gather else None,
+        "workloads": workload_facts(call) if runs and "workloads" in gather else None,
         "state_directory": state_directory(call) if {"disk", "identity"}.intersection(gather) else None,
         "addresses": [
             {"address": address, "prefix": 24, "interface": "eth0", "kind": kind}

@@ -10,8 +10,8 @@ from typing import Any, Sequence
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, Task
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import Place
 from ansible_collections.quorate.swarm.plugins.module_utils.operations import drain
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.spread import Place
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_node, api_service, api_task, managers
 
 NODES = [

@@ -10,6 +10,7 @@ from typing import Any, Callable
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import Place
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import TimedOut
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.move_first import (
     LEAVES,
@@ -18,7 +19,6 @@ from ansible_collections.quorate.swarm.plugins.module_utils.operations.move_firs
     kept_off,
     move_first,
 )
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.spread import Place
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_node, api_service, api_task
 from ansible_collections.quorate.swarm.tests.unit.plugins.conftest import Clock
 

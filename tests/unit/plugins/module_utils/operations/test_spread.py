@@ -11,13 +11,8 @@ from typing import Any, Mapping
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.spread import (
-    Place,
-    even_spread,
-    judge,
-    may_run,
-    rooms,
-)
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import Place, may_run, rooms
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.spread import even_spread, judge
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import ENGINES, api_node, api_service, api_task, recorded
 
 GIGABYTE = 1 << 30

@@ -1,0 +1,289 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What happens to the applications if engines stop or tasks move. Pure; every operation asks impact_of()."""
+
+from __future__ import annotations
+
+import collections
+import dataclasses
+import enum
+import typing as t
+
+from ..errors import Refused
+from .hold_label import HOLD, Hold, without_hold
+from .model import Json, Task
+from .placement import may_run, most_per_node, qualifies, rooms
+from .storage import LocalData, is_anonymous, mounts_of
+from .workload import Workloads
+
+#: States of a service update that has come to its end.
+_UPDATE_ENDED = ("", "completed", "rollback_completed")
+
+
+class Event(enum.Enum):
+    """What is done to nodes."""
+
+    RESTART = "restart"  #: their engines stop and start again, or they leave and join again
+    MAINTAIN = "maintain"  #: they are drained, their engines may stop, and they return
+    DRAIN = "drain"  #: they are drained or removed for good
+    RECREATE = "recreate"  #: their tasks are replaced, and the scheduler chooses among all nodes
+
+    @property
+    def returns(self) -> bool:
+        """Whether the nodes are away for a while, so that a task can wait for its node."""
+        return self in (Event.RESTART, Event.MAINTAIN)
+
+    @property
+    def drains(self) -> bool:
+        return self in (Event.MAINTAIN, Event.DRAIN)
+
+
+class Fate(enum.Enum):
+    """What becomes of the tasks of one service on one node."""
+
+    MOVES = "moves"  #: they stop, and start wherever there is room
+    MOVES_FIRST = "moves_first"  #: their replacements run before they stop
+    STOPS = "stops"  #: they belong to the node, because the service is global
+    STRANDED = "stranded"  #: no other node may take them
+    KEPT = "kept"  #: a hold lets them wait for the node with their data
+    LEAVES_DATA = "leaves_data"  #: they may start on a node without their data
+
+
+@dataclasses.dataclass(frozen=True)
+class Effect:
+    """What an event does to one service on one node."""
+
+    service_id: str
+    service: str
+    node_id: str
+    node: str
+    tasks: tuple[Task, ...]
+    data: tuple[LocalData, ...]
+    fate: Fate
+    is_job: bool
+    is_outage: bool  #: whether no task of the service runs meanwhile
+    may_stay_dead: bool  #: whether the restart policy may keep Swarm from replacing the tasks
+    anonymous: tuple[str, ...]  #: targets of volumes that are new for each task
+    obstacle: str = ""  #: why a hold cannot keep the tasks
+    hold: Hold | None = None  #: what keeps them, without its time
+
+    @property
+    def interrupts(self) -> bool:
+        """Whether an application may notice. A stateless replica that has others beside it is no interruption."""
+        return self.is_outage or self.is_job or bool(self.data or self.anonymous)
+
+    @property
+    def where(self) -> str:
+        """Service, volumes and node, for messages."""
+        return f"service {self.service} has {', '.join(map(str, self.data))} on {self.node}"
+
+
+@dataclasses.dataclass(frozen=True)
+class Impact:
+    """What an event does to the applications."""
+
+    event: Event
+    effects: tuple[Effect, ...]
+    containers: tuple[tuple[str, str], ...]  #: host name and name of each standalone container that stops
+    allow_empty: bool
+
+    def with_fate(self, *fates: Fate) -> list[Effect]:
+        return [effect for effect in self.effects if effect.fate in fates]
+
+    @property
+    def interrupted(self) -> list[str]:
+        """Names of the services and standalone containers whose users may notice."""
+        services = sorted({effect.service for effect in self.effects if effect.interrupts})
+        return [*services, *(f"container {name}" for dummy, name in self.containers)]
+
+    @property
+    def disturbance(self) -> tuple[int, int, int, int]:
+        """A key that sorts the least harmful impact first."""
+        with_data = sum(bool(effect.data) for effect in self.effects)
+        tasks = sum(len(effect.tasks) for effect in self.effects)
+        return len(self.with_fate(Fate.LEAVES_DATA)), with_data, len(self.interrupted), tasks
+
+    def refusal(self, attempted: str, *, prefix: str = "") -> Refused | None:
+        """The error for tasks that would start without their data. Planners give the prefix C(swarm_) of the variables."""
+        leaving = self.with_fate(Fate.LEAVES_DATA)
+        if self.allow_empty or not leaving:
+            return None
+        causes = [f"{effect.where} ({effect.obstacle})" if effect.obstacle else effect.where for effect in leaving]
+        return Refused(
+            attempted,
+            f"tasks would start on another node without their data: {'; '.join(causes)}",
+            f"Move the data and pin each service to its node, list the volumes in {prefix}disposable_volumes or "
+            f"{prefix}shared_volumes, or set {prefix}allow_empty_volumes=true",
+            services=sorted({effect.service for effect in leaving}),
+        )
+
+    def require_data_stays(self, attempted: str, *, prefix: str = "") -> None:
+        """Raise the refusal, if there is one."""
+        refusal = self.refusal(attempted, prefix=prefix)
+        if refusal is not None:
+            raise refusal
+
+    def lines(self) -> list[str]:
+        """The answer for a plan. Services with the same prospect on a node share a line."""
+        names: dict[tuple[str, str], list[str]] = collections.defaultdict(list)
+        for effect in self.effects:
+            names[effect.node, _prospect(effect, self.event)].append(effect.service)
+        for node, name in self.containers:
+            names[node, "will stop with the engine and be started again"].append(f"container {name}")
+        in_order = sorted(names.items(), key=lambda item: item[0][0])
+        return [f"{node}: {', '.join(same)} {prospect}" for (node, prospect), same in in_order]
+
+
+def impact_of(
+    workloads: Workloads,
+    node_ids: t.Collection[str],
+    event: Event,
+    *,
+    avoid: t.Collection[str] = (),
+    service_ids: t.Container[str] | None = None,
+) -> Impact:
+    """Say what happens to the applications when an event hits some nodes at the same time.
+
+    Args:
+        workloads: What runs in the swarm.
+        node_ids: The nodes.
+        event: What is done to them.
+        avoid: IDs of further nodes that cannot be counted on, because they are drained as well.
+        service_ids: The services that it hits, if not all.
+    """
+    away = frozenset((*node_ids, *avoid))
+    effects = []
+    for service in sorted(workloads.services, key=lambda service: service["Spec"]["Name"]):
+        if service_ids is None or service["ID"] in service_ids:
+            hit = {task.node_id for task in workloads.active_tasks[service["ID"]]}.intersection(node_ids)
+            effects += [_Case(workloads, service, node_id, away, event).effect() for node_id in sorted(hit)]
+    stopping = sorted(node_ids) if event.returns else ()
+    containers = [(workloads.hostname(node), name) for node in stopping for name in workloads.containers.get(node, ())]
+    return Impact(event, tuple(effects), tuple(containers), workloads.policy.allow_empty)
+
+
+def unpinned(workloads: Workloads) -> list[Effect]:
+    """The tasks that Swarm would start without their data if their node failed."""
+    impacts = (impact_of(workloads, [node_id], Event.DRAIN) for node_id in workloads.nodes)
+    return [effect for impact in impacts for effect in impact.with_fate(Fate.LEAVES_DATA)]
+
+
+class _Case:
+    """One service on one of the nodes that are away."""
+
+    def __init__(self, workloads: Workloads, service: Json, node_id: str, away: frozenset[str], event: Event) -> None:
+        self.workloads, self.service, self.node_id, self.away, self.event = workloads, service, node_id, away, event
+        self.labels = service["Spec"].get("Labels") or {}
+        self.spec = without_hold(service["Spec"]) if HOLD in self.labels else service["Spec"]
+        self.template = self.spec["TaskTemplate"]
+        self.mode = next(iter(self.spec.get("Mode") or ()), "Replicated")
+        self.update = (service.get("UpdateStatus") or {}).get("State") or ""
+        self.all_tasks = workloads.active_tasks[service["ID"]]
+        self.tasks = tuple(task for task in self.all_tasks if task.node_id == node_id)
+        self.counts = collections.Counter(task.node_id for task in self.all_tasks)
+        self.data = tuple(sorted({data for task in self.tasks for data in workloads.data_of(service, task)}))
+
+    def effect(self) -> Effect:
+        fate = self._fate()
+        restart = self.template.get("RestartPolicy") or {}
+        is_job = self.mode.endswith("Job")
+        goes_on = any(task.state == "running" and task.node_id not in self.away for task in self.all_tasks)
+        return Effect(
+            service_id=self.service["ID"],
+            service=self.spec["Name"],
+            node_id=self.node_id,
+            node=self.workloads.hostname(self.node_id),
+            tasks=self.tasks,
+            data=self.data,
+            fate=fate,
+            is_job=is_job,
+            is_outage=not goes_on and fate is not Fate.MOVES_FIRST,
+            may_stay_dead=not is_job and (restart.get("Condition", "any") != "any" or bool(restart.get("MaxAttempts"))),
+            anonymous=tuple(mount.get("Target") or "" for mount in mounts_of(self.spec) if is_anonymous(mount)),
+            obstacle=self._obstacle() if fate is Fate.LEAVES_DATA and self.event.returns else "",
+            hold=self._hold() if fate is Fate.KEPT else None,
+        )
+
+    def _fate(self) -> Fate:
+        if self.mode.startswith("Global"):
+            return Fate.STOPS
+        if self.data:
+            if not self._rivals():
+                return Fate.STRANDED
+            return Fate.KEPT if self.event.returns and not self._obstacle() else Fate.LEAVES_DATA
+        if self.event is Event.RECREATE:
+            return Fate.MOVES
+        if not any(may_run(place, self.template) for place in self.workloads.places if place.node.id not in self.away):
+            return Fate.STRANDED
+        return Fate.MOVES_FIRST if self.event.drains and self._can_move_first() else Fate.MOVES
+
+    def _rivals(self) -> list[str]:
+        """IDs of the other nodes that could get these tasks. One that is down or drained may return at any time."""
+        others = [place for place in self.workloads.places if place.node.id != self.node_id]
+        qualified = sorted(place.node.id for place in others if qualifies(place, self.template))
+        return [node for node in qualified if node in self.away or self.counts[node] < most_per_node(self.spec)]
+
+    def _can_move_first(self) -> bool:
+        """Whether the service allows a task to run twice for a moment, and the other nodes have room for that."""
+        order = (self.spec.get("UpdateConfig") or {}).get("Order")
+        if self.mode != "Replicated" or order != "start-first" or self.update not in _UPDATE_ENDED:
+            return False
+        leaving = [task for task in self.all_tasks if task.node_id in self.away]
+        if any(self.workloads.data_of(self.service, task) for task in leaving):
+            return False
+        takers = [place for place in self.workloads.places if place.node.id not in self.away]
+        room = rooms(self.service, takers, self.workloads.tasks)
+        return sum(max(0, most - self.counts[node]) for node, most in room.items()) >= len(leaving)
+
+    def _obstacle(self) -> str:
+        """Why no hold can keep the tasks on their node; empty when one can.
+
+        Swarm places all slots of a service by the same rules, so a hold must leave this node as the only one with room.
+        """
+        held, node = Hold.of(self.labels), self.workloads.nodes.get(self.node_id)
+        others = {other: count for other, count in self.counts.items() if other != self.node_id}
+        if held is not None and held.node == self.node_id:
+            return ""
+        if self.mode.endswith("Job"):
+            return "a change to its placement would run the job again"
+        if self.update not in _UPDATE_ENDED:
+            return f"its update is not finished: {self.update.replace('_', ' ')}"
+        if node is not None and node.availability != "active":
+            return f"the availability of the node is {node.availability}, so it takes no task back"
+        if "" in others and (len(others) > 1 or held is not None):
+            return "another task of it is waiting for a node"
+        if self.away.intersection(others):
+            return "its tasks on several nodes stop at once"
+        if any(count < len(self.tasks) for other, count in others.items() if other):
+            return "another node has fewer of its tasks, and would take one"
+        return ""
+
+    def _hold(self) -> Hold:
+        ids, slots = tuple(task.id for task in self.tasks), tuple(task.slot for task in self.tasks)
+        if set(self.counts) <= {self.node_id, ""}:
+            return Hold(self.node_id, "", ids, slots, constraints=(f"node.id=={self.node_id}",))
+        excluded = tuple(f"node.id!={node}" for node in self._rivals() if not self.counts[node])
+        return Hold(self.node_id, "", ids, slots, constraints=excluded, max_replicas=len(self.tasks))
+
+
+def _prospect(effect: Effect, event: Event) -> str:
+    """What will happen to the tasks of an effect, as the rest of a sentence about the service."""
+    data = ", ".join(map(str, effect.data))
+    stops = "will be down" if effect.is_outage else "will stop here"
+    waits = f"{stops} until the node is back" if event.returns else stops
+    if effect.fate is Fate.LEAVES_DATA:
+        return f"may start on another node WITHOUT its data ({data})"
+    if effect.is_job:
+        ends = "will hold up the drain until it ends" if event.drains else "will be interrupted"
+        return f"(running job) {ends}"
+    text = {
+        Fate.KEPT: f"{waits}, held on its data ({data})",
+        Fate.STRANDED: f"{waits}; no other node qualifies",
+        Fate.STOPS: f"(global) {waits}",
+        Fate.MOVES_FIRST: "will start on another node before stopping here",
+        Fate.MOVES: f"{stops} and {'move to another node' if event.drains else 'restart on any node'}",
+    }[effect.fate]
+    if effect.anonymous:
+        text += f"; the anonymous volume at {', '.join(effect.anonymous)} will start empty"
+    return text

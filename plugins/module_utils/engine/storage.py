@@ -1,0 +1,154 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which mounts of a service hold data that exists on one node only. Pure.
+
+Swarm starts a moved task on a new, empty volume of the same name, without an error (docs/workloads.md).
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import fnmatch
+import posixpath
+import re
+import typing as t
+
+from .model import Json
+
+#: Service label with the volumes and bind mounts whose content may be lost, separated by commas. C(*) or C(true) is all.
+DISPOSABLE = "quorate.swarm.disposable"
+
+_NETWORK_FILE_SYSTEMS = re.compile(
+    r"(fuse\.)?(nfs4?|cifs|smb3|ceph(-fuse)?|glusterfs|gfs2|ocfs2|lustre|beegfs|gpfs|efs|juicefs|seaweedfs|mfs|sshfs|s3fs|rclone)"
+)
+#: Volume drivers that keep their data on the node. Any other plugin counts as shared storage.
+_LOCAL_DRIVERS = re.compile(r"|local|.*(local-persist|lvm|zfs|btrfs|bindfs|loopback).*")
+#: What every host has of its own, and a task mounts to see or manage that host.
+_SYSTEM_PATHS = re.compile(
+    r"/|/tmp|/etc|/var/log(/journal)?|/var/lib/docker(/containers|/volumes)?|.*\.sock"
+    r"|/(proc|sys|dev|lib/modules|usr/bin|usr/local/bin|usr/share/zoneinfo|etc/ssl/certs)(/.*)?|(/var)?/run(/(?!media/).*)?"
+    r"|/etc/(localtime|timezone|hostname|hosts|machine-id|os-release|resolv\.conf)"
+)
+_PER_TASK = re.compile(r"\.Task\.(ID|Name)\b")
+
+
+@dataclasses.dataclass(frozen=True)
+class Policy:
+    """What the user has declared about storage. Patterns match a volume name or a host path, alone or after C(SERVICE:)."""
+
+    disposable: tuple[str, ...] = ()
+    shared: tuple[str, ...] = ()
+    #: Whether a task that cannot be kept on its node may start without its data.
+    allow_empty: bool = False
+
+    @classmethod
+    def from_options(cls, options: Json, prefix: str = "") -> Policy:
+        """Read the options of a module (argspec.VOLUMES), or with the prefix C(swarm_) the variables of a site."""
+
+        def patterns(name: str) -> tuple[str, ...]:
+            return tuple(pattern.strip() for pattern in options.get(prefix + name) or ())
+
+        allow_empty = bool(options.get(f"{prefix}allow_empty_volumes"))
+        return cls(patterns("disposable_volumes"), patterns("shared_volumes"), allow_empty)
+
+
+@dataclasses.dataclass(frozen=True, order=True)
+class LocalData:
+    """A named volume or a bind mount that exists on one node only."""
+
+    kind: str  #: C(volume) or C(bind mount)
+    source: str  #: the name of the volume, or the path on the host
+
+    def __str__(self) -> str:
+        return f"{self.kind} {self.source}"
+
+
+def is_network_file_system(name: str) -> bool:
+    return _NETWORK_FILE_SYSTEMS.fullmatch(name) is not None
+
+
+def bound_path(options: Json) -> str:
+    """The host directory behind a volume of the local driver with the option C(o=bind); empty for any other volume."""
+    is_bind = {"bind", "rbind"}.intersection((options.get("o") or "").split(","))
+    return str(options.get("device") or "") if is_bind else ""
+
+
+def is_shared_volume(driver: str, options: Json, shared_paths: t.Iterable[str]) -> bool:
+    """Whether a volume with this driver and these options has its data outside the node."""
+    return (
+        not _LOCAL_DRIVERS.fullmatch(driver)
+        or is_network_file_system(options.get("type") or "")
+        or _matches(bound_path(options), shared_paths)
+    )
+
+
+def mounts_of(spec: Json) -> list[Json]:
+    """The mounts of a service. A plugin service has none."""
+    return list((spec["TaskTemplate"].get("ContainerSpec") or {}).get("Mounts") or ())
+
+
+def driver_of(mount: Json) -> tuple[str, Json]:
+    """The name and the options of the volume driver that a mount asks for."""
+    config = (mount.get("VolumeOptions") or {}).get("DriverConfig") or {}
+    return config.get("Name") or "", config.get("Options") or {}
+
+
+def is_anonymous(mount: Json) -> bool:
+    """Whether a mount is a volume that is new for each task, on any node."""
+    source = mount.get("Source") or ""
+    return mount.get("Type") == "volume" and (not source or _PER_TASK.search(source) is not None)
+
+
+def local_data(
+    spec: Json, policy: Policy, *, values: t.Mapping[str, str] | None = None, shared: t.Iterable[str] = ()
+) -> tuple[LocalData, ...]:
+    """Return the mounts of a service that would be empty, or different, on another node.
+
+    Args:
+        spec: The spec of the service.
+        policy: What the user has declared.
+        values: For the templates in volume names, such as C({"Task.Slot": "2"}). Others stay as they are.
+        shared: Volumes and directories that were found to be shared storage on the node of the task.
+    """
+    name = spec["Name"]
+    labelled = [word.strip() for word in (spec.get("Labels") or {}).get(DISPOSABLE, "").split(",")]
+    declared = [*policy.disposable, *policy.shared, *shared, *("*" if word == "true" else word for word in labelled)]
+    harmless = _patterns_for(name, declared)
+    found = []
+    for mount in mounts_of(spec):
+        written = mount.get("Source") or ""
+        source = _rendered(written, {"Service.Name": name, **(values or {})})
+        if _is_local(mount, harmless) and not _matches(source, harmless) and written not in harmless:
+            found.append(LocalData("volume" if mount.get("Type") == "volume" else "bind mount", source))
+    return tuple(found)
+
+
+def _is_local(mount: Json, harmless: t.Iterable[str]) -> bool:
+    kind = mount.get("Type") or "bind"
+    if kind == "bind":
+        return not mount.get("ReadOnly") and not _SYSTEM_PATHS.fullmatch(posixpath.normpath(mount.get("Source") or "/"))
+    driver, options = driver_of(mount)
+    is_temporary = is_anonymous(mount) or options.get("type") == "tmpfs"
+    return kind == "volume" and not is_temporary and not is_shared_volume(driver, options, harmless)
+
+
+def _patterns_for(service: str, declared: t.Iterable[str]) -> list[str]:
+    """The patterns that apply to a service, without their C(SERVICE:)."""
+    patterns = []
+    for entry in filter(None, declared):
+        owner, pattern = entry.split(":", 1) if ":" in entry and not entry.startswith("/") else ("*", entry)
+        if fnmatch.fnmatchcase(service, owner):
+            patterns.append(pattern)
+    return patterns
+
+
+def _matches(source: str, patterns: t.Iterable[str]) -> bool:
+    """Whether a pattern names a volume, a path, or a directory above that path."""
+    return bool(source) and any(
+        fnmatch.fnmatchcase(f"{source}/", f"{pattern.rstrip('/')}/*") for pattern in patterns if pattern
+    )
+
+
+def _rendered(source: str, values: t.Mapping[str, str]) -> str:
+    return re.sub(r"\{\{\s*\.([\w.]+)\s*\}\}", lambda match: values.get(match[1], match[0]), source)

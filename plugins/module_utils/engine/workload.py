@@ -1,0 +1,149 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What runs in a swarm, as a value that impact.py judges. It holds no secrets, so it can travel to the controller."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import functools
+import re
+import typing as t
+from pathlib import Path
+
+from .client import Engine
+from .model import Json, Node, Task
+from .placement import Place, is_active
+from .storage import (
+    LocalData,
+    Policy,
+    bound_path,
+    driver_of,
+    is_network_file_system,
+    is_shared_volume,
+    local_data,
+    mounts_of,
+)
+
+MOUNTS = Path("/proc/mounts")
+
+
+@dataclasses.dataclass(frozen=True)
+class Workloads:
+    """The services, tasks and nodes of a swarm, and what single nodes know of themselves."""
+
+    services: t.Sequence[Json] = ()  #: as the API lists them
+    tasks: t.Sequence[Task] = ()
+    places: t.Sequence[Place] = ()
+    policy: Policy = dataclasses.field(default_factory=Policy)
+    #: By node ID, the names of its running standalone containers. Only the engine of a node knows them.
+    containers: t.Mapping[str, t.Sequence[str]] = dataclasses.field(default_factory=dict)
+    #: By node ID, its volumes and directories that are shared storage. Likewise.
+    shared: t.Mapping[str, t.Sequence[str]] = dataclasses.field(default_factory=dict)
+
+    @functools.cached_property
+    def nodes(self) -> dict[str, Node]:
+        return {place.node.id: place.node for place in self.places}
+
+    @functools.cached_property
+    def active_tasks(self) -> dict[str, list[Task]]:
+        """The tasks that run or are about to, for the ID of each service."""
+        found: dict[str, list[Task]] = {service["ID"]: [] for service in self.services}
+        for task in self.tasks:
+            if task.service_id in found and is_active(task):
+                found[task.service_id].append(task)
+        return found
+
+    def hostname(self, node_id: str) -> str:
+        return (self.nodes[node_id].hostname if node_id in self.nodes else "") or node_id
+
+    def data_of(self, service: Json, task: Task) -> tuple[LocalData, ...]:
+        """The data of a task that only its node has."""
+        values = {
+            "Service.ID": service["ID"],
+            "Task.Slot": str(task.slot or task.node_id),
+            "Node.ID": task.node_id,
+            "Node.Hostname": self.hostname(task.node_id),
+        }
+        return local_data(service["Spec"], self.policy, values=values, shared=self.shared.get(task.node_id, ()))
+
+    def as_facts(self) -> dict[str, t.Any]:
+        """Services, tasks and nodes as swarm_info returns them."""
+        return {
+            "services": [_without_secrets(service) for service in self.services],
+            "tasks": [{**vars(task), "error": ""} for tasks in self.active_tasks.values() for task in tasks],
+            "nodes": [
+                {**dataclasses.asdict(place), "plugins": sorted(place.plugins), "resources": list(place.resources)}
+                for place in self.places
+            ],
+        }
+
+    @classmethod
+    def from_facts(cls, facts: Json, **more: t.Any) -> Workloads:
+        """The workloads of which as_facts() gave this, with more attributes."""
+        places = [
+            Place(
+                Node.from_facts(entry["node"]), entry["facts"], frozenset(entry["plugins"]), tuple(entry["resources"])
+            )
+            for entry in facts.get("nodes") or ()
+        ]
+        return cls(facts.get("services") or (), [Task(**task) for task in facts.get("tasks") or ()], places, **more)
+
+
+def read_workloads(engine: Engine, policy: Policy, *, here: str = "") -> Workloads:
+    """Read the workloads from a manager; with its node ID C(here), also what it knows of its own node."""
+    services = engine.services()
+    has_data = any(local_data(service["Spec"], policy) for service in services)
+    return Workloads(
+        services,
+        engine.tasks(),
+        [Place.from_api(entry) for entry in engine.node_objects()],
+        policy,
+        containers={here: engine.plain_containers()} if here else {},
+        shared={here: shared_storage(engine)} if here and has_data else {},
+    )
+
+
+def shared_storage(engine: Engine) -> list[str]:
+    """The directories of this host on network file systems, and the volumes of its engine with their data elsewhere."""
+    paths = []
+    if engine.base_url.startswith("unix:"):
+        with contextlib.suppress(OSError):
+            for line in MOUNTS.read_text(encoding="utf-8", errors="replace").splitlines():
+                path, kind = line.split(" ")[1:3]
+                if is_network_file_system(kind) and path != "/":
+                    paths.append(re.sub(r"\\([0-7]{3})", lambda match: chr(int(match[1], 8)), path))
+    volumes = engine.call("GET", "/volumes", attempted="read the volumes").get("Volumes") or ()
+    names = [each["Name"] for each in volumes if is_shared_volume(each["Driver"], each.get("Options") or {}, paths)]
+    return sorted({*paths, *names})
+
+
+def _without_secrets(service: Json) -> dict[str, t.Any]:
+    """A service reduced to what decides where its tasks run. Commands, labels and driver options may hold passwords."""
+    spec, template = service["Spec"], service["Spec"]["TaskTemplate"]
+    labels = spec.get("Labels") or {}
+    return {
+        "ID": service["ID"],
+        "UpdateStatus": _only(service.get("UpdateStatus") or {}, "State"),
+        "Spec": {
+            **_only(spec, "Name", "Mode", "EndpointSpec", "UpdateConfig"),
+            "Labels": {name: value for name, value in labels.items() if name.startswith("quorate.swarm.")},
+            "TaskTemplate": {
+                **_only(template, "Placement", "RestartPolicy", "Resources"),
+                "LogDriver": _only(template.get("LogDriver") or {}, "Name"),
+                "ContainerSpec": {"Mounts": [_mount_without_secrets(mount) for mount in mounts_of(spec)]},
+            },
+        },
+    }
+
+
+def _mount_without_secrets(mount: Json) -> dict[str, t.Any]:
+    driver, options = driver_of(mount)
+    path = bound_path(options)
+    config = {"Name": driver, "Options": {"o": "bind", "device": path} if path else _only(options, "type")}
+    return {**_only(mount, "Type", "Source", "Target", "ReadOnly"), "VolumeOptions": {"DriverConfig": config}}
+
+
+def _only(message: Json, *names: str) -> dict[str, t.Any]:
+    return {name: message[name] for name in names if name in message}

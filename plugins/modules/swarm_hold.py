@@ -1,0 +1,126 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: swarm_hold
+short_description: Keep Docker Swarm tasks with local data on their node while it restarts
+version_added: 0.1.0
+description:
+  - When an engine restarts, Swarm may start its tasks on other nodes, on new and empty volumes. This module changes the placement
+    of such services temporarily, so that their tasks wait for the node. The change restarts no task.
+  - Afterwards it waits until the tasks run again, restarts those that their restart policy has left dead, and undoes the change.
+  - The label C(quorate.swarm.hold) records the change, so another run can undo it.
+  - It runs on a manager; the node may be any node of the swarm.
+extends_documentation_fragment:
+  - quorate.swarm.docker
+  - quorate.swarm.timeouts.wait
+  - quorate.swarm.volumes
+  - quorate.swarm.attributes
+options:
+  node:
+    description: The node, by ID or by unique host name. With O(state=absent), also the ID of a node that was removed.
+    type: str
+    required: true
+  state:
+    description:
+      - V(present) holds the tasks. It refuses before any change when a task with local data cannot be held.
+      - V(absent) releases them. A service whose tasks do not run within O(wait_timeout) stays held, and the module fails.
+    type: str
+    choices: [present, absent]
+    default: present
+  force:
+    description:
+      - With O(state=absent), release the tasks at once. Those that do not run may start on another node, without their data.
+    type: bool
+    default: false
+notes:
+  - After a hold, C(docker service rollback) no longer returns to the deployment before it.
+seealso:
+  - module: quorate.swarm.swarm_engine
+  - module: quorate.swarm.swarm_maintenance
+"""
+
+EXAMPLES = r"""
+- name: Keep the databases of a worker on it
+  quorate.swarm.swarm_hold:
+    node: worker1
+  delegate_to: manager1
+
+- name: Restart its engine
+  quorate.swarm.swarm_engine:
+    state: restarted
+
+- name: Wait for the databases and release them
+  quorate.swarm.swarm_hold:
+    node: worker1
+    state: absent
+  delegate_to: manager1
+"""
+
+RETURN = r"""
+services:
+  description: Names of the services that are held, or with O(state=absent) were released.
+  returned: success
+  type: list
+  elements: str
+impact:
+  description: What a restart of the node will do to each service, as sentences. Empty with O(state=absent).
+  returned: success
+  type: list
+  elements: str
+"""
+
+import typing as t
+
+from ..module_utils.argspec import DOCKER, VOLUMES, WAIT
+from ..module_utils.engine.impact import Event, Fate, impact_of
+from ..module_utils.engine.storage import Policy
+from ..module_utils.engine.survey import survey
+from ..module_utils.engine.workload import read_workloads
+from ..module_utils.errors import Refused
+from ..module_utils.module import Host, run
+from ..module_utils.operations.hold import Held, hold, release
+from ..module_utils.operations.membership import find_node
+
+ARGUMENTS: dict[str, t.Any] = {
+    "node": {"type": "str", "required": True},
+    "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
+    "force": {"type": "bool", "default": False},
+}
+
+
+def change(host: Host) -> dict[str, t.Any]:
+    engine, params = host.engine, host.params
+    found = survey(engine)
+    found.require_manager()
+    node = find_node(found.nodes, params["node"])
+    held = Held(engine, node.id if node else params["node"])
+    if params["state"] == "absent":
+        if params["force"] and not host.check:
+            held.lift()
+        elif not host.check:
+            release(engine, held.node_id, timeout=params["wait_timeout"])
+        return {"changed": bool(held.records), "services": held.names, "impact": []}
+    if node is None:
+        raise Refused(f"hold the tasks of {params['node']}", "the swarm has no such node", "Correct the name or the ID")
+    workloads = read_workloads(engine, Policy.from_options(params), here=node.id if node == found.this_node else "")
+    impact = impact_of(workloads, [node.id], Event.RESTART)
+    impact.require_data_stays(f"hold the tasks of {node.name}")
+    needed = {task.id for effect in impact.effects if effect.hold or effect.may_stay_dead for task in effect.tasks}
+    changed = not needed <= {task.id for task in held.unstopped}
+    if changed and not host.check:
+        hold(engine, impact)
+    services = sorted({*held.names, *(effect.service for effect in impact.with_fate(Fate.KEPT))})
+    return {"changed": changed, "services": services, "impact": impact.lines()}
+
+
+def main() -> None:
+    run(change, {**DOCKER, **WAIT, **VOLUMES, **ARGUMENTS})
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,31 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The workloads of a swarm, from what its hosts have returned for swarm_info with gather=workloads."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import Policy
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Play
+
+#: What the variables of a site begin with, for Impact.refusal().
+SITE_PREFIX = "swarm_"
+
+
+def workloads_of(play: Play, view: Answer, infos: t.Iterable[Answer]) -> Workloads:
+    """Combine the view of a manager with what each host knows of itself."""
+    own = {info.node_id: info["workloads"] for info in infos if info.get("workloads")}
+    return Workloads.from_facts(
+        view.get("workloads") or {},
+        policy=Policy.from_options(play.options, SITE_PREFIX),
+        containers={node_id: facts["containers"] for node_id, facts in own.items()},
+        shared={node_id: facts["shared"] for node_id, facts in own.items()},
+    )
+
+
+def shared_volumes(workloads: Workloads, node_id: str) -> list[str]:
+    """The option shared_volumes for a module that acts on this node from another host, and so cannot see its mounts."""
+    return [*workloads.policy.shared, *workloads.shared.get(node_id, ())]

@@ -1,0 +1,49 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The workloads of a simulated swarm, and swarm_hold.
+
+C(databases) of a swarm has the node ID of each unpinned service with a local volume, C(held) the nodes whose tasks are held.
+C(containers) of a host are its standalone containers.
+"""
+
+from __future__ import annotations
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, Task
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import Place
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
+from simulated.call import Call, Failed
+from simulated.facts import nodes_of
+
+
+def workload_facts(call: Call):
+    """What swarm_info returns as workloads."""
+    services, tasks, places = [], [], []
+    if call.world.state(call.name) == "manager":
+        for node in nodes_of(call.world, call.host["cluster"]):
+            places.append(Place(Node.from_facts(node), {"node.id": node["id"]}, frozenset(), (0, 0)))
+        for name, node_id in call.world.swarm(call.name).get("databases", {}).items():
+            template = {"ContainerSpec": {"Mounts": [{"Type": "volume", "Source": f"{name}-data", "Target": "/data"}]}}
+            spec = {"Name": name, "Mode": {"Replicated": {"Replicas": 1}}, "TaskTemplate": template}
+            services.append({"ID": name, "Spec": spec})
+            running = {"Slot": 1, "Status": {"State": "running"}, "DesiredState": "running"}
+            tasks.append(Task.from_api({"ID": f"{name}.1", "ServiceID": name, "NodeID": node_id, **running}))
+    return {
+        **Workloads(services, tasks, places).as_facts(),
+        "containers": call.host.get("containers", []),
+        "shared": [],
+    }
+
+
+def swarm_hold(call: Call):
+    call.require_manager()
+    swarm, wanted = call.world.swarm(call.name), call.options["state"] == "present"
+    node, entry = call.node(call.options["node"])
+    if wanted and entry is None:
+        raise Failed(f"Could not hold the tasks of {node}: the swarm has no such node.")
+    services = sorted(name for name, place in swarm.get("databases", {}).items() if place == node)
+    before = set(swarm.get("held", ()))
+    after = before | {node} if wanted and services else before - {node}
+    if after != before:
+        swarm["held"] = sorted(after)
+    return {"changed": after != before, "services": services, "impact": []}

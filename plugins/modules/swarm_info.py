@@ -27,12 +27,12 @@ options:
       - What to return besides the state, the engine, the cluster, the managers and the quorum, which always are.
       - V(disk) reads the state directory of this host, for which root is needed. Leave it out when O(docker_host) is
         another host. V(identity) does so too, but does not check the raft store, which takes seconds where it is large.
-      - V(containers) and V(addresses) are those of this host. V(addresses) need C(ip).
+      - V(containers), V(volumes) and V(addresses) are those of this host. V(addresses) need C(ip).
       - V(packages) and V(reboot) are what its package manager says, which is apt or dnf. For V(packages) it refreshes its lists.
       - V(workloads) is what the roles need to predict the effect of a restart or a drain on the applications.
     type: list
     elements: str
-    choices: [nodes, services, networks, secrets, configs, disk, identity, containers, addresses, packages, reboot, workloads]
+    choices: [nodes, services, networks, secrets, configs, disk, identity, containers, addresses, packages, reboot, workloads, volumes]
     default: [nodes, services, networks, secrets, configs, disk]
   await_nodes:
     description:
@@ -221,6 +221,11 @@ workloads:
     nodes: {description: "The nodes as the scheduler sees them, likewise.", type: list, elements: dict}
     containers: {description: Names of the standalone containers that run on this host., type: list, elements: str}
     shared: {description: Volumes and directories of this host that are shared storage., type: list, elements: str}
+volumes:
+  description: Names of the volumes of this engine, with O(gather=volumes). Null when they cannot be read.
+  returned: success
+  type: list
+  elements: str
 state_directory:
   description:
     - What the state directory on this host holds, whether the engine runs or not. Null when it may not be read, or when
@@ -245,6 +250,10 @@ state_directory:
     cluster_id: {description: Cluster ID in the certificate., type: str}
     role: {description: "V(manager) or V(worker), by the certificate.", type: str}
     address: {description: The address under which the swarm knows this node., type: str}
+    network: {description: "C(advertise_address), C(listen_address) and C(data_path_address) of this node.", type: dict}
+    rejoin:
+      description: C(cluster_id), C(node_id) and C(network) of the previous node while a rejoin is unfinished; else null.
+      type: dict
     problems: {description: Why an engine would not start from this directory., type: list, elements: str}
 addresses:
   description: The addresses of this host but the loopback ones, with O(gather=addresses). Null when they cannot be read.
@@ -296,7 +305,7 @@ ARGUMENTS: dict[str, t.Any] = {
     "gather": {
         "type": "list",
         "elements": "str",
-        "choices": [*GATHER, "identity", "containers", "addresses", "packages", "reboot", "workloads"],
+        "choices": [*GATHER, "identity", "containers", "addresses", "packages", "reboot", "workloads", "volumes"],
         "default": GATHER,
     },
     "await_nodes": {"type": "list", "elements": "str"},

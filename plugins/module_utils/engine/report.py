@@ -16,12 +16,12 @@ import typing as t
 from ..errors import MissingLibrary, SwarmError
 from ..host.packages import package_manager
 from ..module import Host
-from ..state import certificates
+from ..state import certificates, rejoin_record
 from ..state.facts import StateFacts, read_state
 from .model import item_of
 from .storage import Policy
 from .survey import Survey, survey
-from .workload import Workloads, read_workloads, shared_storage
+from .workload import Workloads, read_workloads, shared_storage, volumes_of
 
 Json = t.Dict[str, t.Any]
 
@@ -56,6 +56,9 @@ def report(host: Host) -> Json:
         "containers": attempt(host, engine.plain_containers) if local and "containers" in gather else None,
         "workloads": attempt(host, lambda: workload_facts(host, is_usable))
         if local and "workloads" in gather
+        else None,
+        "volumes": attempt(host, lambda: sorted(volume["Name"] for volume in volumes_of(engine)))
+        if local and "volumes" in gather
         else None,
         "state_directory": on_disk(host) if {"disk", "identity"}.intersection(gather) else None,
         "addresses": attempt(host, lambda: addresses(host)) if "addresses" in gather else None,
@@ -166,5 +169,7 @@ def on_disk(host: Host) -> Json | None:
         "cluster_id": known.cluster_id,
         "role": known.role,
         "address": known.address,
+        "network": dataclasses.asdict(known.network),
+        "rejoin": attempt(host, lambda: rejoin_record.summary(path)),
         "problems": [str(problem) for problem in known.problems if not isinstance(problem, MissingLibrary)],
     }

@@ -105,6 +105,10 @@ def read_workloads(engine: Engine, policy: Policy, *, here: str = "") -> Workloa
     )
 
 
+def volumes_of(engine: Engine) -> list[Json]:
+    return list(engine.call("GET", "/volumes", attempted="read the volumes").get("Volumes") or ())
+
+
 def shared_storage(engine: Engine) -> list[str]:
     """The directories of this host on network file systems, and the volumes of its engine with their data elsewhere."""
     paths = []
@@ -114,7 +118,7 @@ def shared_storage(engine: Engine) -> list[str]:
                 path, kind = line.split(" ")[1:3]
                 if is_network_file_system(kind) and path != "/":
                     paths.append(re.sub(r"\\([0-7]{3})", lambda match: chr(int(match[1], 8)), path))
-    volumes = engine.call("GET", "/volumes", attempted="read the volumes").get("Volumes") or ()
+    volumes = volumes_of(engine)
     names = [each["Name"] for each in volumes if is_shared_volume(each["Driver"], each.get("Options") or {}, paths)]
     return sorted({*paths, *names})
 

@@ -7,6 +7,7 @@ swarm_expect: []
 swarm_interface: ""
 swarm_backup_directory: /var/backups/quorate-swarm
 swarm_archive: ""
+swarm_archive_cluster_id: ""
 swarm_escrow_file: ""
 swarm_escrow_program: ""
 swarm_unlock_keys: []

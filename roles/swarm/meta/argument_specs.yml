@@ -62,7 +62,12 @@ argument_specs:
           - The archive that C(restore), C(replay), C(bring_back), C(history) or C(verify_backup) reads. Give it with
             C(-e), for one run.
           - A path; or a file name or V(latest), in C(swarm_archive_restic) or else in O(swarm_backup_directory).
-            V(latest) is the newest archive there, of whichever swarm.
+            V(latest) is the newest archive there of the swarm that the operation runs on. If that swarm is unknown and
+            there are archives of several, the run refuses and lists them.
+        type: str
+        default: ""
+      swarm_archive_cluster_id:
+        description: The swarm whose newest archive V(latest) refers to, by the cluster ID in the names of its archives.
         type: str
         default: ""
       swarm_archive_on:

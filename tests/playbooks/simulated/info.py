@@ -78,6 +78,7 @@ def swarm_info(call: Call) -> Json:
         else None,
         "containers": [] if runs and "containers" in gather else None,
         "workloads": workload_facts(call) if runs and "workloads" in gather else None,
+        "volumes": host.get("volumes", []) if runs and "volumes" in gather else None,
         "state_directory": state_directory(call) if {"disk", "identity"}.intersection(gather) else None,
         "addresses": [
             {"address": address, "prefix": 24, "interface": "eth0", "kind": kind}
@@ -124,6 +125,9 @@ def state_directory(call: Call) -> Json:
         "cluster_id": host["cluster"] or None,
         "role": world.role(call.name) if there else None,
         "address": f"{(world.entry(call.name) or host)['address']}:2377" if there else None,
+        "network": dict.fromkeys(("advertise_address", "listen_address", "data_path_address"), "")
+        | host.get("network", {}),
+        "rejoin": host.get("rejoin"),
         "problems": [],
     }
 

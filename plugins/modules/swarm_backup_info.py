@@ -124,6 +124,7 @@ archives:
       description:
         - What the swarm in it consists of, by kind (nodes, services, networks, secrets, configs), as names, IDs and
           versions, and the size of each secret and config in bytes. Only at the level V(raft).
+        - If the swarm has cluster (CSI) volumes, they are listed under C(volumes).
       type: dict
     managers:
       description: The members of its raft group, as C(id) and C(address). Only at the level V(raft).
@@ -144,7 +145,9 @@ archives:
       description: When no engine can be made to start from it any more. Only at the level V(raft).
       type: str
     warnings:
-      description: Signs of earlier damage, and that the node certificate has expired. Only at the level V(raft).
+      description:
+        - Signs of earlier damage, an expired node certificate, and what a restore needs besides the archive (an external CA, the
+          data of cluster volumes). Only at the level V(raft).
       type: list
       elements: str
     boot:

@@ -110,6 +110,11 @@ def _told(found: Opened) -> dict[str, t.Any]:
     facts, contents, warnings = found.facts, found.contents, list(found.facts.warnings)
     if found.reissued:
         warnings.append(f"its node certificate expired at {found.reissued['expired']}: a restore has to issue it again")
+    if not contents.cluster.root_ca_key:
+        warnings.append("the swarm uses an external CA, which was not tested and must be reachable during a restore")
+    volumes = ", ".join(sorted(volume.name for volume in contents.of_kind("volumes")))
+    if volumes:
+        warnings.append(f"the archive has the definitions of these cluster volumes, but not their data: {volumes}")
     return {
         "manifest": found.manifest,
         "unknown": [] if found.archive.manifest else list(_UNKNOWN),

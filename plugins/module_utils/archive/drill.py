@@ -25,6 +25,7 @@ from ..errors import EngineError, Unreachable, Unsettled, WrongKey
 from ..host.critical import Steps
 from ..operations.lone_manager import LoneManager, other_managers
 from ..raft.cut import forget_others
+from ..raft.store import RaftContents
 from ..state.directory import StateDir
 from ..state.facts import StateFacts
 from ..state.layout import DOCKER_STATE, NODE_KEY
@@ -33,6 +34,8 @@ from ..wait import wait_for
 
 #: The private engine is given that many times the time of one wait, and then ends, whatever happens.
 _LIMIT = 5
+#: moby/swarmkit manager/controlapi/ca_rotation.go, validateHasAtLeastOneExternalCA().
+_EXTERNAL_CA_UNREACHABLE = "at least one valid, reachable external CA"
 
 
 @contextlib.contextmanager
@@ -110,12 +113,14 @@ class Drill:
                 private.start()
                 if not (other_managers(facts) and self._lone.wait_until_up()):
                     self._lone.wait_until_loaded()
-            result = self._lone.take_over(facts)
+            result = self._take_over()
             if look:
                 look(private.engine)
-            elif facts.sealed:
-                with self._steps.step("restart and unlock"):
-                    self._prove_key()
+            else:
+                self._require_cluster_volumes()
+                if facts.sealed:
+                    with self._steps.step("restart and unlock"):
+                        self._prove_key()
             return {
                 **result,
                 "engine_version": private.engine.version()["Version"],
@@ -123,6 +128,36 @@ class Drill:
                 "containers": self._require_nothing_ran(),
                 "steps": self._steps.taken,
             }
+
+    def _take_over(self) -> dict[str, t.Any]:
+        """Force a new cluster and compare it with the archive, also when the swarm has an external CA.
+
+        After it has forced the cluster, the engine writes the unchanged settings back. Only that write needs the
+        external CA, which a private engine cannot reach (moby/moby daemon/cluster/swarm.go, Init()).
+        """
+        try:
+            return self._lone.take_over(self._facts)
+        except EngineError as error:
+            if _EXTERNAL_CA_UNREACHABLE not in error.cause:
+                raise
+        with self._steps.step("continue without the external CA"):
+            self._lone.wait_until_leading(self._facts.node_id)
+        return self._lone.take_over(self._facts)  # it leads now, so this only compares
+
+    def _require_cluster_volumes(self) -> None:
+        """Verify that the engine lists every cluster (CSI) volume of the archive."""
+        archived = list(t.cast(RaftContents, self._facts.contents).of_kind("volumes"))
+        if not archived:
+            return
+        listed = self._private.engine.call("GET", "/volumes", attempted="list the cluster volumes")["Volumes"] or []
+        restored = {volume["ClusterVolume"]["ID"] for volume in listed if volume.get("ClusterVolume")}
+        missing = sorted(volume.name for volume in archived if volume.id not in restored)
+        if missing:
+            raise EngineError(
+                "restore the cluster volumes",
+                f"the engine does not list {', '.join(missing)}",
+                "Run the drill on a host with Docker Engine 23.0 or newer",
+            )
 
     def _name_local_address(self) -> None:
         """Tell the engine its own address: one that joined looks for the route to the manager that it joined, and here is none.

@@ -65,6 +65,7 @@ _OPTIONAL: dict[str, Form] = {
     "node.certificate_expires": _TIME,
     "raft.since": _TIME,
     "kek_version": int,
+    "inventory.volumes": list,
 }
 _FILE_FIELDS: dict[str, Form] = {"size": int, "sha256": _DIGEST, "mode": "0[0-7]{3}"}
 _MISSING = object()

@@ -30,9 +30,12 @@ _PROGRAMS = {
     "ip": "install iproute2",
     "ionice": "install util-linux",
     "mount": "install util-linux (Debian: mount)",
+    "sed": "install sed",
     "timeout": "install coreutils",
     "unshare": "install util-linux",
 }
+#: Where the engine sees its folder. The real path may be hidden, or too long for the sockets in it (104 bytes).
+_FOLDER_INSIDE = Path("/run/drill")
 
 #: Arguments: the folder, the seconds, the script of the inside, the host name, the addresses. Its standard input is the
 #: lifeline.
@@ -47,20 +50,56 @@ rm -rf "$folder"
 """
 
 #: Arguments: the folder, the host name, the addresses. Process 1 of its namespace: kill -1 spares it and nothing else, and
-#: when it ends, all others are killed. Each line of standard input starts the engine, anew if it runs.
-_INSIDE = """
+#: when it ends, all others are killed. Each line of standard input starts the engine, anew if it runs. The folder is
+#: mounted at $HOME.
+_INSIDE = r"""
 set -eu
-folder=$1
+cd "$1"
+folder=$HOME
 echo "$2" >/proc/sys/kernel/hostname
 shift 2
-mount --bind "$folder" "$folder"
-while read -r dummy dummy dummy dummy place dummy; do
-    case $place in
-        "$folder" | /proc | /proc/* | /dev | /dev/*) ;;
-        *) mount -o remount,bind,ro "$place" 2>/dev/null || : ;;
-    esac
-done </proc/self/mountinfo
-for place in /etc /run /tmp; do mount -t tmpfs -o mode=0700 tmpfs "$place"; done
+
+# Calls a function with each mount point that stays visible. mountinfo has octal escapes, such as \040 for a space.
+each_mount() {
+    sed 's/\\/\\0/g' /proc/self/mountinfo | while read -r dummy dummy dummy dummy place dummy; do
+        case $place/ in
+            /proc/* | /dev/* | /etc/* | /run/* | /tmp/*) ;;
+            *) "$1" "$(printf %b "$place")" ;;
+        esac
+    done
+}
+# This fails for a mount that is hidden below another one or has just gone, so the result is checked afterwards.
+protect() { mount -n -o remount,bind,ro "$1" 2>/dev/null || :; }
+require_protected() {
+    if { [ -d "$1" ] || [ -f "$1" ]; } && [ -w "$1" ]; then
+        echo "cannot make $1 read-only for the private engine"
+        exit 1
+    fi
+}
+hide() { mount -n -t tmpfs -o mode=0700 tmpfs "$1"; }
+
+for place in /etc /run /tmp; do hide "$place"; done
+mkdir "$folder" /run/dev
+mount -n --no-canonicalize --bind . "$folder"
+cd /
+if [ -d /usr/lib/docker/plugins ]; then hide /usr/lib/docker/plugins; fi
+each_mount protect
+each_mount require_protected
+
+for device in null zero full random urandom; do
+    touch "/run/dev/$device"
+    mount -n --bind "/dev/$device" "/run/dev/$device"
+done
+mount -n --rbind /run/dev /dev
+# Of the kernel's settings, only those of this network namespace stay writable.
+mount -n --bind /proc/sys/net /proc/sys/net
+for name in sys sysrq-trigger irq bus fs acpi scsi; do
+    if [ -e "/proc/$name" ]; then
+        mount -n --rbind "/proc/$name" "/proc/$name"
+        mount -n -o remount,bind,ro "/proc/$name"
+    fi
+done
+
 ip link set lo up
 for address in "$@"; do ip address add "$address" dev lo nodad; done
 starts=0
@@ -70,9 +109,9 @@ while read -r dummy; do
     starts=$((starts + 1))
     rm -f "$folder/docker.pid" "$folder/docker.sock"
     {
-        dockerd --config-file "$folder/daemon.json" --data-root "$folder/data" --exec-root "$folder/exec$starts" \\
-            --pidfile "$folder/docker.pid" --host "unix://$folder/docker.sock" --storage-driver vfs --log-level warn \\
-            --bridge none --iptables=false --ip6tables=false \\
+        dockerd --config-file "$folder/daemon.json" --data-root "$folder/data" --exec-root "$folder/exec$starts" \
+            --pidfile "$folder/docker.pid" --host "unix://$folder/docker.sock" --storage-driver vfs --log-level warn \
+            --bridge none --iptables=false --ip6tables=false \
             --add-runtime none=/bin/false --default-runtime none </dev/null || :
         touch "$folder/ended"
     } &
@@ -84,7 +123,7 @@ class PrivateEngine:
     """An engine in a folder. Use it in a C(with) statement.
 
     Args:
-        folder: An empty folder of mode 0700, without white space in its path. It is removed at the end.
+        folder: An empty folder of mode 0700. It is removed at the end.
         addresses: What the engine takes for addresses of its host.
         hostname: What it takes for the name of its host.
         limit: Seconds after which it ends, whatever happens.
@@ -102,11 +141,15 @@ class PrivateEngine:
         self._prefixes = [f"{address}/{128 if ':' in address else 32}" for address in sorted(set(addresses))]
         self._hostname = hostname
         self._limit = limit
+        if root and folder in root.parents:
+            root = _FOLDER_INSIDE / root.relative_to(folder)
         own = [str(root / place) for place in ("usr/sbin", "usr/bin")] if root else []
         self._path = os.pathsep.join((*own, _PATH))
         self._process: subprocess.Popen[bytes] | None = None
         self.state = folder / "data" / "swarm"
-        self.engine = Engine(f"unix://{folder}/docker.sock")
+        # The descriptor gives the socket a short path on this side too.
+        self._descriptor = os.open(folder, os.O_RDONLY | os.O_DIRECTORY)
+        self.engine = Engine(f"unix:///proc/self/fd/{self._descriptor}/docker.sock")
 
     def __enter__(self) -> PrivateEngine:
         """Prepare the folder and the namespaces. No engine runs yet. See require_programs()."""
@@ -121,7 +164,7 @@ class PrivateEngine:
                 stdout=log,
                 stderr=log,
                 cwd="/",
-                env={"PATH": self._path, "HOME": str(self._folder), "LC_ALL": "C"},
+                env={"PATH": self._path, "HOME": str(_FOLDER_INSIDE), "LC_ALL": "C"},
                 start_new_session=True,  # a closed connection does not end it before it has cleaned up
             )
         return self
@@ -133,6 +176,7 @@ class PrivateEngine:
             DaemonFailed: The folder is still there.
         """
         self.engine.close()
+        os.close(self._descriptor)
         if self._process is not None and self._process.stdin is not None:
             self._process.stdin.close()
             self._process.wait()
@@ -159,7 +203,9 @@ class PrivateEngine:
         if (self._folder / "ended").exists():
             lines = (self._folder / "log").read_text(errors="replace").splitlines()
             told = [line for line in lines if "level=warn" not in line] or ["it said nothing"]
-            raise DaemonFailed("run a private engine", f"it ended by itself: {told[-1][-500:]}", "See to that")
+            raise DaemonFailed(
+                "run a private engine", f"it ended by itself: {told[-1][-500:]}", "Fix that, or use another host"
+            )
 
 
 def require_programs() -> None:

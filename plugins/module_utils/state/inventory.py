@@ -29,10 +29,13 @@ def position_facts(position: RaftPosition) -> dict[str, int]:
 def inventory_of_store(contents: RaftContents, *, sizes: bool = False) -> dict[str, list[dict[str, t.Any]]]:
     """What the swarm in a raft store consists of, as an inventory of the Engine API tells it, each kind by ID.
 
-    With C(sizes), the bytes of each secret and config are told as well.
+    With C(sizes), the bytes of each secret and config are told as well. The kind C(volumes) is present only when the
+    swarm has cluster (CSI) volumes.
     """
     addresses = {member.node_id: host_of(member.address) for member in contents.members}
     inventory: dict[str, list[dict[str, t.Any]]] = {kind: [] for kind in KINDS}
+    if any(contents.of_kind("volumes")):
+        inventory["volumes"] = []
     for kind, entries in inventory.items():
         for found in contents.of_kind(kind):
             entry: dict[str, t.Any] = {"id": found.id, "version": found.version}
@@ -94,6 +97,12 @@ def manifest_problems(manifest: t.Mapping[str, t.Any], contents: RaftContents) -
         f"{text} is {position[name]}, and {told[name]} by the manifest"
         for name, text in _POSITION.items()
         if position[name] != told[name]
+    ]
+    stored_volumes = {volume.id for volume in contents.of_kind("volumes")}
+    problems += [
+        f"the cluster volume {entry.get('name')} ({entry['id']}) is not in it"
+        for entry in inventory.get("volumes", ())
+        if entry["id"] not in stored_volumes
     ]
     return problems + problems_of(contents, inventory, inventory)
 

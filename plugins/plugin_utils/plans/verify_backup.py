@@ -43,7 +43,10 @@ def report(play: Play) -> Plan:
     archives = [{**entry, "host": host, "path": path} for host in found for path, entry in found[host].items()]
     answer = Plan(failures=[_line(entry) for entry in archives if not entry["good"]])
     good = len(archives) - len(answer.failures)
-    answer.lines = [f"{good} of {len(archives)} archives good at level {level}", *map(_line, archives)]
+    answer.lines = [f"{good} of {len(archives)} archives good at level {level}"]
+    for entry in archives:
+        answer.lines.append(_line(entry))
+        answer.lines += [f"Warning: {warning}" for warning in entry.get("warnings") or ()]
     shown = [
         {
             **part(entry, "host", "good", "problem"),

@@ -83,7 +83,7 @@ def eventually(condition: Callable[[], bool]) -> None:
 def test_engine_is_started_in_its_folder_and_all_is_gone_afterwards(path: str, folder: Path) -> None:
     with engine_in(folder) as private:
         assert private.state == folder / "data" / "swarm"
-        assert private.engine.base_url == f"unix://{folder}/docker.sock"
+        assert Path(private.engine.base_url[len("unix://") :]).resolve() == folder / "docker.sock"
         private.start()
         private.start()
         eventually(lambda: (folder / "starts").exists() and (folder / "starts").read_text() == "start\nstart\n")

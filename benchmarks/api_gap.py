@@ -48,7 +48,7 @@ class Probed:
 
     def backed_up(self, which: str) -> float:
         host, others = self.chosen(which)
-        variables = {"backup_hosts": [host.name], "backup_keep": 1}
+        variables = {"backup_hosts": [host.name], "backup_keep": 1, "backup_method": "cold"}
         with api_gaps(others) as gaps:
             playbook(self.inventory, "backup", variables)
             time.sleep(2)

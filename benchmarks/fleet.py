@@ -54,7 +54,9 @@ def backup_of(lab: Lab, count: int, directory: Path) -> Callable[[], float]:
 
     def backup() -> float:
         prepare(lab, [lab.hosts[name] for name in hosts])
-        return playbook(inventory, "backup", {"backup_allow_control_plane_outage": True, "backup_keep": 1})
+        return playbook(
+            inventory, "backup", {"backup_allow_control_plane_outage": True, "backup_keep": 1, "backup_method": "cold"}
+        )
 
     return backup
 

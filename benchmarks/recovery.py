@@ -113,7 +113,7 @@ class Lost:
         self.tasks: dict[str, list[dict[str, float]]] = {"restore": [], "recover_quorum": []}
         self.names = list(lab.hosts)
         archives = directory / "archives"
-        variables = {"backup_hosts": ["m2"], "swarm_copies": str(archives)}
+        variables = {"backup_hosts": ["m2"], "backup_method": "cold", "swarm_copies": str(archives)}
         playbook(self.inventory, "backup", variables)
         (self.archive,) = archives.glob("*.tar.gz")
 

@@ -129,7 +129,12 @@ class Swarm:
         def backup() -> float:
             self._prepare()
             self.log.unlink(missing_ok=True)
-            seconds = playbook(self.inventory, "backup", {"backup_keep": 1}, {"ANSIBLE_LOG_PATH": str(self.log)})
+            seconds = playbook(
+                self.inventory,
+                "backup",
+                {"backup_keep": 1, "backup_method": "cold"},
+                {"ANSIBLE_LOG_PATH": str(self.log)},
+            )
             steps.append(spent(self.log.read_text(), seconds))
             return seconds
 

@@ -129,7 +129,7 @@ class Backup(Operation):
     patience = 60
 
     def variables(self, scene: Scene, *, wrong_key: bool = False) -> dict[str, Any]:
-        return {"swarm_dead_man_timeout": 25, "swarm_wait_timeout": 60, "backup_keep": KEPT}
+        return {"swarm_dead_man_timeout": 25, "swarm_wait_timeout": 60, "backup_keep": KEPT, "backup_method": "cold"}
 
     def missing(self, scene: Scene) -> list[str]:
         finished = [host.disk / path[1:] for host in scene.hosts for path in archives(host) if path.endswith(".tar.gz")]
@@ -444,7 +444,12 @@ class RenewTrust(Operation):
         return scene.escrow.args
 
     def variables(self, scene: Scene, *, wrong_key: bool = False) -> dict[str, Any]:
-        options = {"renew_trust_older_than": 0, "renew_trust_confirmed": True, "backup_keep": KEPT}
+        options = {
+            "renew_trust_older_than": 0,
+            "renew_trust_confirmed": True,
+            "backup_keep": KEPT,
+            "backup_method": "cold",
+        }
         return {**scene.escrow.configuration, **options, "swarm_wait_timeout": 60}
 
     def missing(self, scene: Scene) -> list[str]:

@@ -106,7 +106,7 @@ class Scene:
         self.label()
         self.archived_nodes = dict(self.nodes)
         directory = self.directory / "archives"
-        run = self.play("backup", {"swarm_copies": str(directory)})
+        run = self.play("backup", {"backup_method": "cold", "swarm_copies": str(directory)})
         (self.archive,) = directory.iterdir()
         (self.archived_host,) = [host.name for host in self.hosts if archives(host)]
         self.archived_cluster = str(ask(self.hosts[0], "GET", "/swarm")["ID"])

@@ -12,6 +12,12 @@ version_added: 0.1.0
 description:
   - Stops the engine so that no request starts it again, or starts it and waits until it answers.
   - An engine that is stopped starts again by itself after O(dead_man_timeout), also when the controller is lost meanwhile.
+  - Refuses to stop an engine that could not start again as a member of its swarm. It checks the daemon configuration, the
+    listen address, the state files, the certificates and the raft store.
+  - Records the running standalone containers on the host before a stop, and starts them again afterwards. A container on an
+    overlay network has to wait while the node is locked or drained; O(state=ready) starts it later.
+  - A swarm occasionally lists a node as down for good after its engine has restarted. The module detects this on an unlocked
+    manager and restarts the engine once more.
   - It does not ask whether the quorum holds without this manager. M(quorate.swarm.swarm_quorum) does.
 extends_documentation_fragment:
   - quorate.swarm.docker
@@ -28,9 +34,25 @@ options:
     description:
       - What the engine should be.
       - V(current) is like V(started), and restarts an engine that runs on as it was before its program was upgraded.
+      - V(prepared) stops nothing. It checks that the engine could start again and records the standalone containers. Use it
+        before a reboot or a package upgrade.
+      - V(ready) completes a restart or a reboot, once the node is unlocked. It is like V(started), and also restarts and
+        unlocks a running manager that the swarm lists as down. With three or more managers it refuses if that would cost
+        the quorum.
     type: str
     required: true
-    choices: [started, stopped, restarted, current]
+    choices: [started, stopped, restarted, current, prepared, ready]
+  allow_unstartable:
+    description:
+      - Stop the engine even if it could not start again, for example to fence a manager whose state will be replaced.
+    type: bool
+    default: false
+  drained:
+    description:
+      - Whether the node is drained, which a worker cannot find out by itself.
+      - Standalone containers on overlay networks are then left for a later call.
+    type: bool
+    default: false
   dead_man_timeout:
     description:
       - With O(state=stopped), seconds after which this host starts the engine by itself. Every run counts anew.
@@ -49,46 +71,127 @@ EXAMPLES = r"""
 - name: Start it again
   quorate.swarm.swarm_engine:
     state: started
+
+- name: Check that the engine will survive a reboot, and record its standalone containers
+  quorate.swarm.swarm_engine:
+    state: prepared
+
+- name: Reboot
+  ansible.builtin.reboot:
+
+- name: Start the standalone containers again
+  quorate.swarm.swarm_engine:
+    state: ready
 """
 
 RETURN = r"""
-# nothing but what every module returns
+containers:
+  description: What became of the standalone containers that were running before the stop.
+  returned: when the engine runs, except with O(state=prepared)
+  type: dict
+  contains:
+    started:
+      description: Names of the containers that were started again.
+      type: list
+      elements: str
+    removed:
+      description: Names of the containers that no longer exist, such as those created with C(--rm).
+      type: list
+      elements: str
+    waiting:
+      description: The containers that cannot start yet, each with the reason.
+      type: dict
+    failed:
+      description: The containers that did not start, each with the engine's error. With O(state=ready) the task then fails.
+      type: dict
+healed:
+  description: Whether the engine was restarted because the swarm listed this manager as down.
+  returned: when the engine runs, except with O(state=prepared)
+  type: bool
 """
 
 import typing as t
 
 from ..module_utils.argspec import DAEMON, DEAD_MAN, DOCKER
+from ..module_utils.engine.standalone import recorded_containers, remember_containers, start_containers
+from ..module_utils.engine.startable import require_startable
+from ..module_utils.engine.survey import DECISIVE
 from ..module_utils.host.critical import uninterrupted
 from ..module_utils.module import Host, run
+from ..module_utils.operations.restart import heal_down_node, restart_engine
 
-STATE: dict[str, t.Any] = {"type": "str", "required": True, "choices": ["started", "stopped", "restarted", "current"]}
+ARGUMENTS: dict[str, t.Any] = {
+    "state": {
+        "type": "str",
+        "required": True,
+        "choices": ["started", "stopped", "restarted", "current", "prepared", "ready"],
+    },
+    "allow_unstartable": {"type": "bool", "default": False},
+    "drained": {"type": "bool", "default": False},
+}
 
 
-def switch(host: Host) -> dict[str, t.Any]:
-    """Stop or start the engine. A stopped one is always about to be started by somebody."""
-    state, seconds, daemon = host.params["state"], host.params["dead_man_timeout"], host.daemon
-    daemon.claim()
-    restarts = state == "restarted" or (state == "current" and daemon.is_outdated())
-    changed = restarts or (bool(daemon.active_units()) if state == "stopped" else daemon.active_for() == 0)
+def check_before_stop(host: Host) -> None:
+    if not host.params["allow_unstartable"] and host.daemon.active_for() > 0:
+        require_startable(host)
+
+
+def prepare(host: Host) -> dict[str, t.Any]:
+    check_before_stop(host)
+    recorded = recorded_containers(host)
+    return {"changed": any(container not in recorded for container in remember_containers(host))}
+
+
+def stop(host: Host) -> dict[str, t.Any]:
+    """Stop the engine, with a timer that starts it again."""
+    changed = bool(host.daemon.active_units())
+    check_before_stop(host)
     if not host.check:
+        remember_containers(host)
         with uninterrupted():
-            if restarts:
-                daemon.arm(seconds=seconds)
-            if state == "stopped":
-                daemon.start_later(seconds)
-            try:
-                if restarts or state == "stopped":
-                    daemon.stop()
-            finally:
-                if state != "stopped":
-                    host.start_engine()
-                    daemon.start_later(0)
-            daemon.release()
+            host.daemon.start_later(host.params["dead_man_timeout"])
+            host.daemon.stop()
     return {"changed": changed}
 
 
+def start(host: Host) -> dict[str, t.Any]:
+    """Start or restart the engine, then bring back the node and its standalone containers."""
+    state = host.params["state"]
+    restarts = state == "restarted" or (state == "current" and host.daemon.is_outdated())
+    starts = restarts or host.daemon.active_for() == 0
+    if restarts:
+        check_before_stop(host)
+    if host.check and starts:
+        return {"changed": True}
+    if restarts:
+        restart_engine(host)
+    elif not host.check:
+        with uninterrupted():
+            host.start_engine()
+            host.daemon.start_later(0)
+    healed = False
+    try:
+        if starts or state == "ready":
+            # The start itself has waited for the swarm, and the quorum may depend on hosts that are started later.
+            healed = heal_down_node(host, timeout=DECISIVE if state == "ready" else 0)
+    finally:
+        containers = start_containers(host, drained=host.params["drained"])
+        changed = starts or healed or bool(containers.started)
+        host.known.update(changed=changed, healed=healed, containers=containers.as_dict())
+    if state == "ready":
+        containers.require_started()
+    return host.known
+
+
+def switch(host: Host) -> dict[str, t.Any]:
+    host.daemon.claim()
+    result = {"prepared": prepare, "stopped": stop}.get(host.params["state"], start)(host)
+    host.daemon.release()
+    return result
+
+
 def main() -> None:
-    run(switch, {**DOCKER, **DAEMON, **DEAD_MAN, "state": STATE})
+    run(switch, {**DOCKER, **DAEMON, **DEAD_MAN, **ARGUMENTS})
 
 
 if __name__ == "__main__":

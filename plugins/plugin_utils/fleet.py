@@ -215,6 +215,13 @@ def names_of(host: str, info: Answer, managers: t.Iterable[Info]) -> set[str]:
     return words.union(*((manager["id"], manager["hostname"], manager["address"]) for manager in was)) - {""}
 
 
+def _runs_no_manager(info: Answer) -> bool:
+    """Whether a host is proven to run no manager. A worker that cannot reach its swarm is pending, or in state error."""
+    if info.state in ("pending", "error"):
+        return info.disk.get("role") == "worker"
+    return info.state in ("daemon_down", "inactive", "worker")
+
+
 def fence_plan(
     infos: Answers,
     *,
@@ -257,7 +264,7 @@ def fence_plan(
         judged |= words
         if info.is_silent:
             silent.append((words, f"{host}: {info.why}; {gone} it in {variable}"))
-        elif info.state in ("daemon_down", "inactive", "worker") or info.cluster_id not in ("", cluster_id):
+        elif _runs_no_manager(info) or info.cluster_id not in ("", cluster_id):
             stopped.append(host)
             proven |= words
         elif may_stop and info.cluster_id:

@@ -68,7 +68,7 @@ def survey(
             role.
 
     Raises:
-        SwarmError: only for what says nothing about the swarm: a missing library, no permission.
+        SwarmError: only for what says nothing about the swarm: a missing or broken library, no permission, a TLS error.
     """
     attempted = "find out the state of this engine's swarm"
     remedy = "Run again; if it stays, restart the engine of this host"
@@ -98,6 +98,8 @@ def _look(engine: Engine, *, timeout: float) -> Survey:
     try:
         local = engine.local_state(timeout=timeout)
     except Unreachable as error:
+        if error.details.get("tls"):  # something answers there, so the engine may well be running
+            raise
         return Survey("daemon_down", error=error)
     if local.state != "manager":
         return Survey(local.state, local=local, error=_why_not(local))

@@ -47,6 +47,9 @@ SWITCH = "quorate-swarm-dead-man"
 #: Name of the transient timer that starts an engine which a controller has stopped.
 STARTER = "quorate-swarm-start"
 
+_ROUTINE = re.compile(r'level(=|":")(trace|debug|info|warn)')
+_FATAL = re.compile(r'^(panic:|fatal error:|failed to |unable to )|level(=|":")(fatal|panic)')
+
 
 def command(run: Runner, argv: list[str], *, attempted: str, remedy: str = "") -> str:
     """Run a command, and return what it prints. Raises DaemonFailed when it fails."""
@@ -85,6 +88,8 @@ class Daemon:
         self._limit = 0
         self._may_start = False
         self._covered: Path | None = None
+        #: Shell commands that the dead man's switch and start_later() run once they have started the engine.
+        self.after_start: list[str] = []
         self.systemd = has_systemd() if systemd is None else systemd
 
     @property
@@ -134,9 +139,19 @@ class Daemon:
     def is_outdated(self) -> bool:
         """Whether the engine runs on as it was before its program was replaced."""
         with contextlib.suppress(OSError):
-            pid = self._properties("MainPID", self._units[1])[0] if self.systemd else PID_FILE.read_text()
-            return os.readlink(f"/proc/{pid}/exe").endswith(" (deleted)")
+            return os.readlink(self._process() / "exe").endswith(" (deleted)")
         return False
+
+    def running_command(self) -> list[str]:
+        """The command line of the running engine; empty when it is down."""
+        with contextlib.suppress(OSError):
+            return os.fsdecode((self._process() / "cmdline").read_bytes()).split("\0")[:-1]
+        return []
+
+    def _process(self) -> Path:
+        """The directory of the engine's process in /proc, which does not exist when it is down."""
+        pid = self._properties("MainPID", self._units[1])[0] if self.systemd else PID_FILE.read_text()
+        return Path("/proc", pid.strip() or "0")
 
     def definition(self) -> str:
         """How the engine is started here: the command line of its service, and the text of the variables in it."""
@@ -146,7 +161,7 @@ class Daemon:
         shown = self._run(["systemctl", "show", names, self._units[1]])[1]
         for path in re.findall(r"^EnvironmentFiles=(.*?) \(ignore_errors", shown, re.MULTILINE):
             with contextlib.suppress(OSError, UnicodeDecodeError):
-                shown += re.sub(r"(?m)^\s*#.*", "", Path(path).read_text(encoding="utf-8"))
+                shown += "\n" + re.sub(r"(?m)^\s*#.*", "", Path(path).read_text(encoding="utf-8"))
         return shown
 
     def engine_version(self) -> str:
@@ -177,12 +192,29 @@ class Daemon:
         """Start the engine. Takes 21 s when its swarm has no quorum.
 
         Raises:
-            DaemonFailed: The service manager says it did not start.
+            DaemonFailed: The service manager says it did not start. The error quotes the journal.
         """
         if self.systemd and not self._may_start:
             self._clear_start_limit()
         self._may_start = False
-        self._control("start", self._units[1])
+        began = time.time()
+        try:
+            self._control("start", self._units[1])
+        except DaemonFailed as error:
+            logged = self._logged_failure(since=began)
+            if not logged:
+                raise
+            raise DaemonFailed(error.attempted, f"the engine logged: {logged}", error.remedy) from error
+
+    def _logged_failure(self, *, since: float) -> str:
+        """The line of the journal that says why the engine has exited; empty if there is none."""
+        if not self.systemd:
+            return ""
+        self._run(["journalctl", "--sync"])
+        argv = ["journalctl", f"_SYSTEMD_UNIT={self._units[1]}", f"--since=@{since:.3f}", "--output=cat", "--quiet"]
+        lines = [line for line in self._run(argv)[1].splitlines() if line.strip() and not _ROUTINE.search(line)]
+        fatal = [line for line in lines if _FATAL.search(line)]
+        return " ".join(fatal[:1] or lines[-3:])[:1000]
 
     def _clear_start_limit(self) -> None:
         """Let the next start not be one too many. Before a stop where there is one, for then the engine is not down yet."""
@@ -289,7 +321,7 @@ class Daemon:
         if not self.systemd:
             raise Refused(attempted, "it has no systemd", "Set dead_man_timeout to 0 to go without")
         about = "--description=Puts the Docker Engine back if an operation of quorate.swarm is cut off"
-        script = "; ".join([f"exec 9< {LOCK}", *commands, *self.start_commands()])
+        script = "; ".join([f"exec 9< {LOCK}", *commands, *self.start_commands(), *self.after_start])
         leave_behind(self._run, unit, script, about, *options, attempted=attempted)
 
     def release(self) -> None:

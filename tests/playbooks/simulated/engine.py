@@ -11,8 +11,15 @@ from simulated.call import Call
 
 
 def swarm_engine(call: Call) -> Json:
-    call.host["starts_by_itself"] = call.options["state"] == "stopped" and bool(call.options["dead_man_timeout"])
-    return {"changed": run_engine(call, call.options["state"])}
+    state = call.options["state"]
+    if state == "prepared":
+        return {"changed": False}
+    call.host["starts_by_itself"] = state == "stopped" and bool(call.options["dead_man_timeout"])
+    changed = run_engine(call, state)
+    if state == "stopped":
+        return {"changed": changed}
+    containers: Json = {"started": [], "removed": [], "waiting": {}, "failed": {}}
+    return {"changed": changed, "healed": False, "containers": containers}
 
 
 def run_engine(call: Call, wanted: str) -> bool:

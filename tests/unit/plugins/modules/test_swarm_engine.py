@@ -13,10 +13,11 @@ import pytest
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorate.swarm.plugins.module_utils.host import daemon
+from ansible_collections.quorate.swarm.plugins.module_utils.raft import store
 from ansible_collections.quorate.swarm.plugins.modules import swarm_engine as module
 from ansible_collections.quorate.swarm.tests.unit.conftest import RunModule
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import FakeApi
-from ansible_collections.quorate.swarm.tests.unit.fake_host import FakeHost
+from ansible_collections.quorate.swarm.tests.unit.fake_host import FakeHost, raft_position
 from ansible_collections.quorate.swarm.tests.unit.plugins.conftest import Clock
 
 
@@ -26,6 +27,7 @@ def host(tmp_path: Path, api: FakeApi, clock: Clock, monkeypatch: pytest.MonkeyP
     host = FakeHost(tmp_path / "docker", api).join()
     monkeypatch.setattr(AnsibleModule, "run_command", lambda self, argv: host.run(argv))
     monkeypatch.setattr(daemon.os.path, "isdir", lambda path: path == "/run/systemd/system")
+    monkeypatch.setattr(store, "position", raft_position)
     return host
 
 
@@ -53,7 +55,7 @@ def test_restart(host: FakeHost, run_module: RunModule) -> None:
 
 
 def test_a_restart_after_an_upgrade_and_only_then(host: FakeHost, run_module: RunModule, tmp_path: Path) -> None:
-    program = shutil.copy(shutil.which("sleep") or "", tmp_path / "dockerd")
+    program = shutil.copy(shutil.which("sleep") or "", tmp_path / "engine")
     with subprocess.Popen([program, "60"]) as engine:
         host.pid = engine.pid
         assert not run_module(module.main, state="current")["changed"]

@@ -150,14 +150,28 @@ def test_start_clears_the_start_limit_first() -> None:
     assert script.steps == []
 
 
-def test_start_says_when_the_engine_does_not_come_up() -> None:
+STARTING = 'time="2026-01-01T00:00:00Z" level=info msg="Starting up"\n'
+LIVE_RESTORE = "failed to start cluster component: --live-restore daemon configuration is incompatible with swarm mode"
+
+
+@pytest.mark.parametrize(
+    "journal, cause",
+    [
+        (STARTING, "systemctl start docker.service ended with 1: Job for docker.service failed"),
+        (f"{STARTING}{LIVE_RESTORE}\n{STARTING}", f"the engine logged: {LIVE_RESTORE}"),
+        ("panic: invalid freelist page\n" + "\tdb.go:1\n" * 50, "the engine logged: panic: invalid freelist page"),
+        (f"{STARTING}unknown flag: --graph\n", "the engine logged: unknown flag: --graph"),
+    ],
+)
+def test_a_failed_start_quotes_the_journal(journal: str, cause: str) -> None:
     script = Script(
         PRESENT,
         ("systemctl reset-failed docker.socket docker.service", (1, "", "not loaded")),
         ("systemctl start docker.service", (1, "", "Job for docker.service failed")),
     )
-    with pytest.raises(DaemonFailed, match="start docker: .*Job for docker.service failed. See journalctl -u docker"):
-        Daemon(script, systemd=True).start()
+    with pytest.raises(DaemonFailed) as raised:
+        Daemon(lambda argv: (0, journal, "") if argv[0] == "journalctl" else script(argv), systemd=True).start()
+    assert str(raised.value) == f"Could not start docker: {cause}. See journalctl -u docker."
 
 
 def test_another_service_name() -> None:
@@ -386,5 +400,5 @@ EnvironmentFiles={file} (ignore_errors=no)
 EnvironmentFiles=/missing (ignore_errors=yes)
 """
     script = Script(("systemctl show --property=ExecStart,Environment,EnvironmentFiles other.service", (0, shown, "")))
-    assert Daemon(script, service="other", systemd=True).definition() == f'{shown}\nOPTIONS="--data-root /srv"'
+    assert Daemon(script, service="other", systemd=True).definition() == f'{shown}\n\nOPTIONS="--data-root /srv"'
     assert Daemon(Script(), systemd=False).definition() == ""

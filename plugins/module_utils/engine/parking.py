@@ -1,0 +1,89 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The label of a service that is parked across a forced new cluster. Pure; docs/parked_services.md has the format."""
+
+from __future__ import annotations
+
+import copy
+import dataclasses
+import json
+import typing as t
+
+from .model import Json
+from .storage import LocalData, Policy, local_data
+
+PARKED = "quorate.swarm.parked"
+VERSION = 1
+#: Begins the name of the node label that lets a standby task start.
+GATE = "quorate.swarm.start."
+#: No node has this operating system. Unlike a constraint, a platform does not evict running tasks.
+NO_PLATFORM = "parked"
+
+
+@dataclasses.dataclass(frozen=True)
+class Slot:
+    """One replica of a parked service."""
+
+    number: int
+    standby: str  #: ID of the pending task that waits for a node with the gate label
+    task: str = ""  #: ID of the task that the raft store listed as running
+    node: str = ""  #: ID of the node where the slot ran last; empty if unknown
+    hostname: str = ""  #: its host name; empty if the slot has never run
+    replaced: bool = False  #: whether a restore gave that node ID to a host without the data
+    outdated: bool = False  #: whether an unfinished service update has yet to replace the task
+
+    def gate(self, service: Json) -> str:
+        """The name of the gate label. Its value is the ID of the standby task."""
+        return f"{GATE}{service['Spec']['Name']}.{self.number}"
+
+    def data(self, service: Json, policy: Policy) -> tuple[LocalData, ...]:
+        """What the slot has stored on its node."""
+        values = {
+            "Service.ID": service["ID"],
+            "Task.Slot": str(self.number),
+            "Node.ID": self.node,
+            "Node.Hostname": self.hostname,
+        }
+        return local_data(service["Spec"], policy, values=values) if self.hostname else ()
+
+
+@dataclasses.dataclass(frozen=True)
+class Parking:
+    """What was done to a service, and how to undo it."""
+
+    slots: tuple[Slot, ...]
+    blocked: bool  #: whether new tasks are kept from starting, because the service has local data
+    platforms: tuple[Json, ...] = ()  #: the service's own platforms
+    has_placement: bool = True  #: whether its spec had a placement at all
+
+    @classmethod
+    def of(cls, spec: Json) -> Parking | None:
+        """Read the label of a service. One in an unknown format is None, and is never touched."""
+        try:
+            note = json.loads((spec.get("Labels") or {})[PARKED])
+            if note["version"] != VERSION:
+                return None
+            slots = tuple(Slot(**slot) for slot in note["slots"])
+            return cls(slots, note["blocked"], tuple(note["platforms"]), note["has_placement"])
+        except (KeyError, TypeError, ValueError):
+            return None
+
+    def label(self) -> str:
+        return json.dumps({"version": VERSION, **dataclasses.asdict(self)}, separators=(",", ":"))
+
+
+def without_parking(spec: Json) -> dict[str, t.Any]:
+    """The spec of a service as it was before it was parked. What the user has changed since then stays."""
+    free, parking = copy.deepcopy(dict(spec)), Parking.of(spec)
+    if parking is None:
+        return free
+    del free["Labels"][PARKED]
+    placement = free["TaskTemplate"].get("Placement") or {}
+    if [platform.get("OS") for platform in placement.get("Platforms") or ()] == [NO_PLATFORM]:
+        del placement["Platforms"]
+        if parking.platforms:
+            placement["Platforms"] = list(parking.platforms)
+    if not placement and not parking.has_placement:
+        free["TaskTemplate"].pop("Placement", None)
+    return free

@@ -15,7 +15,9 @@ description:
   - The log goes back to the start of its oldest file, which can be hours or months. Archives go back further. Entries from before
     autolock was switched on do not open any more.
   - It cannot tell who made a change, because Swarm does not record that.
-  - Payloads of secrets and configs, registry logins, and values of environment variables are never told.
+  - Payloads of secrets and configs, registry logins, keys and join tokens are never returned, only the fact that they changed.
+  - Environment variables, commands, arguments, health check commands, driver options and labels that look like credentials are
+    hidden too, unless O(show_env) or O(show_fields) names them.
 extends_documentation_fragment:
   - quorate.swarm.docker
   - quorate.swarm.daemon
@@ -31,6 +33,9 @@ options:
       - An older archive, also of another swarm. Then RV(events) is not what has happened, but what is new, different or missing since that
         archive, without a time.
     type: path
+  compared_at:
+    description: Compare with the state of O(compared_with) at this point in time, see O(quorate.swarm.swarm_restore#module:at).
+    type: str
   since:
     description: Tell nothing from before this time, such as V(2026-01-31 03:03 +01:00), or from longer ago than V(90m), V(12h) or V(7d).
     type: str
@@ -48,6 +53,13 @@ options:
     default: []
   show_env:
     description: Names of environment variables whose values may be told.
+    type: list
+    elements: str
+    default: []
+  show_fields:
+    description:
+      - Commands, driver options and labels to show although they may hold passwords, by field name, such as V(args) or
+        V(labels.traefik.*).
     type: list
     elements: str
     default: []
@@ -115,6 +127,10 @@ read_until:
   description: Time of the newest entry.
   returned: success
   type: str
+missing:
+  description: How many entries are missing within the log, because this manager was away and caught up from a snapshot.
+  returned: success
+  type: int
 sealed:
   description: How many older entries do not open any more.
   returned: success
@@ -122,6 +138,7 @@ sealed:
 """
 
 import dataclasses
+import fnmatch
 import typing as t
 from pathlib import Path
 
@@ -131,6 +148,7 @@ from ..module_utils.errors import BadArchive, Refused, SwarmError
 from ..module_utils.module import Host, run
 from ..module_utils.moment import moment_given
 from ..module_utils.raft.history import Event, History, differences, history, require_words
+from ..module_utils.raft.specs import Masked, Value
 from ..module_utils.state.layout import NODE_KEY
 from ..module_utils.state.node_keys import fitting_key, parse_node_key, parse_unlock_keys, raft_keys
 from ..module_utils.wait import wait_for
@@ -138,10 +156,12 @@ from ..module_utils.wait import wait_for
 ARGUMENTS: dict[str, t.Any] = {
     "archive": {"type": "path"},
     "compared_with": {"type": "path"},
+    "compared_at": {"type": "str"},
     "since": {"type": "str"},
     "newest": {"type": "int"},
     "objects": {"type": "list", "elements": "str", "default": []},
     "show_env": {"type": "list", "elements": "str", "default": []},
+    "show_fields": {"type": "list", "elements": "str", "default": []},
 }
 _ATTEMPTED = "tell the history"
 
@@ -166,9 +186,9 @@ def tell(host: Host) -> dict[str, t.Any]:
             tolerate=(BadArchive,),  # its engine may be writing the last record
         )
     if params["compared_with"]:
-        told.events = differences(read_archive(host, params["compared_with"], keys), told)
+        told.events = differences(read_archive(host, params["compared_with"], keys, at=params["compared_at"]), told)
     fitting = [event for event in told.events if not words or any(map(event.is_of, words))]
-    events = [shown(event) for event in fitting if event.may_be_since(since)]
+    events = [shown(event, params["show_fields"]) for event in fitting if event.may_be_since(since)]
     events = events[-params["newest"] :] if params["newest"] else events
     return {
         "changed": False,
@@ -176,13 +196,14 @@ def tell(host: Host) -> dict[str, t.Any]:
         "older": len(fitting) - len(events),
         "read_since": told.since,
         "read_until": told.until,
+        "missing": told.missing,
         "sealed": told.sealed,
     }
 
 
-def read_archive(host: Host, path: str, keys: list[bytes]) -> History:
+def read_archive(host: Host, path: str, keys: list[bytes], *, at: str | None = None) -> History:
     """Read the log in an archive."""
-    with opened(Path(path), unlock_keys=keys, folder=Path(host.module.tmpdir)) as found:
+    with opened(Path(path), unlock_keys=keys, folder=Path(host.module.tmpdir), at=at) as found:
         return read(host, found.copy, keys)
 
 
@@ -205,27 +226,28 @@ def read(host: Host, directory: Path, keys: list[bytes], *, is_led: bool = False
     return history(directory, raft_keys(node_key, key), is_led=is_led, show_env=host.params["show_env"])
 
 
-def shown(event: Event) -> dict[str, t.Any]:
+def shown(event: Event, show_fields: t.Sequence[str] = ()) -> dict[str, t.Any]:
     """An event as the module returns it."""
     told = {field.name: getattr(event, field.name) for field in dataclasses.fields(event) if field.name != "labels"}
     if event.changes is not None:
-        told["changes"] = {path: [printed(value) for value in pair] for path, pair in event.changes.items()}
+        told["changes"] = {}
+        for path, pair in event.changes.items():
+            unmask = any(fnmatch.fnmatchcase(path, pattern) for pattern in show_fields)
+            told["changes"][path] = [printed(value, unmask=unmask) for value in pair]
     return {**told, "stack": event.stack}
 
 
-def printed(value: t.Any) -> t.Any:
+def printed(value: Value | None, *, unmask: bool) -> t.Any:
     """A value as JSON has it; one that is hidden says so."""
-    return (
-        list(value)
-        if isinstance(value, tuple)
-        else value
-        if isinstance(value, (int, float)) or value is None
-        else str(value)
-    )
+    if unmask and isinstance(value, Masked):
+        value = value.value
+    if isinstance(value, tuple):
+        return list(value)
+    return value if value is None or isinstance(value, (int, float)) else str(value)
 
 
 def main() -> None:
-    run(tell, {**DOCKER, **DAEMON, **ESCROW, **UNLOCK_KEYS, **ARGUMENTS})
+    run(tell, {**DOCKER, **DAEMON, **ESCROW, **UNLOCK_KEYS, **ARGUMENTS}, required_by={"compared_at": "compared_with"})
 
 
 if __name__ == "__main__":

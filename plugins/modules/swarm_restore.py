@@ -47,6 +47,8 @@ options:
       - Restore the swarm as it was then, and not as it was when the archive was made. A time with its zone, such as
         V(2026-01-31 03:03 +01:00), V(before secret/db-password), which is right before that was removed, or the index of an entry of the
         raft log, as M(quorate.swarm.swarm_history) returns it.
+      - Swarm does not date removals. An object is kept unless it was certainly removed before that second, and RV(point) names
+        the objects in doubt.
       - An archive reaches back to its oldest raft snapshot. A moment out of reach is refused, with the range.
       - With autolock, the unlock key is afterwards the one that the swarm had then.
     type: str
@@ -122,6 +124,28 @@ certificate_reissued:
   contains:
     expired: {description: When the archived certificate ended., type: str}
     expires: {description: When the new one ends., type: str}
+point:
+  description: The point in time that O(at) reaches, or null without O(at).
+  returned: success
+  type: dict
+  contains:
+    index: {description: Index of the last raft log entry that is restored., type: int}
+    time: {description: Time of the last dated change that is restored., type: str}
+    ambiguous:
+      description:
+        - Objects that are kept, but may already have been removed by the requested time.
+        - Each has C(kind), C(name), the C(index) of its removal, and the C(earliest) and C(latest) time of that.
+      type: list
+      elements: dict
+    clock_went_back: {description: Whether the requested time occurs again later in the log., type: bool}
+    summary: {description: The same as lines of text., type: list, elements: str}
+revoked_join_tokens:
+  description:
+    - The roles, V(manager) and V(worker), whose revoked join token becomes valid again.
+    - Only rotations that the archive's log or the running manager of this host records are known.
+  returned: success
+  type: list
+  elements: str
 inventory:
   description: What came back, by kind (nodes, services, networks, secrets, configs), as names and IDs.
   returned: success, outside check mode

@@ -16,18 +16,14 @@ import typing as t
 from pathlib import Path
 
 from ..errors import BadArchive, Refused, SwarmError
-from ..moment import moment_given
 from ..raft.cut import cut
-from ..raft.history import entry_at, removal_of
+from ..raft.point_in_time import Point, find_point
 from ..raft.store import RaftContents
 from ..state import certificates, node_keys
 from ..state.facts import StateFacts, check_state, manifest_of, read_state
 from ..state.inventory import require_manifest
 from ..state.layout import NODE_CERTIFICATE, NODE_KEY
 from .file import ArchiveFacts, extract
-
-#: Begins a moment that is told by what was removed then.
-_BEFORE = "before "
 
 
 @dataclasses.dataclass(frozen=True)
@@ -41,6 +37,8 @@ class Opened:
         reissued: When the node certificate of the copy had C(expired), and when the one C(expires) that was issued in its
             place, ISO 8601 in UTC; None when that was not necessary.
         unlock_key: What opens it; None without autolock.
+        point: The point in time that the copy was taken back to; None if none was asked for.
+        newest_join_tokens: The join token of each role at the end of the archive's log, whatever the point.
     """
 
     archive: ArchiveFacts
@@ -49,6 +47,8 @@ class Opened:
     contents: RaftContents
     reissued: dict[str, str | None] | None
     unlock_key: bytes | None = dataclasses.field(repr=False)
+    point: Point | None = None
+    newest_join_tokens: t.Mapping[str, str] = dataclasses.field(default_factory=dict, repr=False)
 
     @property
     def manifest(self) -> dict[str, t.Any]:
@@ -89,38 +89,29 @@ def open_archive(
                     "The archive was put together from two; use another one",
                 )
         require_manifest(archive.manifest, contents, attempted=attempted)
+    point, newest = None, contents.cluster
     if at:
-        facts = _go_back(copy, key, at, created=(archive.manifest or {}).get("created"))
+        point, facts = _go_back(copy, key, at, created=(archive.manifest or {}).get("created"))
         contents = t.cast(RaftContents, facts.contents)
-        key = contents.cluster.unlock_keys[0] if contents.cluster.autolock else None
-    return Opened(archive, copy, facts, contents, reissued, key)
-
-
-def _go_back(copy: Path, key: bytes | None, at: str, *, created: str | None) -> StateFacts:
-    """Cut the log of a copy, and open its node key: the swarm may have had another unlock key at that time."""
-    attempted = f"go back to {at}"
-    node_key = node_keys.parse_node_key((copy / NODE_KEY).read_bytes())
-    keys = node_keys.raft_keys(node_key, key)
-    if at.isdecimal():
-        index = int(at)
-    elif at.startswith(_BEFORE):
-        index = removal_of(copy, keys, at[len(_BEFORE) :]) - 1
-    else:
-        try:
-            time_wanted = moment_given(at)
-        except ValueError as error:
-            remedy = (
-                "Give one such as 2026-01-31 03:03 +01:00, or before secret/db-password, or the index of a log entry"
+        if contents.cluster.root_ca_certificate != newest.root_ca_certificate:
+            cause = (
+                "the root CA was rotated after that point, and the archive has only a node certificate of the new one"
             )
-            raise Refused(attempted, str(error), remedy) from None
-        if created and time_wanted > created:
-            raise Refused(attempted, f"the archive was made before, at {created}", "Use a newer archive")
-        index = entry_at(copy, keys, time_wanted)
-    cut(copy, index)
+            remedy = "Use a later point or an archive from before the rotation, or quorate.swarm.bring_back for single objects"
+            raise Refused(f"go back to {at}", cause, remedy)
+        key = contents.cluster.unlock_keys[0] if contents.cluster.autolock else None
+    return Opened(archive, copy, facts, contents, reissued, key, point, newest.join_tokens)
+
+
+def _go_back(copy: Path, key: bytes | None, at: str, *, created: str | None) -> tuple[Point, StateFacts]:
+    """Cut the log of a copy, and open its node key: the swarm may have had another unlock key at that time."""
+    node_key = node_keys.parse_node_key((copy / NODE_KEY).read_bytes())
+    point = find_point(copy, node_keys.raft_keys(node_key, key), at, created=created)
+    cut(copy, point.index)
     if node_key.sealed:
         (copy / NODE_KEY).chmod(0o600)
         (copy / NODE_KEY).write_bytes(node_keys.open_node_key(node_key, key or b""))
-    return check_state(copy, decode=True)
+    return point, check_state(copy, decode=True)
 
 
 def make_startable(

@@ -13,7 +13,7 @@ import typing as t
 from pathlib import Path
 
 from ..archive import file as archive_file
-from ..archive.opened import open_archive
+from ..archive.opened import Opened, open_archive
 from ..engine.model import host_of, version_tuple
 from ..engine.survey import Survey, survey
 from ..errors import Refused
@@ -157,6 +157,8 @@ class Restore(ForceNewCluster):
             "lent": self.loan is not None and self.loan.place is not None,
             "autolock": bool(facts.autolock),
             "certificate_reissued": opened.reissued,
+            "point": opened.point.as_dict() if opened.point else None,
+            "revoked_join_tokens": self._revoked_join_tokens(opened, found),
             "peers": [dataclasses.asdict(peer) for peer in peers],
             "managers": [
                 {"id": node_id, "hostname": names.get(node_id, ""), "address": host_of(raft_address)}
@@ -164,6 +166,14 @@ class Restore(ForceNewCluster):
             ],
             "manifest": {name: value for name, value in (archive.manifest or {}).items() if name != "files"},
         }
+
+    def _revoked_join_tokens(self, opened: Opened, found: Survey) -> list[str]:
+        """The roles whose restored token was replaced later in the archive's log, or in the swarm that still runs here."""
+        restored = opened.contents.cluster.join_tokens
+        newer = list(opened.newest_join_tokens.items())
+        if found.state == "manager" and found.local and found.local.cluster_id == opened.facts.cluster_id:
+            newer += [(role.lower(), token) for role, token in (self.engine.swarm().get("JoinTokens") or {}).items()]
+        return sorted({role for role, token in newer if token != restored.get(role)})
 
     def _is_archived(self, facts: state_facts.StateFacts) -> bool:
         """Whether the state of this host is what the archive holds, as a restore leaves it that lost its power.

@@ -10,26 +10,21 @@ an engine needs no more than that. Who made a change is not recorded.
 from __future__ import annotations
 
 import collections
-import contextlib
 import dataclasses
 import fnmatch
 import typing as t
 from pathlib import Path
 
 from ..errors import Refused
-from ..moment import moment
-from .cut import reach
-from .objects import actions_of, messages_of, time_of, written_at
+from .objects import actions_of, messages_of, time_of
 from .protobuf import Region
 from .seal import DoesNotOpen, RaftKeys, require_library
-from .snapshot import Snapshot, oldest_snapshot
-from .specs import Value, fields_of
+from .snapshot import Snapshot, newest_snapshot, oldest_snapshot
+from .specs import Value, changed_fields, object_fields
 from .store import CHANGES, Entry, Log
 
 #: What an operator changes. The swarm itself makes and ends tasks, and notes in other objects how they are.
 KINDS = ("clusters", "configs", "networks", "nodes", "secrets", "services", "volumes")
-#: Seconds in which the parts of a stack are removed.
-_AT_ONCE = 60
 #: The label that names the stack of an object.
 STACK = "com.docker.stack.namespace"
 
@@ -102,6 +97,7 @@ class History:
         since: When the first of them was written; empty when nothing tells it.
         until: When the last of them was written, likewise.
         sealed: How many entries do not open any more, because the key of the store has changed since.
+        missing: How many entries this manager never got, because it caught up from a snapshot.
         objects: The fields of each object that is there in the end, by kind and ID.
     """
 
@@ -111,6 +107,7 @@ class History:
     since: str = ""
     until: str = ""
     sealed: int = 0
+    missing: int = 0
     objects: dict[tuple[str, str], dict[str, Value]] = dataclasses.field(default_factory=dict)
 
 
@@ -135,9 +132,16 @@ def history(state_dir: Path, keys: RaftKeys, *, is_led: bool = False, show_env: 
     snapshot = oldest_snapshot(state_dir)
     dated = Region.of(b"")  # the last object that has a time
     undated: list[int] = []  # places of removals that no dated entry has followed yet
-    for index, sealed in committed_entries(state_dir, is_led):
+    index = 0
+    for entry in committed_log(state_dir, is_led):
+        if index and entry.index > index + 1:
+            told.missing += entry.index - index - 1
+            known, snapshot = {}, newest_snapshot(state_dir)
+        index = entry.index
+        if entry.type != CHANGES or not len(entry.sealed):
+            continue
         try:
-            request = keys.open(sealed)
+            request = keys.open(entry.sealed)
         except DoesNotOpen:
             told.sealed += 1
             continue
@@ -155,7 +159,7 @@ def history(state_dir: Path, keys: RaftKeys, *, is_led: bool = False, show_env: 
             if kind not in KINDS:
                 continue
             identity = (kind, message.part(1).text())
-            fields = fields_of(kind, message.part(3), show_env)
+            fields = object_fields(kind, message, show_env)
             before = known.pop(identity, None)
             if action != "remove":
                 known[identity] = fields
@@ -167,7 +171,8 @@ def history(state_dir: Path, keys: RaftKeys, *, is_led: bool = False, show_env: 
                 labels = {path[7:]: str(value) for path, value in fields.items() if path.startswith("labels.")}
                 if action == "remove":
                     undated.append(len(told.events))
-                told.events.append(Event(index, time_of(dated), "", action, *identity, name, labels, changes))
+                time = time_of(dated) or time_of(message)  # the log may begin with a removal
+                told.events.append(Event(index, time, "", action, *identity, name, labels, changes))
     told.objects = {**(_objects_of(snapshot, keys, show_env) if snapshot.index else {}), **known}
     told.until = time_of(dated)
     told.events = [dataclasses.replace(event, name=names[event.id]) for event in told.events]
@@ -198,7 +203,7 @@ def _objects_of(
     with open(snapshot.path, "rb") as file:
         store = keys.open(Region.in_file(file, *snapshot.sealed)).part(3)
         return {
-            (kind, message.part(1).text()): fields_of(kind, message.part(3), show_env)
+            (kind, message.part(1).text()): object_fields(kind, message, show_env)
             for kind, message in messages_of(store)
             if kind in KINDS
         }
@@ -207,24 +212,24 @@ def _objects_of(
 def _changes(
     before: dict[str, Value] | None, after: dict[str, Value]
 ) -> dict[str, tuple[Value | None, Value | None]] | None:
-    if before is None:
-        return None
-    paths = [*after, *(path for path in before if path not in after)]
-    changed = {path: (before.get(path), after.get(path)) for path in paths if before.get(path) != after.get(path)}
-    # Something that has no fields yet stands for itself: it is told by its fields when it gets some.
-    return {path: pair for path, pair in changed.items() if not any(other.startswith(f"{path}.") for other in changed)}
+    return None if before is None else changed_fields(before, after)
 
 
 def committed_entries(state_dir: Path, is_led: bool = False) -> t.Iterator[tuple[int, Region]]:
     """Index and sealed content of each entry that changes objects, as far as it is known to be committed; see history()."""
+    for entry in committed_log(state_dir, is_led):
+        if entry.type == CHANGES and len(entry.sealed):
+            yield entry.index, entry.sealed
+
+
+def committed_log(state_dir: Path, is_led: bool = False) -> t.Iterator[Entry]:
+    """All entries that are known to be committed, of any type."""
     waiting: collections.deque[Entry] = collections.deque()
     log = Log(state_dir, whole=True)
 
-    def committed(is_all: bool = False) -> t.Iterator[tuple[int, Region]]:
+    def committed(is_all: bool = False) -> t.Iterator[Entry]:
         while waiting and (is_all or waiting[0].index <= log.commit_index):
-            entry = waiting.popleft()
-            if entry.type == CHANGES and len(entry.sealed):
-                yield entry.index, entry.sealed
+            yield waiting.popleft()
 
     for entry in log.entries():
         yield from committed()
@@ -232,42 +237,3 @@ def committed_entries(state_dir: Path, is_led: bool = False) -> t.Iterator[tuple
             waiting.pop()  # a new leader has replaced it
         waiting.append(entry)
     yield from committed(is_led)
-
-
-def entry_at(state_dir: Path, keys: RaftKeys, time: str) -> int:
-    """Index of the last entry that was written until a time, after which the log can be cut.
-
-    Raises:
-        Refused: The log does not reach back that far. The range is told.
-    """
-    first, last = reach(state_dir)
-    found, times = 0, []
-    for index, sealed in committed_entries(state_dir):
-        with contextlib.suppress(DoesNotOpen):
-            written = written_at(keys.open(sealed))
-            if written and index >= first:
-                times.append(written)
-                found = index if written <= time else found
-    if not found:
-        cause = (
-            f"the raft log reaches from {times[0]} to {times[-1]}" if times else "nothing in the raft log has a time"
-        )
-        remedy = "Use an older archive. One an hour, made without a stop, leaves no gap"
-        raise Refused(f"go back to {time}", cause, remedy, first=first, last=last)
-    return found
-
-
-def removal_of(state_dir: Path, keys: RaftKeys, word: str) -> int:
-    """Index of the entry by which something was removed last, see require_words(); of a stack, that of the first part of it.
-
-    Raises:
-        Refused: The log has no such removal.
-    """
-    attempted = f"go back to before {word} was removed"
-    require_words([word], attempted=attempted)
-    removals = [event for event in history(state_dir, keys).events if event.action == "remove" and event.is_of(word)]
-    if not removals:
-        remedy = "See quorate.swarm.history for what was removed, and use an archive that was made after that"
-        raise Refused(attempted, "the raft log has no such removal", remedy)
-    last = moment(removals[-1].time)
-    return min(event.index for event in removals if last - moment(event.time) <= _AT_ONCE)

@@ -41,6 +41,7 @@ class Cluster:
         unlock_keys: The unlock key, 32 bytes; none without autolock.
         fips: Whether it was made by a FIPS build of the engine.
         force_rotate: C(Spec.CAConfig.ForceRotate), a counter. Swarm rotates the root CA whenever it changes.
+        join_tokens: The join token of each role.
     """
 
     autolock: bool
@@ -49,6 +50,7 @@ class Cluster:
     unlock_keys: tuple[bytes, ...] = dataclasses.field(repr=False)
     fips: bool
     force_rotate: int = 0
+    join_tokens: t.Mapping[str, str] = dataclasses.field(default_factory=dict, repr=False)
 
     def is_unlocked_by(self, key: bytes) -> bool:
         """Whether that is the unlock key the swarm would tell today, at the end of the log."""
@@ -141,11 +143,12 @@ def _object(kind: str, message: Region) -> StoreObject:
         name=name.text(),
         version=message.part(2).part(1).integer(1),
         facts=facts,
-        cluster=_cluster(message) if kind == "clusters" else None,
+        cluster=cluster_of(message) if kind == "clusters" else None,
     )
 
 
-def _cluster(message: Region) -> Cluster:
+def cluster_of(message: Region) -> Cluster:
+    """Read the cluster object."""
     root_ca = message.part(4)
     return Cluster(
         autolock=bool(message.part(3).part(8).integer(1)),
@@ -153,6 +156,7 @@ def _cluster(message: Region) -> Cluster:
         root_ca_certificate=root_ca.part(2).octets(),
         unlock_keys=tuple(key.part(3).octets() for key in message.parts(9) if key.part(1).octets() == _UNLOCK_KEYS),
         fips=bool(message.integer(10)),
+        join_tokens={"worker": root_ca.part(4).part(1).text(), "manager": root_ca.part(4).part(2).text()},
         force_rotate=message.part(3).part(6).integer(5),
     )
 
@@ -164,5 +168,9 @@ def time_of(message: Region) -> str:
 
 
 def written_at(request: Region) -> str:
-    """When an entry of the log was written; empty when it does not tell, as removals do not."""
-    return max((time_of(written) for dummy, dummy2, written in actions_of(request)), default="")
+    """When an entry of the log was written; empty if it only removes objects.
+
+    A removal carries the object unchanged, with the time of its last update (moby/swarmkit manager/state/store/memory.go,
+    tx.delete).
+    """
+    return max((time_of(written) for action, dummy, written in actions_of(request) if action != "remove"), default="")

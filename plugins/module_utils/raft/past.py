@@ -16,7 +16,7 @@ from pathlib import Path
 from .cut import cut
 from .history import STACK, committed_entries
 from .objects import actions_of, creation, messages_of, time_of
-from .protobuf import Region, message
+from .protobuf import Region
 from .seal import DoesNotOpen, RaftKeys, require_library
 from .snapshot import newest_snapshot
 from .specs import Hidden, fields_of
@@ -80,23 +80,22 @@ def past_objects(state_dir: Path, keys: RaftKeys, with_message: t.Callable[[str,
     """
     require_library()
     found: dict[str, PastObject] = {}
-    dated = Region.of(b"")  # the last object that has a time: a removal has none
+    dated = Region.of(b"")  # the last object in the log that has a time: a removal has none
 
     def take(kind: str, written: Region, *, changed: int = 0, removed: int = 0) -> None:
         annotations, own = written.part(3).part(1), written.part(1).text()
         labels = {label.part(1).text(): label.part(2).text() for label in annotations.parts(2)}
         whole = written.octets() if with_message(kind, own) else b""
         stack = labels.get(STACK, "")
-        found[own] = PastObject(kind, own, annotations.part(1).text(), stack, changed, removed, time_of(dated), whole)
+        time = max(time_of(written), time_of(dated)) if removed else time_of(written)
+        found[own] = PastObject(kind, own, annotations.part(1).text(), stack, changed, removed, time, whole)
 
     snapshot = newest_snapshot(state_dir)
     if snapshot.index:
         with open(snapshot.path, "rb") as file:
             for kind, written in messages_of(keys.open(Region.in_file(file, *snapshot.sealed)).part(3)):
                 if kind in KINDS:
-                    dated = written
                     take(kind, written)
-            dated = Region.of(message((2, dated.part(2).octets())))  # the file is closed next
     in_snapshot = set(found)
     for index, sealed in committed_entries(state_dir):
         try:

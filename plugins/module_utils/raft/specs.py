@@ -3,20 +3,25 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Name the fields of the specs in a raft store, as an operator knows them. Pure.
 
-What is secret is never in the result: of a payload the size is told, and of a value in the environment that there is one.
+Every field is in the result, so that every change shows; one that a newer engine has added is named by its number. Values that
+are secret (Hidden) or may hold a password (Masked) can be compared, but do not print.
 """
 
 from __future__ import annotations
 
+import collections
 import dataclasses
 import functools
 import struct
 import typing as t
 
+from .masking import is_public_label, is_public_option
+from .objects import cluster_of
 from .protobuf import Region
 
 #: Each message of a spec: number, name and type of its fields (moby/swarmkit api/specs.proto, api/types.proto). The fields of
-#: a message whose name is "-" stand beside those around it. Where there may be several, "*", they are told apart by "#".
+#: a message whose name is "-" stand beside those around it. Where there may be several, "*", they are told apart by "#",
+#: or else by position. A choice has its first word by default, and a count is 0.
 _MESSAGES = """
 services: 1 - Annotations, 2 - Task, 3 - Replicated, 4 global Nothing, 6 update Update, 7 networks Attachment*, 8 - Endpoint,
     9 rollback Update, 10 job Job, 11 global_job Nothing
@@ -24,59 +29,82 @@ secrets: 1 - Annotations, 2 - payload, 3 templating Driver, 4 driver Driver
 configs: 1 - Annotations, 2 - payload, 3 templating Driver
 networks: 1 - Annotations, 2 driver Driver, 3 ipv6 flag, 4 internal flag, 5 - Ipam, 6 attachable flag, 7 ingress flag,
     8 config_from text
-nodes: 1 - Annotations, 2 role worker|manager, 4 availability active|pause|drain
-clusters: 1 - Annotations, 3 - Orchestration, 4 raft Raft, 5 - Dispatcher, 6 ca Ca, 7 - Defaults, 8 - Encryption
-volumes: 1 - Annotations, 2 group text, 3 driver Driver, 8 availability active|pause|drain
+nodes: 1 - Annotations, 2 role worker|manager, 3 membership pending|accepted, 4 availability active|pause|drain
+clusters: 1 - Annotations, 2 acceptance_policy hidden, 3 - Orchestration, 4 raft Raft, 5 - Dispatcher, 6 ca Ca,
+    7 - Defaults, 8 - Encryption
+volumes: 1 - Annotations, 2 group text, 3 driver Driver, 4 access Access, 5 secrets VolumeSecret*, 6 topology Topologies,
+    7 capacity Capacity, 8 availability active|pause|drain
 
 Nothing:
-Annotations: 1 name text, 2 labels map
-Driver: 1 name text, 2 options map
-Replicated: 1 replicas number
+Annotations: 1 name text, 2 labels labels, 4 indices labels
+Driver: 1 name text, 2 options options
+Replicated: 1 replicas count
 Job: 1 max_concurrent number, 2 completions number
-Update: 1 parallelism number, 2 delay seconds, 3 failure_action pause|continue|rollback, 4 monitor seconds,
+Update: 1 parallelism count, 2 delay seconds, 3 failure_action pause|continue|rollback, 4 monitor seconds,
     5 max_failure_ratio ratio, 6 order stop-first|start-first
-Attachment: 1 # text, 2 aliases texts, 3 addresses texts, 4 options map
+Attachment: 1 # text, 2 aliases texts, 3 addresses texts, 4 options options
 Endpoint: 1 endpoint_mode vip|dnsrr, 2 ports Port*
 Port: 1 name text, 2 protocol tcp|udp|sctp, 3 # number, 4 published number, 5 mode ingress|host
 
 Task: 1 - Container, 2 - Requirements, 4 restart Restart, 5 - Placement, 6 log_driver Driver, 7 networks Attachment*,
-    9 force_update number, 10 plugin Plugin
-Plugin: 1 kind text
-Container: 1 image text, 2 container_labels map, 3 command texts, 4 args texts, 5 env environment, 6 workdir text, 7 user text,
-    8 mounts Mount*, 9 stop_grace_period seconds, 10 - Pull, 11 groups texts, 12 secrets Reference*, 13 tty flag, 14 hostname text,
+    9 force_update number, 10 plugin Plugin, 11 resources Resource*
+Resource: 1 # text, 2 type task|secret|config|volume
+Plugin: 1 kind text, 2 settings hidden
+Container: 1 image text, 2 container_labels labels, 3 command command, 4 args command, 5 env environment, 6 workdir text,
+    7 user text, 8 mounts Mount*, 9 stop_grace_period seconds, 10 - Pull, 11 groups texts, 12 secrets Reference*, 13 tty flag, 14 hostname text,
     15 dns Dns, 16 healthcheck Health, 17 hosts texts, 18 stdin flag, 19 read_only flag, 20 stop_signal text,
     21 configs Reference*, 22 privileges Privileges, 23 init wrapped, 24 isolation default|process|hyperv, 25 pids_limit number,
     26 sysctls map, 27 cap_add texts, 28 cap_drop texts, 29 ulimits Limit*, 30 oom_score_adj number
 Pull: 64 registry_login hidden
-Mount: 1 type bind|volume|tmpfs|npipe|cluster, 2 source text, 3 # text, 4 read_only flag, 5 bind Bind, 6 volume Volume, 7 tmpfs Tmpfs
-Bind: 1 propagation rprivate|private|rshared|shared|rslave|slave, 2 nonrecursive flag, 3 create_source flag
-Volume: 1 nocopy flag, 2 labels map, 3 driver Driver, 4 subpath text
+Mount: 1 type bind|volume|tmpfs|npipe|cluster, 2 source text, 3 # text, 4 read_only flag, 5 bind Bind, 6 volume Volume,
+    7 tmpfs Tmpfs, 8 consistency |consistent|cached|delegated
+Bind: 1 propagation rprivate|private|rshared|shared|rslave|slave, 2 nonrecursive flag, 3 create_source flag,
+    4 read_only_nonrecursive flag, 5 read_only_force_recursive flag
+Volume: 1 nocopy flag, 2 labels labels, 3 driver Driver, 4 subpath text
 Tmpfs: 1 size number, 2 mode number, 3 options text
-Reference: 1 id text, 2 # text, 3 - File
+Reference: 1 id text, 2 # text, 3 - File, 4 runtime Nothing
 File: 1 file text, 2 uid text, 3 gid text, 4 mode number
 Dns: 1 servers texts, 2 search texts, 3 options texts
-Health: 1 test texts, 2 interval seconds, 3 timeout seconds, 4 retries number, 5 start_period seconds, 6 start_interval seconds
-Privileges: 5 no_new_privileges flag
+Health: 1 test command, 2 interval seconds, 3 timeout seconds, 4 retries number, 5 start_period seconds, 6 start_interval seconds
+Privileges: 1 credential_spec Credentials, 2 selinux Selinux, 3 seccomp Seccomp, 4 apparmor Apparmor, 5 no_new_privileges flag
+Credentials: 1 file text, 2 registry text, 3 config text
+Selinux: 1 disable flag, 2 user text, 3 role text, 4 type text, 5 level text
+Seccomp: 1 mode default|unconfined|custom, 2 profile hidden
+Apparmor: 1 mode default|disabled
 Limit: 1 # text, 2 soft number, 3 hard number
 Requirements: 1 limits Resources, 2 reservations Resources, 3 swap wrapped, 4 swappiness wrapped
-Resources: 1 nano_cpus number, 2 memory number
+Resources: 1 nano_cpus number, 2 memory number, 3 generic Generic*
+Generic: 1 - Named, 2 - Discrete
+Named: 1 # text, 2 value text
+Discrete: 1 # text, 2 count count
 Restart: 1 condition none|on-failure|any, 2 delay seconds, 3 max_attempts number, 4 window seconds
-Placement: 1 constraints texts, 2 preferences Preference*, 4 max_replicas_per_node number
+Placement: 1 constraints texts, 2 preferences Preference*, 3 platforms Platform*, 4 max_replicas_per_node number
+Platform: 1 architecture text, 2 os text
 Preference: 1 - Spread
 Spread: 1 # text
 
 Ipam: 1 ipam_driver Driver, 3 subnets Subnet*
-Subnet: 2 # text, 3 range text, 4 gateway text
-Orchestration: 1 task_history number
+Subnet: 1 family number, 2 # text, 3 range text, 4 gateway text, 5 reserved map
+Orchestration: 1 task_history count
 Raft: 1 snapshot_interval number, 2 max_snapshots number, 3 entries_for_slow_followers number, 4 heartbeat_tick number,
     5 election_tick number
 Dispatcher: 1 heartbeat_period seconds
-Ca: 1 certificate_expiry seconds, 5 rotations number
+Ca: 1 certificate_expiry seconds, 2 external ExternalCa*, 3 signing_certificate hidden, 4 signing_key hidden, 5 rotations number
+ExternalCa: 1 protocol number, 2 url masked, 3 options options, 4 certificate hidden
 Defaults: 1 log_driver Driver
 Encryption: 1 autolock flag
-"""
 
-Value = t.Union[str, int, float, "Hidden", t.Tuple[str, ...]]
+Access: 1 scope single|multi, 2 sharing none|readonly|onewriter|all, 3 block Nothing, 4 mount Filesystem
+Filesystem: 1 type text, 2 flags command
+VolumeSecret: 1 # text, 2 secret text
+Topologies: 1 requisite Topology*, 2 preferred Topology*
+Topology: 1 segments map
+Capacity: 1 required number, 2 limit number
+"""
+#: Types whose entries an engine writes in random order.
+_MAPS = ("map", "labels", "options")
+
+Value = t.Union[str, int, float, "Hidden", "Masked", t.Tuple[str, ...]]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -87,6 +115,20 @@ class Hidden:
 
     def __str__(self) -> str:
         return "(hidden)"
+
+
+@dataclasses.dataclass(frozen=True)
+class Masked:
+    """A value that may hold a password. It is shown only if the operator asks for its field."""
+
+    value: str | tuple[str, ...] = dataclasses.field(repr=False)
+
+    def __str__(self) -> str:
+        return "(hidden)"
+
+
+class _Empty(str):
+    """The value of a message that is present but has no fields, such as the mode C(global)."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -112,52 +154,127 @@ def _messages() -> dict[str, dict[int, _Field]]:
 def fields_of(kind: str, spec: Region, show_env: t.Container[str] = ()) -> dict[str, Value]:
     """The fields of a spec by their path, such as C(labels.stage) or C(mounts./data.source).
 
-    Fields that newer engines have added are left out, and so is what has its default, but for choices.
+    Fields that have their default are left out, except choices and counts. A name that occurs again gets C(#2), C(#3) and so on.
 
     Args:
         kind: The kind of the object, as in C(StoreObject.kind).
         spec: Its spec.
         show_env: Names of variables in the environment whose values may be shown.
     """
-    found: dict[str, Value] = {}
-    for path, value in _read(kind, spec):
-        name = path.partition("env.")[2] if path.startswith("env.") else ""
-        found[path] = (
-            value.value.decode("utf-8", "replace") if isinstance(value, Hidden) and name in show_env else value
-        )
+    found = _unique(_read(kind, spec))
+    for path, value in found.items():
+        if isinstance(value, Hidden) and path.startswith("env.") and path[len("env.") :] in show_env:
+            found[path] = value.value.decode("utf-8", "replace")
+    return found
+
+
+def object_fields(kind: str, message: Region, show_env: t.Container[str] = ()) -> dict[str, Value]:
+    """The fields of an object's spec, and what an operator changes outside the spec (moby/swarmkit api/objects.proto)."""
+    found = fields_of(kind, message.part(3), show_env)
+    if kind == "volumes" and message.integer(6):
+        found["pending_removal"] = "yes"
+    if kind == "clusters":
+        cluster = cluster_of(message)
+        found["root_ca"] = Hidden(cluster.root_ca_certificate)
+        for role, token in cluster.join_tokens.items():
+            found[f"join_tokens.{role}"] = Hidden(token.encode())
+        if cluster.unlock_keys:
+            found["unlock_key"] = Hidden(b"".join(cluster.unlock_keys))
+        found["address_pools"] = tuple(pool.text() for pool in message.parts(11))
+        found["subnet_size"] = message.integer(12)
+        found["data_path_port"] = message.integer(13)
+    return found
+
+
+def changed_fields(
+    before: t.Mapping[str, Value], after: t.Mapping[str, Value]
+) -> dict[str, tuple[Value | None, Value | None]]:
+    """The old and the new value of each field that differs. C(order) lists the fields that have only changed places."""
+    paths = [path for path in {**after, **before} if before.get(path) != after.get(path)]
+    changes: dict[str, tuple[Value | None, Value | None]] = {}
+    for path in paths:
+        is_empty = isinstance(before.get(path, after.get(path)), _Empty)
+        # An empty message that gains fields, or the reverse, is described by those fields.
+        if not (is_empty and any(other.startswith(f"{path}.") for other in paths)):
+            changes[path] = (before.get(path), after.get(path))
+    # The Docker CLI sorts lists as it updates a service. Beside other changes, only the order of preferences matters.
+    compared = {path for path in before if path in after and (not changes or path.startswith("preferences."))}
+    old_order, new_order = ([path for path in fields if path in compared] for fields in (before, after))
+    moved = [(old, new) for old, new in zip(old_order, new_order) if old != new]
+    if moved:
+        changes["order"] = (tuple(old for old, dummy in moved), tuple(new for dummy, new in moved))
+    return changes
+
+
+_Item = t.TypeVar("_Item")
+
+
+def _unique(items: t.Iterable[tuple[str, _Item]]) -> dict[str, _Item]:
+    """Make a dictionary in which no item replaces another of the same name."""
+    found: dict[str, _Item] = {}
+    for name, item in items:
+        key, count = name, 1
+        while key in found:
+            count += 1
+            key = f"{name}#{count}"
+        found[key] = item
     return found
 
 
 def _read(message: str, region: Region) -> t.Iterator[tuple[str, Value]]:
     fields = _messages()[message]
-    present = set()
-    texts: dict[str, list[str]] = {}
+    written: dict[int, list[int | Region]] = collections.defaultdict(list)
     for number, value in region.fields():
+        written[number].append(value)
+    for number in sorted({*fields, *written}):
         field = fields.get(number)
         if field is None:
-            continue
-        present.add(number)
-        if field.type == "texts":
-            texts.setdefault(field.name, []).append(_part(value).text())
-        elif field.type in _messages():
-            yield from _inner(field, _part(value))
-        else:
-            yield from _TYPES.get(field.type, _choice)(field, value)
-    yield from ((name, tuple(words)) for name, words in texts.items())
-    for number, field in fields.items():
-        if "|" in field.type and number not in present:
+            raw = sorted(repr(value.octets() if isinstance(value, Region) else value) for value in written[number])
+            yield f"{message.lower()}_field_{number}", Hidden(",".join(raw).encode())
+        elif number in written:
+            yield from _values(field, written[number])
+        elif field.type == "count":
+            yield field.name, 0
+        elif "|" in field.type and not field.type.startswith("|"):
             yield field.name, field.type.partition("|")[0]
 
 
-def _inner(field: _Field, region: Region) -> t.Iterator[tuple[str, Value]]:
-    """The fields of a message in a field."""
-    inner = dict(_read(field.type, region))
-    prefix = "" if field.name == "-" else f"{field.name}."
-    if field.several:
-        prefix += f"{inner.pop('#', '')}."
-    if not inner:
-        yield prefix[:-1], "yes"
-    yield from ((prefix + path, value) for path, value in inner.items())
+def _values(field: _Field, values: t.Sequence[int | Region]) -> t.Iterator[tuple[str, Value]]:
+    """Read all occurrences of one field."""
+    if field.type in ("texts", "command"):
+        words = tuple(_part(value).text() for value in values)
+        yield field.name, Masked(words) if field.type == "command" else words
+    elif field.type in _MAPS:
+        for name, text in sorted((_part(value).part(1).text(), _part(value).part(2).text()) for value in values):
+            yield f"{field.name}.{name}", text if _is_public(field, name, text) else Masked(text)
+    elif field.type not in _messages():
+        for value in values:
+            yield from _TYPES.get(field.type, _choice)(field, value)
+    elif field.name == "-":
+        yield from _read(field.type, _part(values[-1]))
+    else:
+        messages = _unique(_inner(field, _part(value), position) for position, value in enumerate(values, 1))
+        for prefix, inner in messages.items():
+            if not inner:
+                yield prefix, _Empty("yes")
+            yield from ((f"{prefix}.{path}", value) for path, value in inner.items())
+
+
+def _is_public(field: _Field, name: str, value: str) -> bool:
+    if field.type == "labels":
+        return is_public_label(name, value)
+    return field.type != "options" or is_public_option(name)
+
+
+def _inner(field: _Field, region: Region, position: int) -> tuple[str, dict[str, Value]]:
+    """The path and the fields of a message in a field."""
+    inner = _unique(_read(field.type, region))
+    if not field.several:
+        return field.name, inner
+    key = inner.pop("#", position)
+    if field.type == "Port" and inner["protocol"] != "tcp":
+        key = f"{key}/{inner['protocol']}"
+    return f"{field.name}.{key}", inner
 
 
 def _part(value: int | Region) -> Region:
@@ -177,14 +294,9 @@ def _choice(field: _Field, value: int | Region) -> t.Iterator[tuple[str, Value]]
     yield field.name, words[number] if 0 <= number < len(words) else str(number)
 
 
-def _map(field: _Field, value: int | Region) -> t.Iterator[tuple[str, Value]]:
-    entry = _part(value)
-    yield f"{field.name}.{entry.part(1).text()}", entry.part(2).text()
-
-
 def _environment(field: _Field, value: int | Region) -> t.Iterator[tuple[str, Value]]:
-    name, dummy, secret = _part(value).octets().partition(b"=")
-    yield f"{field.name}.{name.decode('utf-8', 'replace')}", Hidden(secret)
+    name, equals, secret = _part(value).octets().partition(b"=")
+    yield f"{field.name}.{name.decode('utf-8', 'replace')}", Hidden(secret) if equals else "(unset)"
 
 
 def _payload(dummy: _Field, value: int | Region) -> t.Iterator[tuple[str, Value]]:
@@ -195,14 +307,16 @@ def _payload(dummy: _Field, value: int | Region) -> t.Iterator[tuple[str, Value]
 
 def _seconds(field: _Field, value: int | Region) -> t.Iterator[tuple[str, Value]]:
     duration = _part(value)
-    yield field.name, f"{_integer(duration.integer(1)) + duration.integer(2) / 1e9:g}s"
+    seconds = _integer(duration.integer(1)) + _integer(duration.integer(2)) / 1e9
+    yield field.name, f"{seconds:.15g}s"
 
 
 _TYPES: t.Mapping[str, t.Callable[[_Field, int | Region], t.Iterator[tuple[str, Value]]]] = {
+    "count": lambda field, value: iter([(field.name, _integer(value))]),
     "environment": _environment,
     "flag": lambda field, value: iter([(field.name, "yes" if value else "no")]),
     "hidden": lambda field, value: iter([(field.name, Hidden(_part(value).octets()))]),
-    "map": _map,
+    "masked": lambda field, value: iter([(field.name, Masked(_part(value).text()))]),
     "number": lambda field, value: iter([(field.name, _integer(value))]),
     "payload": _payload,
     "ratio": lambda field, value: iter([(field.name, struct.unpack("<f", struct.pack("<I", _integer(value)))[0])]),

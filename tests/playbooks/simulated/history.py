@@ -18,4 +18,12 @@ def swarm_history(call: Call) -> Json:
         read_archive(call, call.options["archive"])
     event = {"index": 7, "time": FAR, "until": "", "action": "remove", "kind": "secrets", "id": "x", "name": "password"}
     events = [{**event, "stack": None, "changes": {}}]
-    return {"changed": False, "events": events, "older": 0, "read_since": FAR, "read_until": FAR, "sealed": 0}
+    return {
+        "changed": False,
+        "events": events,
+        "older": 0,
+        "read_since": FAR,
+        "read_until": FAR,
+        "sealed": 0,
+        "missing": 0,
+    }

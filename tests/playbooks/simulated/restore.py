@@ -38,6 +38,8 @@ def swarm_restore(call: Call) -> Json:
         "lent": lent,
         "autolock": bool(swarm["key"]),
         "certificate_reissued": None,
+        "point": None,
+        "revoked_join_tokens": [],
         "peers": [
             {"address": f"{entry['address']}:2377", "state": "closed", "detail": "refused"}
             for member, entry in members.items()

@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.history import Event
-from ansible_collections.quorate.swarm.plugins.module_utils.raft.specs import Hidden
+from ansible_collections.quorate.swarm.plugins.module_utils.raft.specs import Hidden, Masked
 from ansible_collections.quorate.swarm.plugins.modules import swarm_history as module
 from ansible_collections.quorate.swarm.tests.unit import real_states
 from ansible_collections.quorate.swarm.tests.unit.conftest import RunModule
@@ -60,3 +60,10 @@ def test_what_is_hidden_stays_hidden() -> None:
         "args": [None, ["a", "b"]],
         "replicas": [1, 2],
     }
+
+
+def test_show_fields_reveals_commands_but_never_secrets() -> None:
+    changes: Any = {"content": (None, Hidden(b"new")), "args": (None, Masked(("a", "b")))}
+    event = Event(7, "2026-01-31T02:03:04Z", "", "update", "services", "id", "web", {}, changes)
+    assert module.shown(event, ["labels.*"])["changes"]["args"] == [None, "(hidden)"]
+    assert module.shown(event, ["*"])["changes"] == {"content": [None, "(hidden)"], "args": [None, ["a", "b"]]}

@@ -315,7 +315,7 @@ def test_the_new_cluster_is_forced_with_the_archived_addresses(world: World) -> 
         "ListenAddr": "[::]:2377",
         "AdvertiseAddr": "192.0.2.2:2377",
         "DataPathAddr": "eth7",
-        "Spec": {"EncryptionConfig": {"AutoLockManagers": False}},
+        "Spec": {"EncryptionConfig": {"AutoLockManagers": False}, "CAConfig": {"ForceRotate": 0}},
     }
 
 
@@ -480,7 +480,7 @@ def test_the_key_is_opened_in_the_copy_only(autolocked: World) -> None:
 def test_autolock_is_asked_for_when_the_new_cluster_is_forced(autolocked: World) -> None:
     autolocked.make(unlock_keys=(UNLOCK_KEY,))
     (init,) = [request for request in autolocked.host.api.asked("POST") if request.path == "/swarm/init"]
-    assert init.body["Spec"] == {"EncryptionConfig": {"AutoLockManagers": True}}
+    assert init.body["Spec"] == {"EncryptionConfig": {"AutoLockManagers": True}, "CAConfig": {"ForceRotate": 0}}
 
 
 def test_a_key_for_an_archive_without_autolock_is_not_used(world: World) -> None:

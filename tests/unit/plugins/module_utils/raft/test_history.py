@@ -5,14 +5,12 @@
 
 from __future__ import annotations
 
-import dataclasses
 from pathlib import Path
 
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import history as module
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.protobuf import Region, message
-from ansible_collections.quorate.swarm.plugins.module_utils.raft.seal import RaftKeys
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.specs import fields_of
 from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
 from ansible_collections.quorate.swarm.tests.unit import real_states
@@ -70,7 +68,7 @@ def test_a_service_is_told_as_an_operator_knows_it() -> None:
         "name": "web",
         "labels.stage": "test",
         "image": "nginx:1.25",
-        "args": ("-c", "x"),
+        "args": "(hidden)",
         "env.PASSWORD": "(hidden)",
         "mounts./data.type": "volume",
         "mounts./data.source": "data",
@@ -120,19 +118,3 @@ def test_two_swarms_are_compared_by_the_names_of_their_objects() -> None:
         ("remove", "secrets", "password", {}),
         ("update", "services", "web", {"replicas": (2, 3)}),
     ]
-
-
-def test_when_something_was_removed(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Of a stack that was removed twice, the first part of the last time counts."""
-
-    def removed(index: int, minute: int, name: str) -> module.Event:
-        labels = {module.STACK: "shop"}
-        return module.Event(index, f"2026-01-31T02:{minute:02}:00Z", "", "remove", "services", name, name, labels)
-
-    events = [removed(3, 1, "web"), removed(7, 30, "api"), removed(8, 30, "web"), removed(12, 40, "other")]
-    events[-1] = dataclasses.replace(events[-1], labels={})
-    monkeypatch.setattr(module, "history", lambda *dummy: module.History(events))
-    found = {
-        word: module.removal_of(Path(), RaftKeys([]), word) for word in ("stack/shop", "service/web", "service/other")
-    }
-    assert found == {"stack/shop": 7, "service/web": 8, "service/other": 12}

@@ -12,6 +12,7 @@ from __future__ import annotations
 import os
 import typing as t
 
+from ansible.module_utils.common.validation import check_type_list
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.swarm.plugins.action.swarm_info import stay_user
@@ -35,6 +36,9 @@ class ActionModule(ActionBase):
         if archive and self._task.check_mode:
             named = {"name": os.path.basename(archive), "cluster_id": cluster_of_name(archive)}
             return {**result, **named, "path": archive, "remote_src": True, "checksum": ""}
+        if "place" in options:
+            copies = check_type_list(self._templar.template(task_vars["swarm_copies"]))
+            options.update(_options_of(copies[int(options.pop("place"))]))
         if os.sep not in archive and not PLACES & options.keys():
             options.update(self._place(task_vars))
         if archive:
@@ -69,4 +73,9 @@ class ActionModule(ActionBase):
         restic, directory = (self._templar.template(task_vars.get(name)) for name in names)
         if not restic:
             return {"directory": directory or "/var/backups/quorate-swarm"}
-        return {name: value for name, value in place_options(restic).items() if name in PLACE_ARGUMENTS}
+        return _options_of(restic)
+
+
+def _options_of(place: t.Any) -> Json:
+    """The options of the module for a place that is described like an entry of swarm_copies."""
+    return {name: value for name, value in place_options(place).items() if name in PLACE_ARGUMENTS}

@@ -28,6 +28,9 @@ options:
     type: list
     elements: str
     default: []
+  place:
+    description: Take the directory or repository from this entry of the variable C(swarm_copies), counted from 0.
+    type: int
   to:
     description: The inventory host that should have the archive. If that is this host, the archive is not brought to the controller.
     type: str
@@ -96,6 +99,7 @@ from ..module_utils.module import Host, run
 ARGUMENTS: dict[str, t.Any] = {
     "archive": {"type": "str"},
     "cluster_ids": {"type": "list", "elements": "str", "default": []},
+    "place": {"type": "int"},  # for the action plugin
     "to": {"type": "str"},  # for the action plugin
     "recipients": {"type": "list", "elements": "str", "default": []},
     "folder": {"type": "path"},

@@ -9,14 +9,25 @@ young is left alone.
 
 from __future__ import annotations
 
+import os
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import (
+    ENCRYPTED,
+    cluster_of_name,
+    time_of_name,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.moment import days_since
+from ansible_collections.quorate.swarm.plugins.module_utils.moment import days_since, moment
 from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet
+from ansible_collections.quorate.swarm.plugins.plugin_utils.copies import copy_plan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Info, Plan, Play
 
 _ATTEMPTED = "renew the root CA, the join tokens and the unlock key"
+#: Entry points of the role swarm whose settings this plan reads, beside those of all operations.
+SETTINGS = ("copy",)
+#: Seconds by which the certificate of a root CA may be dated before its creation.
+_BACKDATED = 360
 
 
 def plan(play: Play) -> Plan:
@@ -73,12 +84,28 @@ def prove(play: Play) -> Plan:
         if found:
             answer.failures.append(f"swarm {swarm.cluster_id}: {found}. Fix this, then run again.")
             continue
+        if not _was_renewed(play, swarm):
+            answer.lines.append(
+                f"swarm {swarm.cluster_id}: nothing was renewed. Its root CA, join tokens and unlock key remain valid"
+            )
+            continue
         answer.lines.append(
             f"swarm {swarm.cluster_id}: {', '.join(swarm.infos)} have certificates of the root CA "
             f"{cluster['root_ca_sha256'][:16]}… of {cluster['root_ca_issued']}. Both join tokens belong to it, so older ones are "
             "refused"
         )
     return answer
+
+
+def _was_renewed(play: Play, swarm: fleet.Swarm) -> bool:
+    return any(made.get("changed") for host, made in play.said["made"].items() if host in swarm.infos)
+
+
+def places(play: Play) -> Plan:
+    """Give each manager the entries of swarm_copies that it lists. One manager is enough for those on a named host."""
+    managers = [host for host, info in play.said["now"].items() if info.state == "manager"]
+    copies = copy_plan(play)
+    return Plan(steps={host: [copy for copy in copies if not copy["host"] or host == managers[0]] for host in managers})
 
 
 def archives(play: Play) -> Plan:
@@ -89,6 +116,7 @@ def archives(play: Play) -> Plan:
     answer = Plan(facts={"backup": False})
     for swarm in fleet.swarms_of(play.said["now"]):
         current, is_kept = swarm.view["cluster"]["root_ca_sha256"], False
+        up_to_date = set()
         for host in swarm.infos:
             older: dict[str, list[str]] = {}
             for archive in play.said["listed"].get(host, Answer()).get("archives") or ():
@@ -97,14 +125,36 @@ def archives(play: Play) -> Plan:
                     continue
                 if manifest["cluster"]["root_ca_sha256"] == current:
                     is_kept = is_kept or archive["good"]
+                    up_to_date.add(os.path.basename(archive["path"]))
                 else:
                     older.setdefault(manifest["unlock_key_fingerprint"] or "no key", []).append(archive["path"])
             for key, paths in older.items():
                 answer.lines.append(
                     f"archives on {host} with the keys from before, opened by {key}: {', '.join(paths)}"
                 )
+        answer.lines += dict.fromkeys(_older_copies(play, swarm, up_to_date))
         answer.facts["backup"] |= not is_kept and play.options["confirmed"]
     return answer
+
+
+def _older_copies(play: Play, swarm: fleet.Swarm, up_to_date: t.Container[str]) -> t.Iterator[str]:
+    """List the copies that predate the root CA. They may be encrypted, so their file names decide."""
+    rotated = moment(swarm.view["cluster"]["root_ca_issued"]) + _BACKDATED
+    for listings in play.said.get("copies", {}).values():
+        for listed in map(Answer, listings.get("results") or ()):
+            target = listed["item"]["target"]
+            if listed.cause:
+                yield f"{target} may hold copies with the keys from before, but could not be listed: {listed.cause}"
+                continue
+            older = [
+                name
+                for name in map(os.path.basename, listed["archives"])
+                if cluster_of_name(name) == swarm.cluster_id
+                and name.removesuffix(ENCRYPTED) not in up_to_date
+                and (_was_renewed(play, swarm) or moment(time_of_name(name)) < rotated)
+            ]
+            if older:
+                yield f"copies in {target} with the keys from before: {', '.join(older)}"
 
 
 def _absences(swarm: fleet.Swarm) -> t.Iterator[str]:

@@ -60,11 +60,30 @@
       failed_when: false # a manager without archives has none
       when: __renew_trust_now.state == 'manager'
 
+    - name: Find out where copies are kept
+      quorate.swarm.swarm_plan:
+        operation: renew_trust
+        phase: places
+        seen: [__renew_trust_now]
+      register: __renew_trust_places
+      run_once: true
+
+    - name: List the copies
+      quorate.swarm.swarm_archive_fetch:
+        place: "{{ item.place }}"
+      loop: "{{ __renew_trust_places.steps[inventory_hostname] | default([]) }}"
+      loop_control:
+        label: "{{ item.target }}"
+      delegate_to: "{{ item.host | default('') or inventory_hostname }}"
+      register: __renew_trust_copies
+      ignore_unreachable: true
+      ignore_errors: true # noqa ignore-errors -- the next task reports it
+
     - name: Find out which archives have the keys from before
       quorate.swarm.swarm_plan:
         operation: renew_trust
         phase: archives
-        seen: [__renew_trust_now, __renew_trust_listed]
+        seen: [__renew_trust_made, __renew_trust_now, __renew_trust_listed, __renew_trust_copies]
       register: __renew_trust_archives
       run_once: true
 

@@ -82,3 +82,26 @@ def test_what_was_done_is_told(lab_factory: LabFactory, module: RunModule, playb
     assert restored["difference"] == {}
     assert manager.docker("service", "ls", "--format", "{{.Name}} {{.Replicas}}") == "web 2/2"
     assert manager.docker("swarm", "unlock-key", "--quiet").strip() == lab.unlock_key
+
+
+def test_every_change_shows_and_no_password(lab_factory: LabFactory, module: RunModule, playbook: RunPlaybook) -> None:
+    lab = lab_factory(managers=1, workers=0)
+    manager = lab.hosts["m1"]
+    manager.run("docker service create -d --no-resolve-image --name dns --replicas 0 -p 53:53 -p 53:53/udp busybox")
+    updates = {
+        "--publish-rm 53/tcp": "ports.53.published",
+        "--generic-resource-add gpu=1": "reservations.generic.gpu.count",
+        "--label-add caddy=a --label-add caddy.basicauth.me=hunter2": "labels.caddy",
+        "--log-driver splunk --log-opt splunk-token=hunter2": "log_driver.options.splunk-token",
+        "--mount-add src=v,dst=/v,volume-opt=o=password=hunter2": "mounts./v.volume.driver.options.o",
+        "--health-cmd 'redis-cli -a hunter2 ping'": "healthcheck.test",
+        "--args 'redis-server --requirepass hunter2'": "args",
+    }
+    for options in updates:
+        manager.run(f"docker service update -d --no-resolve-image {options} dns")
+    events = module(lab, "m1", "swarm_history", objects=["service"])["events"]
+    for field, event in zip(updates.values(), events[1:], strict=True):
+        assert field in event["changes"]
+    assert "hunter2" not in playbook(lab, "history").stdout
+    shown = playbook(lab, "history", args=["-e", "history_show_fields=args"])
+    assert "args: set to redis-server --requirepass hunter2" in shown.stdout

@@ -22,7 +22,8 @@ _SOON = 60  # seconds between the entries around a removal that are not worth a 
 def plan(play: Play) -> Plan:
     """Give each host that reads a log the swarm whose unlock keys it needs: one manager a swarm, or one for the archive.
 
-    Facts: C(unread), why nobody reads the log of some swarms.
+    Facts: C(unread), why nobody reads the log of some swarms; C(swarms), for each of those hosts the swarms that C(latest) may
+    refer to.
     """
     infos, attempted = play.infos, "tell the history"
     able = [host for host in play.hosts if not infos[host].is_silent]
@@ -30,7 +31,9 @@ def plan(play: Play) -> Plan:
         if not able:
             raise Refused(attempted, f"no host can read the archive ({fleet.unable(infos)})")
         where = play.options["swarm_archive_on"]
-        return Plan(steps={where if where in able else able[0]: "any"}, facts={"unread": []})
+        reader = where if where in able else able[0]
+        swarms = [swarm.cluster_id for swarm in fleet.swarms_of(infos)]
+        return Plan(steps={reader: "any"}, facts={"unread": [], "swarms": {reader: swarms}})
     steps, unread = {}, []
     for swarm in fleet.swarms_of(infos):
         host = swarm.host or next((host for host in able if host in swarm.infos and infos[host].disk.get("raft")), None)
@@ -40,7 +43,7 @@ def plan(play: Play) -> Plan:
             unread.append(f"swarm {swarm.cluster_id}: nobody can read its log ({fleet.unable(swarm.infos)})")
     if not steps:
         raise Refused(attempted, f"no manager can read its log ({fleet.unable(infos)})", "Set swarm_archive")
-    return Plan(steps=steps, facts={"unread": unread})
+    return Plan(steps=steps, facts={"unread": unread, "swarms": {host: [cluster] for host, cluster in steps.items()}})
 
 
 def report(play: Play) -> Plan:
@@ -48,11 +51,14 @@ def report(play: Play) -> Plan:
     decided, answer, events = play.result("plan"), Plan(), []
     for host, cluster in decided["steps"].items():
         told = play.said["told"].get(host, Answer(unreachable=True))
-        what = f"swarm {cluster}" if cluster != "any" else str(play.options["swarm_archive"])
-        if told.cause:
+        fetched = play.said.get("archive_taken", {}).get(host, Answer())
+        what = f"swarm {cluster}" if cluster != "any" else _archive_name(play.options["swarm_archive"], fetched)
+        if fetched.get("failed"):
+            answer.failures.append(f"{what} on {host}: FAILED: the archive could not be fetched, see above")
+        elif told.cause:
             answer.failures.append(f"{what} on {host}: FAILED: {told.cause}")
         else:
-            other = play.options["compared_with"]
+            other = _archive_name(play.options["compared_with"], play.said.get("other_taken", {}).get(host))
             limits = _limits(told) if not other else [] if told["events"] else ["There is no difference."]
             head = f"{what}, {f'beside {other}, ' if other else ''}read on {host}:"
             answer.lines += [head, *_table(told["events"]), *limits]
@@ -60,6 +66,15 @@ def report(play: Play) -> Plan:
     answer.failures += decided["unread"]
     answer.facts["json_lines"] = "".join(f"{json.dumps(event)}\n" for event in events)
     return answer
+
+
+def _archive_name(given: str, fetched: Info | None) -> str:
+    """The archive as the operator named it, with C(latest) resolved."""
+    return (
+        f"{fetched['name']} of swarm {fetched['cluster_id']}"
+        if given == "latest" and fetched and "name" in fetched
+        else given
+    )
 
 
 def _table(events: t.Sequence[Info]) -> t.Iterator[str]:
@@ -124,7 +139,11 @@ def _limits(told: Info) -> t.Iterator[str]:
     )
     removed = [event for event in told["events"] if event["action"] == "remove" and event["kind"] in _COME_BACK]
     if removed:
-        word = f"{removed[-1]['kind'][:-1]}/{removed[-1]['name']}"
+        last = removed[-1]
+        is_stack = last.get("stack") and len(removed) > 1 and removed[-2].get("stack") == last["stack"]
+        word = f"stack/{last['stack']}" if is_stack else f"{last['kind'][:-1]}/{last['name']}"
         yield f"What was removed comes back by quorate.swarm.bring_back, such as with -e bring_back={word}"
+    if told.get("missing"):
+        yield f"{told['missing']} entries are missing from this log, because the manager was away. Read another one with --limit."
     if told["sealed"]:
         yield f"{told['sealed']} older entries of it do not open any more, because autolock was switched since."

@@ -5,17 +5,29 @@
 
 from __future__ import annotations
 
+import os
+import typing as t
+
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.moment import time_spent
 from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet
 from ansible_collections.quorate.swarm.plugins.plugin_utils.expectation import unmet_expectations
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Info, Plan, Play, part
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import bring_nodes_back
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans.move_manager import place_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.timeline import Phase, timeline
 from ansible_collections.quorate.swarm.plugins.plugin_utils.variables import as_typed
 
 #: Stands for the ID of a swarm where all keys of the escrow are tried.
 ANY = "any"
+#: Fields of a service that a restore changes itself, to keep tasks on their nodes.
+_PLACEMENT_FIELDS = ("constraints", "platforms", "force_update", "order")
+#: The labels that mark a temporary placement, which changes the update settings too.
+_OWN_LABELS = "labels.quorate.swarm."
+
+
+def mark(play: Play) -> Plan:
+    """Decide nothing: the time of this plan starts a phase of the timeline."""
+    return Plan()
 
 
 def begin(play: Play) -> Plan:
@@ -39,8 +51,16 @@ def begin(play: Play) -> Plan:
     # of which swarm.
     level, keys_of = ("raft", ANY) if options["allow_missing_manifest"] else ("manifest", "")
     tries = max(1, (options["swarm_wait_timeout"] or 120) // 3)
-    facts = {"began": play.now, "level": level, "keys_of": keys_of, "expect": options["swarm_expect"], "tries": tries}
-    return Plan(facts={**facts, **place_of(options)})
+    facts = {"level": level, "keys_of": keys_of, "expect": options["swarm_expect"], "tries": tries}
+    return Plan(facts={**facts, **place_of(options), "lost_swarms": _lost_swarms(play)})
+
+
+def _lost_swarms(play: Play) -> list[str]:
+    """The swarms that C(latest) may refer to: that of restore_host, else those of other hosts that have no quorum."""
+    own = play.infos[play.options["host"]].cluster_id
+    if own and not play.options["allow_other_cluster"]:
+        return [own]
+    return [swarm.cluster_id for swarm in fleet.swarms_of(play.infos) if not swarm.host and swarm.cluster_id != own]
 
 
 def compare(play: Play) -> Plan:
@@ -58,6 +78,7 @@ def compare(play: Play) -> Plan:
     if not manifest:
         return answer
     cluster, archived = manifest["cluster"]["id"], manifest["node"]["id"]
+    answer.lines.append(f"Archive {_archive_name(play)} of swarm {cluster}")
     answer.facts["cluster_id"] = cluster
     if options["replace_state"]:
         return answer
@@ -70,7 +91,10 @@ def compare(play: Play) -> Plan:
         for node in info.nodes
     )
     if (me.state == "manager" and is_same) or (me.state in ("worker", "inactive") and moves):
-        answer.lines.append(f"{host} has been restored already, and stays as it is")
+        answer.lines.append(
+            f"{host} belongs to this swarm or has been restored already, so the archive will NOT be applied. To replace the "
+            "current state with it, add -e restore_replace_state=true"
+        )
         answer.facts.update(verify=False, tidy=me.state == "manager")
     answer.facts["unlock"] = me.state == "locked" and is_same
     return answer
@@ -84,12 +108,19 @@ def _archive(play: Play) -> Info:
     return found[0]
 
 
+def _archive_name(play: Play) -> str:
+    """The archive as the operator named it, with C(latest) resolved."""
+    given: str = play.options["swarm_archive"]
+    return os.path.basename(_archive(play)["path"]) if given == "latest" else given
+
+
 def plan(play: Play) -> Plan:
     """See that the archive can be restored, and that no other manager of its swarm can be alive.
 
     The facts are C(through) (the host through which the others come back, empty in check mode),
     C(restore) (whether it is restored now), C(tidy) (whether an earlier run may have left something) and C(rotate) (the
-    fingerprint of the key that whoever has the archive may have, by the ID of its swarm).
+    fingerprint of the key that whoever has the archive may have, by the ID of its swarm). Before a restore, C(trust) has the
+    lines about revoked credentials, which the report repeats.
     """
     host, compared = play.options["host"], play.result("compare")
     manifest = _archive(play)["manifest"] or {}
@@ -121,7 +152,13 @@ def plan(play: Play) -> Plan:
         f"proven stopped, or no part of this swarm: {', '.join(fence['stopped']) or 'no other host'}",
         f"named as lost: {', '.join(fence['lost']) or 'none'}",
     ]
-    made = play.options["at"] or checked["manifest"].get("created") or "when the archive was made"
+    made = checked["manifest"].get("created") or "when the archive was made"
+    point = checked.get("point")
+    if point:
+        made = f"at raft log entry {point['index']} (restore_at: {play.options['at']})"
+        answer.lines += point["summary"]
+    answer.facts["trust"] = _trust_lines(play, checked)
+    answer.lines += answer.facts["trust"]
     steps = [f"The restore makes {host} the first manager of swarm {cluster} as it was {made}"]
     if play.everybody()[host].state != "inactive":
         steps.append("puts aside the swarm state that is there")
@@ -130,6 +167,53 @@ def plan(play: Play) -> Plan:
     answer.intent = f"{', '.join(steps)}, and brings the managers and workers of the inventory back."
     answer.facts.update(through="" if play.check else host, restore=not play.check, cluster_id=cluster)
     return answer
+
+
+def _trust_lines(play: Play, restored: Answer) -> list[str]:
+    """Warn about revoked credentials that are valid again, from a result of swarm_restore and the hosts before the restore."""
+    archived_ca = (_archive(play)["manifest"] or {}).get("cluster", {}).get("root_ca_sha256")
+    with_other_ca = [
+        host
+        for host, info in play.infos.items()
+        if info.cluster_id == restored["cluster_id"] and info.disk.get("root_ca_sha256") not in (None, archived_ca)
+    ]
+    renew = "ansible-playbook quorate.swarm.renew_trust -e renew_trust_older_than=0 -e renew_trust_confirmed=true"
+    if archived_ca and with_other_ca:
+        revoked = f"a revoked root CA and its join tokens (another root CA was found on {', '.join(with_other_ca)})"
+    elif restored.get("revoked_join_tokens"):
+        revoked = " and ".join(f"a revoked {role} join token" for role in restored["revoked_join_tokens"])
+    else:
+        return [
+            f"The archive brings back its root CA and join tokens. If you rotated them since, run after the restore: {renew}"
+        ]
+    return [
+        f"WARNING: the archive brings back {revoked}. Whoever has such a token can join. Run after the restore: {renew}"
+    ]
+
+
+def resume(play: Play) -> Plan:
+    """Refuse to take a running swarm for the result of an earlier run, unless it has the objects of restore_at."""
+    different = [
+        f"{event['kind'][:-1]} {event['name']}"
+        for event in play.result("differences")["events"]
+        if event["action"] != "update" or not _is_placement(event["changes"])
+    ]
+    if different:
+        raise Refused(
+            f"restore the swarm to '{play.options['at']}'",
+            f"{play.options['host']} already runs this swarm, which differs from that point in: {', '.join(different)}",
+            "Add -e restore_replace_state=true to replace its state, or omit restore_at to only bring the other nodes back",
+        )
+    return Plan(
+        lines=[f"Apart from task placement, the services, networks, secrets and configs match '{play.options['at']}'"]
+    )
+
+
+def _is_placement(fields: t.Collection[str]) -> bool:
+    """Whether a restore may have changed these fields of a service itself."""
+    is_temporary = any(field.startswith(_OWN_LABELS) for field in fields)
+    own = (*_PLACEMENT_FIELDS, _OWN_LABELS, "update.") if is_temporary else _PLACEMENT_FIELDS
+    return all(field.startswith(own) for field in fields)
 
 
 def _is_there(play: Play, refused: Answer) -> bool:
@@ -169,7 +253,16 @@ def report(play: Play) -> Plan:
     """Say what was archived beside what is there now, and fail where that is not all that was wanted."""
     options, manifest, decided = play.options, _archive(play)["manifest"] or {}, play.result("plan")
     result = next((answer for answer in play.said["result"].values() if "inventory" in answer), Answer())
-    answer = bring_nodes_back.report(play, before=manifest.get("inventory"), lost=options["lost_managers"])
+    answer = bring_nodes_back.report(play, before=_expected_inventory(play, result), lost=options["lost_managers"])
+    if result:
+        answer.lines.append(f"Restored {_archive_name(play)} of swarm {decided['cluster_id']}")
+        answer.lines += result["point"]["summary"] if result["point"] else []
+        answer.lines += decided["trust"]
+    volumes = [volume["name"] for volume in manifest.get("inventory", {}).get("volumes", ())]
+    if volumes:
+        answer.lines.append(
+            f"The archive has the definitions of these cluster volumes, not their data: {', '.join(volumes)}"
+        )
     seen = next((answer for answer in play.said["expected"].values() if "state" in answer), None)
     unmet = unmet_expectations(seen, options["swarm_expect"]) if seen else []
     if unmet:
@@ -180,12 +273,46 @@ def report(play: Play) -> Plan:
             "the unlock key is not rotated, because there is no escrow that could keep the new one. Rotate it: "
             "whoever has the archive and its key can read all secrets of the swarm"
         )
-    answer.lines.append(time_spent(result.get("steps") or (), seconds=play.now - play.result("begin")["began"]))
     answer.stats = {
         "good": not answer.failures,
         "restored": bool(result),
         "cluster_id": decided["cluster_id"],
         "host": options["host"],
-        "archive": options["swarm_archive"],
+        "archive": _archive_name(play),
     }
+    if result.get("point"):
+        answer.stats["point"] = result["point"]
     return answer
+
+
+def _expected_inventory(play: Play, result: Answer) -> Info | None:
+    """What the report compares the swarm with. The manifest describes the end of the archive's log, not restore_at."""
+    archived: Info | None = (_archive(play)["manifest"] or {}).get("inventory")
+    if not archived or not play.options["at"]:
+        return archived
+    # swarm_restore has verified its inventory against the point in time. If it did not run, resume() has compared the swarm.
+    restored: Info = result.get("inventory") or play.result("after")
+    return {**restored, "nodes": archived["nodes"]}
+
+
+def times(play: Play) -> Plan:
+    """Account for the time of the whole run."""
+
+    def after(name: str, title: str, steps: t.Sequence[Info] = ()) -> Phase:
+        return Phase(title, play.result(name)["decided_at"], steps)
+
+    work = (
+        "restore the manager and move it to its own address" if play.options["move_address"] else "restore the manager"
+    )
+    phases = [
+        after("start", "inspect the hosts"),
+        after("begin", "fetch the archive"),
+        after("compare", "verify the archive and fence the other managers"),
+        after("plan", work, play.result("result").get("steps") or ()),
+        *(Phase(title, began) for title, began in bring_nodes_back.timeline(play)),
+    ]
+    if play.result("expecting"):
+        phases.append(after("expecting", "wait for swarm_expect"))
+    if play.result("plan")["rotate"] and not play.result("report")["failures"]:
+        phases.append(after("report", "rotate the unlock key"))
+    return Plan(lines=timeline(phases, play.now))

@@ -4,3 +4,4 @@ history_since: ""
 history_newest: 50
 history_file: ""
 history_compared_with: ""
+history_show_fields: []

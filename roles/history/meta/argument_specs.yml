@@ -35,3 +35,10 @@ argument_specs:
             missing beside it, in the swarm or in C(swarm_archive).
         type: path
         default: ""
+      history_show_fields:
+        description:
+          - Commands, driver options and labels to show although they may hold passwords, by field name, such as V(args)
+            or V(labels.traefik.*).
+        type: list
+        elements: str
+        default: []

@@ -22,17 +22,21 @@
         tasks_from: fetch
       vars:
         swarm_fetched: "{{ history_compared_with }}"
+        swarm_fetched_for: "{{ __history_plan.swarms[inventory_hostname] }}"
       when: history_compared_with | length > 0
 
     - name: Remember where that is
       ansible.builtin.set_fact:
         __history_other: "{{ swarm_archive_here }}"
+        __history_other_taken: "{{ __swarm_archive_taken }}"
       when: history_compared_with | length > 0
 
     - name: Bring the archive to its host
       ansible.builtin.include_role:
         name: quorate.swarm.swarm
         tasks_from: fetch
+      vars:
+        swarm_fetched_for: "{{ __history_plan.swarms[inventory_hostname] }}"
       when: swarm_archive | default('') | length > 0
 
     - name: Read what has happened
@@ -41,6 +45,7 @@
         compared_with: "{{ __history_other.path if history_compared_with | length > 0 else omit }}"
         objects: "{{ history_objects }}"
         since: "{{ history_since }}"
+        show_fields: "{{ history_show_fields }}"
         newest: "{{ history_newest }}"
         escrow_cluster_id: "{{ __history_plan.steps[inventory_hostname] }}"
       register: __history_told
@@ -65,7 +70,7 @@
   quorate.swarm.swarm_plan:
     operation: history
     phase: report
-    seen: [__history_info, __history_plan, __history_told]
+    seen: [__history_info, __history_plan, __history_told, __history_other_taken, __swarm_archive_taken]
   register: __history_report
   run_once: true
 

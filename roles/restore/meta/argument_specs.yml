@@ -18,6 +18,8 @@ argument_specs:
           - Restore the swarm as it was then, and not as it was when the archive was made. A time with its zone, such as
             V(2026-01-31 03:03 +01:00), V(before secret/db-password), which is right before that was removed, or the
             index of an entry of the raft log.
+          - The run prints the point that it reaches. An object whose removal may have come before or after the time is
+            kept, and reported as ambiguous.
           - An archive reaches back to its oldest raft snapshot. A moment out of reach is refused, with the range.
         type: str
         default: ""

@@ -1,4 +1,11 @@
 ---
+- name: Note the start time
+  quorate.swarm.swarm_plan:
+    operation: restore
+    phase: mark
+  register: __restore_start
+  run_once: true
+
 - name: Look at every host
   quorate.swarm.swarm_info:
     gather: [nodes, identity, addresses]
@@ -20,6 +27,8 @@
       ansible.builtin.include_role:
         name: quorate.swarm.swarm
         tasks_from: fetch
+      vars:
+        swarm_fetched_for: "{{ __restore_begin.lost_swarms }}"
       when: inventory_hostname == restore_host
 
     - name: Verify it, check that no other manager is alive, and restore it
@@ -43,6 +52,14 @@
         bring_nodes_back_host: "{{ restore_host }}"
       when: __restore_plan.through | length > 0
 
+    - name: Note when the wait for swarm_expect starts
+      quorate.swarm.swarm_plan:
+        operation: restore
+        phase: mark
+      register: __restore_expecting
+      run_once: true
+      when: __restore_begin.expect | length > 0
+
     - name: Wait until swarm_expect is met
       quorate.swarm.swarm_info:
       register: __restore_expected
@@ -58,9 +75,29 @@
       quorate.swarm.swarm_plan:
         operation: restore
         phase: report
-        seen: [__swarm_info, __swarm_later, __swarm_managers, __swarm_joined, __swarm_after, __restore_archive,
-               __restore_begin, __restore_plan, __restore_result, __restore_expected]
+        seen: [__swarm_info, __swarm_later, __swarm_managers, __swarm_joined, __swarm_after, __swarm_wake,
+               __swarm_workers, __swarm_replaced, __swarm_released,
+               __restore_archive, __restore_plan, __restore_result, __restore_expected]
       register: __restore_report
+      run_once: true
+      when: __restore_plan.through | length > 0
+
+    - name: Rotate the unlock key of the archive, which others may have
+      ansible.builtin.include_role:
+        name: quorate.swarm.swarm
+        tasks_from: rotate
+      vars: # noqa var-naming[no-role-prefix] -- likewise
+        rotate_unlock_key_only: "{{ __restore_plan.rotate }}"
+      when:
+        - __restore_plan.rotate | length > 0
+        - __restore_report.failures | length == 0
+
+    - name: Report where the time went
+      quorate.swarm.swarm_plan:
+        operation: restore
+        phase: times
+        seen: [__restore_start, __restore_begin, __restore_compare, __restore_plan, __restore_result, __swarm_wake,
+               __swarm_managers, __swarm_workers, __restore_expecting, __restore_report]
       run_once: true
       when: __restore_plan.through | length > 0
 
@@ -69,14 +106,6 @@
         msg: "{{ __restore_report.failures | join('\n') }}"
       run_once: true
       when: __restore_report.failures | default([]) | length > 0
-
-    - name: Rotate the unlock key of the archive, which others may have
-      ansible.builtin.include_role:
-        name: quorate.swarm.swarm
-        tasks_from: rotate
-      vars: # noqa var-naming[no-role-prefix] -- likewise
-        rotate_unlock_key_only: "{{ __restore_plan.rotate }}"
-      when: __restore_plan.rotate | length > 0
   always:
     - name: Remove what was brought to the host
       ansible.builtin.include_role:

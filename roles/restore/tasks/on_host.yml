@@ -5,6 +5,11 @@
   vars:
     __restore_path: "{{ hostvars[restore_host].swarm_archive_here.path }}"
   block:
+    - name: Stop all hosts if the archive did not arrive
+      ansible.builtin.fail:
+        msg: "Nothing was changed: the archive could not be brought to {{ restore_host }}, see above."
+      when: (hostvars[restore_host].swarm_archive_here | default({})).path is not defined
+
     - name: Read the archive
       quorate.swarm.swarm_backup_info:
         archive: "{{ __restore_path }}"
@@ -58,3 +63,21 @@
       quorate.swarm.swarm_recover:
         settle_timeout: 10
       when: __restore_plan.tidy
+
+    - name: Compare the running swarm with restore_at
+      quorate.swarm.swarm_history:
+        compared_with: "{{ __restore_path }}"
+        compared_at: "{{ restore_at }}"
+        objects: [service, network, secret, config]
+        escrow_cluster_id: "{{ __restore_compare.cluster_id }}"
+      register: __restore_differences
+      when:
+        - __restore_plan.tidy
+        - restore_at | default('', true) | string | length > 0
+
+    - name: Check that an earlier run restored the same point in time
+      quorate.swarm.swarm_plan:
+        operation: restore
+        phase: resume
+        seen: [__restore_differences]
+      when: __restore_differences.events is defined

@@ -24,7 +24,7 @@ def test_one_manager_of_each_swarm_is_read_also_without_a_leader() -> None:
     infos = fleet(r1=RED, g1=info("g1", "locked", of="green"), g2=on_disk("g2", "locked", "green"))
     found = history.plan(play(infos, **LIVE))
     assert found.steps == {"m1": "blue", "r1": "red", "g2": "green"}
-    assert found.facts == {"unread": []}
+    assert found.facts == {"unread": [], "swarms": {"m1": ["blue"], "r1": ["red"], "g2": ["green"]}}
 
 
 def test_a_swarm_that_nobody_can_read_is_told() -> None:
@@ -125,3 +125,12 @@ def test_a_comparison_has_no_times() -> None:
         "changed  service  web       replicas: 2 -> 3",
         "REMOVED  secret   password",
     ]
+
+
+def test_a_removed_stack_is_suggested_as_a_whole() -> None:
+    parts = [
+        event("remove", "services", "vote_web", stack="vote"),
+        event("remove", "networks", "vote_front", stack="vote"),
+    ]
+    assert report(told(*parts)).lines[-1].endswith("-e bring_back=stack/vote")
+    assert report(told(parts[0])).lines[-1].endswith("-e bring_back=service/vote_web")

@@ -23,6 +23,7 @@ OPTIONS: Json = {
     "swarm_interface": "",
     "allow_missing_manifest": False,
     "replace_state": False,
+    "allow_other_cluster": False,
     "move_address": False,
     "lost_managers": [],
     "rotate_unlock_key": True,
@@ -31,7 +32,7 @@ OPTIONS: Json = {
     "swarm_escrow_program": "",
 }
 MANIFEST: Json = {
-    "cluster": {"id": "blue"},
+    "cluster": {"id": "blue", "root_ca_sha256": "old"},
     "node": {"id": "id-m1"},
     "created": "2026-01-31",
     "inventory": {"nodes": [{"id": f"id-m{number}"} for number in (1, 2, 3)]},
@@ -163,6 +164,32 @@ def test_a_worker_that_cannot_be_reached_needs_no_name() -> None:
     assert module.plan(play({**FRESH, "w1": UNREACHABLE})).facts["restore"]
 
 
+def worker(state: str = "worker", *, of: str = "blue", root_ca: str = "old") -> Json:
+    disk = {"cluster_id": of, "node_id": "id-w1", "role": "worker", "root_ca_sha256": root_ca}
+    return info("w1", state, of=of, state_directory=disk)
+
+
+@pytest.mark.parametrize("host", ["w1", "m3"])
+@pytest.mark.parametrize("state", ["pending", "error"])
+def test_a_worker_is_not_fenced_whatever_its_group(host: str, state: str) -> None:
+    assert module.plan(play({**FRESH, host: worker(state)})).facts["restore"]
+
+
+@pytest.mark.parametrize(
+    ("survivor", "tokens", "words"),
+    [
+        (worker(root_ca="new"), [], "WARNING: the archive brings back a revoked root CA"),
+        (worker(), ["manager"], "WARNING: the archive brings back a revoked manager join token"),
+        (worker(), [], "If you rotated them since"),
+        (worker(of="red", root_ca="new"), [], "If you rotated them since"),
+    ],
+)
+def test_revoked_credentials_are_named(survivor: Json, tokens: list[str], words: str) -> None:
+    lines = module.plan(play({**FRESH, "w1": survivor}, checked={**CHECKED, "revoked_join_tokens": tokens})).lines
+    (line,) = (line for line in lines if "quorate.swarm.renew_trust" in line)
+    assert words in line
+
+
 def test_a_lent_address_needs_a_second_manager_and_the_archived_one_stopped() -> None:
     lent = {
         **CHECKED,
@@ -231,7 +258,6 @@ def test_expectations_that_are_not_met_are_a_failure() -> None:
         {"m1": info("m1")}, swarm_expect=[{"query": "length(services)", "at_least": 1, "message": "no service"}]
     )
     decided: Json = {
-        "begin": {"began": 0},
         "plan": {"cluster_id": "blue", "rotate": {}},
         "managers": {"through": {"host": "m1"}, "joining": {}},
     }
@@ -251,7 +277,6 @@ def test_expectations_that_are_not_met_are_a_failure() -> None:
         "The swarm is restored, but it is not as expected: no service (length(services): it is 0, at least 1 is "
         "expected)"
     ]
-    assert answer.lines[-1].startswith("77 s in all")
     assert answer.stats == {
         "good": False,
         "host": "m1",

@@ -1,0 +1,64 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Two swarms share a directory of archives, and the other swarm's archive is the newest."""
+
+from __future__ import annotations
+
+import shutil
+
+import pytest
+from cases import BLUE, RED, two_swarms
+
+OURS, THEIRS = f"swarm_{RED}_m1_20200101T000000Z.tar.gz", f"swarm_{BLUE}_b1_20200102T000000Z.tar.gz"
+
+
+@pytest.fixture
+def shared(site):
+    two_swarms(site)
+    directory = site.controller / "archives"
+    directory.mkdir()
+    shutil.copy(site.add_archive("m1"), directory / OURS)
+    shutil.copy(site.add_archive("b1"), directory / THEIRS)
+    return directory
+
+
+def play(site, shared, playbook, *arguments):
+    return site.play(
+        playbook, "swarm_archive=latest", "swarm_archive_on=localhost", f"swarm_backup_directory={shared}", *arguments
+    )
+
+
+@pytest.mark.parametrize(
+    "command",
+    [
+        ("history", "--limit=m1"),
+        ("history", f"swarm_archive_cluster_id={RED}"),
+        ("verify_backup", "verify_backup_host=m2"),
+        ("bring_back", "--limit=m1", "bring_back=secret/password", "--check"),
+    ],
+)
+def test_latest_is_of_this_swarm(site, shared, command):
+    run = play(site, shared, *command)
+    assert run.status == 0, run.output
+    assert f"The latest archive of swarm {RED} is {OURS}" in run.output
+    assert THEIRS not in run.output
+
+
+def test_restore_knows_the_swarm_from_a_worker_or_refuses(site, shared):
+    for host in ("m1", "m2", "m3"):
+        site.world.lose(host)
+    run = play(site, shared, "restore", "restore_host=m1", "--check")
+    assert run.status == 0 and f"Archive {OURS} of swarm {RED}" in run.output, run.output
+    site.world.lose("w1")
+    run = play(site, shared, "restore", "restore_host=m1", "restore_confirmed=true")
+    assert run.status == 2 and f"swarm {BLUE}: {THEIRS}; swarm {RED}: {OURS}" in run.output, run.output
+
+
+def test_renew_trust_lists_the_outdated_copies_of_its_swarm(site, shared):
+    options = ("--limit=!b1", f"swarm_copies={shared}", "renew_trust_confirmed=true")
+    for outcome in ("older ones are refused", "nothing was renewed"):
+        run = site.play("renew_trust", *options)
+        assert run.status == 0 and outcome in run.output, run.output
+        assert f"copies in {shared} on the controller with the keys from before: {OURS}\n" in run.output
+    assert "older ones are refused" not in run.output

@@ -52,7 +52,7 @@ def swarm_member(call: Call) -> Json:
     elif wanted not in ("absent", state):
         raise Failed(f"Could not make this host a {wanted}: it is {state}.")
     if call.check and changed:  # nobody can tell yet what it would get
-        told = {"state": wanted, "node_id": None, "cluster_id": None, "address": None}
+        told = {"state": wanted, "node_id": None, "cluster_id": None, "address": None, "rejoin_unfinished": False}
         return {"changed": True, **told, "previous_node_id": previous or None, "quarantine": None}
     return {
         "changed": changed,
@@ -61,6 +61,7 @@ def swarm_member(call: Call) -> Json:
         "cluster_id": host["cluster"] or None,
         "address": host["address"] if host["cluster"] else None,
         "previous_node_id": previous or None,
+        "rejoin_unfinished": False,
         "quarantine": quarantine,
     }
 

@@ -15,8 +15,10 @@ description:
   - It refuses to stop a manager when the quorum would not hold without it, when it leads others, or when the swarm has not
     settled.
   - The engine runs again afterwards, whatever happens (see O(dead_man_timeout)).
-  - Tasks of the swarm on this manager are stopped with its engine and run again afterwards, here or elsewhere. Drained managers
-    have none.
+  - It also refuses when the engine could not start again, because of its configuration, certificates or raft store.
+  - All containers on this manager stop with its engine. Tasks with local data are held on it (see M(quorate.swarm.swarm_hold)),
+    standalone containers are started again, and the module waits until everything runs.
+  - Every backup first releases the holds that an interrupted run has left in the swarm.
   - The archive holds the keys of the swarm. Without autolock, whoever can read it can read every secret of the swarm; with
     autolock, whoever has the unlock key as well.
 extends_documentation_fragment:
@@ -122,6 +124,13 @@ downtime:
   description: Seconds during which the engine did not answer. 0 for a hot backup.
   returned: success, outside check mode
   type: float
+interrupted:
+  description:
+    - The services that had no running task and the standalone containers that were stopped, each with C(name) and C(seconds).
+    - The time runs from the request to stop the engine until they ran again.
+  returned: success, outside check mode
+  type: list
+  elements: dict
 removed:
   description: Archives that were removed because of O(keep), or because the new one has all that was in them and nothing else.
   returned: success, outside check mode

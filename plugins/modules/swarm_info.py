@@ -29,10 +29,11 @@ options:
         another host. V(identity) does so too, but does not check the raft store, which takes seconds where it is large.
       - V(containers), V(volumes) and V(addresses) are those of this host. V(addresses) need C(ip).
       - V(packages) and V(reboot) are what its package manager says, which is apt or dnf. For V(packages) it refreshes its lists.
+      - V(start) checks whether the engine could start again. It needs root.
       - V(workloads) is what the roles need to predict the effect of a restart or a drain on the applications.
     type: list
     elements: str
-    choices: [nodes, services, networks, secrets, configs, disk, identity, containers, addresses, packages, reboot, workloads, volumes]
+    choices: [nodes, services, networks, secrets, configs, disk, identity, containers, addresses, packages, reboot, workloads, volumes, start]
     default: [nodes, services, networks, secrets, configs, disk]
   await_nodes:
     description:
@@ -226,6 +227,20 @@ volumes:
   returned: success
   type: list
   elements: str
+start_problems:
+  description: Why the engine would not start as a member of its swarm, with O(gather=start). Null when that cannot be checked.
+  returned: success
+  type: list
+  elements: dict
+  contains:
+    kind: {description: "V(configuration), V(address), V(state), V(certificate) or V(raft).", type: str}
+    message: {description: What is wrong., type: str}
+    remedy: {description: What to do., type: str}
+stopped_containers:
+  description: Names of the standalone containers that an interrupted run has left stopped, with O(gather=start).
+  returned: success
+  type: list
+  elements: str
 state_directory:
   description:
     - What the state directory on this host holds, whether the engine runs or not. Null when it may not be read, or when
@@ -305,7 +320,17 @@ ARGUMENTS: dict[str, t.Any] = {
     "gather": {
         "type": "list",
         "elements": "str",
-        "choices": [*GATHER, "identity", "containers", "addresses", "packages", "reboot", "workloads", "volumes"],
+        "choices": [
+            *GATHER,
+            "identity",
+            "containers",
+            "addresses",
+            "packages",
+            "reboot",
+            "workloads",
+            "volumes",
+            "start",
+        ],
         "default": GATHER,
     },
     "await_nodes": {"type": "list", "elements": "str"},

@@ -12,7 +12,9 @@ version_added: 0.1.0
 description:
   - Makes a node ready for whatever is done to its host, such as an upgrade of the engine or a reboot. A leader hands its
     leadership over, and the node is drained.
-  - Afterwards it puts the node back into service, as it was before, when its engine is back.
+  - Tasks with local data are held, so that they wait for the node; see M(quorate.swarm.swarm_hold).
+  - Afterwards it puts the node back into service, as it was before, when its engine is back, and waits until
+    the stopped tasks run again.
   - What the node was is kept in its label C(quorate.swarm.maintenance). So a run that was cut off can be gone on with, and no
     other node is taken out of service meanwhile.
   - It runs on a manager, and best on another one than the node. A manager is put back into service from its own host, which then
@@ -50,6 +52,7 @@ options:
     description:
       - With O(state=begun), accept that services stop that no other node may take, and that nobody can manage a swarm of one or
         two managers while one of them is out of service.
+      - Tasks with local data are among them. Running jobs are then waited for only 15 seconds.
     type: bool
     default: false
   work:
@@ -102,6 +105,13 @@ drained:
       type: list
       elements: dict
     stranded: {description: "Names of those that have no other place, see O(allow_outage).", type: list, elements: str}
+interrupted:
+  description:
+    - With O(state=ended), the services that had no running task during the maintenance, each with C(name) and C(seconds).
+    - Unlike RV(drained.interrupted), it covers the time until they ran again.
+  returned: success
+  type: list
+  elements: dict
 since:
   description: Since when the node is, or was, out of service. Null when it was not.
   returned: success
@@ -141,6 +151,7 @@ def change(host: Host) -> dict[str, t.Any]:
     return {
         "changed": changed,
         "drained": load and load.as_dict(),
+        "interrupted": node.interrupted,
         "since": node.absence and node.absence.since,
         "engine_version": node.node.engine_version,
     }

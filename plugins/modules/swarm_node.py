@@ -14,6 +14,7 @@ description:
   - It runs on a manager; the node may be any other one, running or not.
   - A manager is only demoted, also for its removal, when the managers that stay are quorate without it. There is no
     option to do it all the same.
+  - A change of role or labels is refused when a placement constraint would then move a task away from its local data.
   - It waits until the change is real, which for a promotion means that the node is a reachable manager, and for a drain
     that its tasks have stopped and run elsewhere.
 extends_documentation_fragment:
@@ -47,6 +48,7 @@ options:
     description:
       - Whether the node gets tasks. V(drain) also moves away those it has. When that does not happen in O(wait_timeout), the node
         gets back the availability that it had, and the module fails.
+      - A drain is refused when a task would start on another node without its local data. Running jobs are waited for first.
       - Containers that are no tasks of the swarm stay where they are; see RV(drained.containers).
     type: str
     choices: [active, pause, drain]
@@ -60,7 +62,7 @@ options:
   allow_stranded:
     description:
       - With O(availability=drain), drain the node although it has tasks that no other node may take. They stop, and wait for such a
-        node.
+        node. Running jobs are then waited for only 15 seconds, and go on running on the drained node.
     type: bool
     default: false
   labels:
@@ -78,6 +80,7 @@ options:
     description:
       - Make the node hand its leadership over, when it leads the swarm. It is demoted, and promoted again when another manager leads.
       - Other than stopping the leader, which blocks the management API of all managers for 10 to 20 seconds, this blocks nobody.
+      - Tasks that are constrained to managers restart. Those with local data are held on the node meanwhile.
       - It must run on another manager than the node.
     type: bool
     default: false

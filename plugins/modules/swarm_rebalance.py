@@ -13,6 +13,7 @@ description:
   - Swarm places a task once. A node that was drained, restarted or added stays empty until its services are updated. This module
     finds the services whose tasks are not where the scheduler would put them today, and gives them an even spread.
   - Even services, global ones and jobs are never touched.
+  - An uneven service with local data is left alone. When O(services) has its exact name, the module refuses before any change.
   - One service is changed at a time, and the next one only when the tasks of this one run. When an update is paused or rolled
     back, the services after it are left alone.
   - It refuses while a node is neither ready nor down, because tasks on such a node count as running although they may not.
@@ -100,6 +101,7 @@ services:
         - V(rebalanced) - it was spread anew, or in check mode would be.
         - V(still_uneven) - it was restarted, but the scheduler has put tasks in the wrong place again.
         - V(failed) - the run stopped here; RV(services[].reason) says why.
+        - V(local_data) - its tasks would leave their volumes behind; it was left alone.
         - V(global), V(job) - Swarm itself says where its tasks are.
         - V(updating), V(paused), V(unsettled) - an update is running, the last one failed, or not all of its tasks run; it was
           left alone.

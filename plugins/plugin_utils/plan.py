@@ -72,6 +72,11 @@ class Answer(t.Dict[str, t.Any]):
         return {entry["id"]: host_of(entry["address"]) for entry in self.node.get("remote_managers") or ()}
 
     @property
+    def unstartable(self) -> str:
+        """Why its engine would not start again, and what to do; empty when no reason is known."""
+        return ". ".join(f"{each['message']}. {each['remedy']}" for each in self.get("start_problems") or ())
+
+    @property
     def why(self) -> str:
         """Why the host is not a manager that an operation can take, in words."""
         return {

@@ -257,7 +257,7 @@ class Run:
             return
         (module,) = set(task) - KEYWORDS
         name = module.rpartition(".")[2]
-        if name == "meta":  # no task here notifies a handler
+        if name in ("meta", "swarm_handlers"):  # no task here notifies a handler
             return
         if name in ("include_role", "include_tasks", "import_tasks"):
             rounds: dict[str, tuple[Any, list[str]]] = {}  # hosts with the same item go through it together

@@ -12,7 +12,7 @@ import typing as t
 
 from ..errors import Refused
 from .hold_label import HOLD, Hold, without_hold
-from .model import Json, Task
+from .model import Json, Node, Task
 from .placement import may_run, most_per_node, qualifies, rooms
 from .storage import LocalData, is_anonymous, mounts_of
 from .workload import Workloads
@@ -62,6 +62,7 @@ class Effect:
     data: tuple[LocalData, ...]
     fate: Fate
     is_job: bool
+    has_taker: bool  #: whether another node may take the tasks now, or none has to
     is_outage: bool  #: whether no task of the service runs meanwhile
     may_stay_dead: bool  #: whether the restart policy may keep Swarm from replacing the tasks
     anonymous: tuple[str, ...]  #: targets of volumes that are new for each task
@@ -90,6 +91,11 @@ class Impact:
 
     def with_fate(self, *fates: Fate) -> list[Effect]:
         return [effect for effect in self.effects if effect.fate in fates]
+
+    @property
+    def stranded(self) -> list[Effect]:
+        """The services whose tasks a drain stops without a replacement on another node."""
+        return [effect for effect in self.effects if not effect.is_job and (effect.hold or not effect.has_taker)]
 
     @property
     def interrupted(self) -> list[str]:
@@ -169,6 +175,17 @@ def unpinned(workloads: Workloads) -> list[Effect]:
     return [effect for impact in impacts for effect in impact.with_fate(Fate.LEAVES_DATA)]
 
 
+def evicted_services(workloads: Workloads, changed: Node) -> set[str]:
+    """IDs of the services whose tasks Swarm takes off a node that gets this role and these labels. Held ones wait for it."""
+    after = [place.with_node(changed) for place in workloads.places if place.node.id == changed.id]
+    return {
+        service["ID"]
+        for service in workloads.services
+        for constraint in (service["Spec"]["TaskTemplate"].get("Placement") or {}).get("Constraints") or ()
+        if not all(place.meets(constraint) for place in after) and not Hold.of(service["Spec"].get("Labels"))
+    }
+
+
 class _Case:
     """One service on one of the nodes that are away."""
 
@@ -198,6 +215,7 @@ class _Case:
             data=self.data,
             fate=fate,
             is_job=is_job,
+            has_taker=fate is Fate.STOPS or (fate is not Fate.STRANDED and self._has_taker()),
             is_outage=not goes_on and fate is not Fate.MOVES_FIRST,
             may_stay_dead=not is_job and (restart.get("Condition", "any") != "any" or bool(restart.get("MaxAttempts"))),
             anonymous=tuple(mount.get("Target") or "" for mount in mounts_of(self.spec) if is_anonymous(mount)),
@@ -214,9 +232,12 @@ class _Case:
             return Fate.KEPT if self.event.returns and not self._obstacle() else Fate.LEAVES_DATA
         if self.event is Event.RECREATE:
             return Fate.MOVES
-        if not any(may_run(place, self.template) for place in self.workloads.places if place.node.id not in self.away):
+        if not self._has_taker():
             return Fate.STRANDED
         return Fate.MOVES_FIRST if self.event.drains and self._can_move_first() else Fate.MOVES
+
+    def _has_taker(self) -> bool:
+        return any(may_run(place, self.template) for place in self.workloads.places if place.node.id not in self.away)
 
     def _rivals(self) -> list[str]:
         """IDs of the other nodes that could get these tasks. One that is down or drained may return at any time."""
@@ -275,7 +296,7 @@ def _prospect(effect: Effect, event: Event) -> str:
     if effect.fate is Fate.LEAVES_DATA:
         return f"may start on another node WITHOUT its data ({data})"
     if effect.is_job:
-        ends = "will hold up the drain until it ends" if event.drains else "will be interrupted"
+        ends = "will be waited for, because a drain does not stop it" if event.drains else "will be interrupted"
         return f"(running job) {ends}"
     text = {
         Fate.KEPT: f"{waits}, held on its data ({data})",

@@ -186,6 +186,7 @@ class Task:
         force_update: The counter of its service when it was made.
         cpus: Billionths of a processor that it reserves.
         memory: Bytes that it reserves.
+        since: When it entered its state, by the clock of its node.
     """
 
     id: str
@@ -199,6 +200,12 @@ class Task:
     force_update: int
     cpus: int
     memory: int
+    since: str = ""
+
+    @property
+    def position(self) -> tuple[str, int | str]:
+        """What a task shares with its replacements: its service, and its slot or, in a global service, its node."""
+        return self.service_id, self.slot or self.node_id
 
     @classmethod
     def from_api(cls, task: Json) -> Task:
@@ -217,6 +224,7 @@ class Task:
             force_update=int(spec.get("ForceUpdate") or 0),
             cpus=cpus,
             memory=memory,
+            since=status.get("Timestamp") or "",
         )
 
 

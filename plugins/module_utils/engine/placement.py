@@ -60,6 +60,12 @@ class Place:
         plugins = frozenset(plugin["Name"] for plugin in engine.get("Plugins") or ())
         return cls(node, facts, plugins, (int(resources.get("NanoCPUs") or 0), int(resources.get("MemoryBytes") or 0)))
 
+    def with_node(self, node: Node) -> Place:
+        """This place after a change of its node's role, availability or labels."""
+        facts = {name: value for name, value in self.facts.items() if not name.startswith("node.labels.")}
+        facts.update({f"node.labels.{name}": value for name, value in node.labels.items()})
+        return dataclasses.replace(self, node=node, facts={**facts, "node.role": node.role})
+
     def has(self, name: str, value: str) -> bool:
         """Whether a fact has this value, whatever the case. A label that is not there is an empty text."""
         return _plain(self.facts.get(name, "")) == _plain(value)

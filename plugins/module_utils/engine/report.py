@@ -19,6 +19,8 @@ from ..module import Host
 from ..state import certificates, rejoin_record
 from ..state.facts import StateFacts, read_state
 from .model import item_of
+from .standalone import stopped_containers
+from .startable import start_problems
 from .storage import Policy
 from .survey import Survey, survey
 from .workload import Workloads, read_workloads, shared_storage, volumes_of
@@ -59,6 +61,12 @@ def report(host: Host) -> Json:
         else None,
         "volumes": attempt(host, lambda: sorted(volume["Name"] for volume in volumes_of(engine)))
         if local and "volumes" in gather
+        else None,
+        "start_problems": attempt(host, lambda: [each.as_dict() for each in start_problems(host)])
+        if "start" in gather
+        else None,
+        "stopped_containers": attempt(host, lambda: [each.name for each in stopped_containers(host)])
+        if local and "start" in gather
         else None,
         "state_directory": on_disk(host) if {"disk", "identity"}.intersection(gather) else None,
         "addresses": attempt(host, lambda: addresses(host)) if "addresses" in gather else None,

@@ -124,6 +124,12 @@ def local_data(
     return tuple(found)
 
 
+def writes_to_storage(spec: Json) -> bool:
+    """Whether a service can write to a volume or a directory of its host, be it local, shared or disposable."""
+    writable = [mount for mount in mounts_of(spec) if not mount.get("ReadOnly")]
+    return any(mount.get("Type") in ("volume", "cluster") or _is_local(mount, ()) for mount in writable)
+
+
 def _is_local(mount: Json, harmless: t.Iterable[str]) -> bool:
     kind = mount.get("Type") or "bind"
     if kind == "bind":

@@ -20,6 +20,7 @@ from ..archive.manifest import archive_name
 from ..archive.retention import rules_of
 from ..engine.model import Cluster, Node
 from ..engine.quorum import quorum_health, stop_reasons
+from ..engine.startable import require_startable
 from ..engine.survey import survey, wait_until_settled
 from ..errors import (
     BadArchive,
@@ -45,7 +46,10 @@ from ..state.inventory import Told, problems_of
 from ..state.layout import NODE_CERTIFICATE, NODE_KEY
 from ..version import COLLECTION_VERSION
 from ..wait import wait_for
+from .hold import release_leftovers
 from .membership import membership
+from .own_workloads import OwnWorkloads
+from .restart import heal_down_node
 
 #: A copy of a running manager can catch the raft store between two files; it is made again so many times.
 _HOT_ATTEMPTS = 3
@@ -106,7 +110,8 @@ def outage_decision(nodes: t.Sequence[Node], node: Node, *, allow_control_plane_
     raise Refused(
         f"stop the manager {node.name} for a backup",
         "; ".join(reason.message for reason in reasons),
-        "Set allow_control_plane_outage to accept that the swarm cannot be managed for some seconds"
+        "Make a hot backup, which stops nothing. Or set allow_control_plane_outage to accept that every container on this "
+        "host stops, and that the swarm cannot be managed meanwhile"
         if small
         else " ".join(f"{reason.remedy}." for reason in reasons),
         reasons=[reason.as_dict() for reason in reasons],
@@ -126,6 +131,11 @@ def require_own_state(directory: Path, cluster: Cluster, node: Node) -> None:
         raise Refused(attempted, cause, remedy)
 
 
+def _with_outcome(trouble: SwarmError, outcome: str, **details: t.Any) -> SwarmError:
+    """What went wrong after the restart, followed by what became of the backup."""
+    return SwarmError(trouble.attempted, trouble.cause, ". ".join(filter(None, (trouble.remedy, outcome))), **details)
+
+
 # -- the sequence ----------------------------------------------------------------------------------------------------
 
 
@@ -137,6 +147,8 @@ class Backup:
     #: Empty without autolock. It is in memory only.
     unlock_key: str
     created: str
+    #: Only for a cold backup.
+    workloads: OwnWorkloads
 
     def __init__(self, host: Host) -> None:
         self.host, self.params = host, host.params
@@ -163,6 +175,11 @@ class Backup:
         self._prove_key()
         require_private_directory(self.directory)
         self.state.require_room(archives=self.directory)
+        if self.is_cold:
+            attempted = f"stop the manager {node.name} for a backup"
+            require_startable(self.host, attempted=attempted)
+            self.workloads = OwnWorkloads(self.host, node)
+            self.workloads.impact.require_data_stays(attempted)
         self.created = moment_text()
         return self.directory / archive_name(cluster=self.cluster.id, node=node.id, created=self.created)
 
@@ -202,12 +219,29 @@ class Backup:
     def run(self) -> dict[str, t.Any]:
         """Make the backup that was prepared.
 
-        Returns: C(archive), C(checksum), C(size), C(manifest), C(downtime) and C(removed).
+        Returns: C(archive), C(checksum), C(size), C(manifest), C(downtime), C(interrupted) and C(removed).
 
         Raises:
             SwarmError: What went wrong. The engine was started again before.
         """
         self.state.remove_leftovers()
+        released = release_leftovers(self.engine, timeout=self.params["wait_timeout"], here=self.node.id)
+        for message in released:
+            self.host.warn(message)
+        if not self.is_cold:
+            return {**self._back_up(), "interrupted": []}
+        if released:  # that may have started tasks
+            self.workloads = OwnWorkloads(self.host, self.node)
+        try:
+            self.workloads.hold()
+            return {**self._back_up(), "interrupted": self.workloads.interrupted}
+        except SwarmError as error:
+            # Asking for trouble resumes the workloads, unless that has been done.
+            if not self.workloads.is_empty and self.engine.answers() and self.trouble not in (None, error.__cause__):
+                self.host.warn(str(self.trouble))
+            raise
+
+    def _back_up(self) -> dict[str, t.Any]:
         before = self._inventory()
         with self.steps.step("write a settling entry"):
             marker = self._settle()
@@ -287,6 +321,7 @@ class Backup:
             remove_copy = f"rm -rf {shlex.quote(str(copy.parent))}"  # it may have filled the disk
             self.daemon.arm(seconds=self.params["dead_man_timeout"], undo=[remove_copy])
             began = time.monotonic()
+            self.workloads.note_stop()
             try:
                 with self.steps.step("stop"):
                     self.daemon.stop(looked_at_later=True)
@@ -320,7 +355,8 @@ class Backup:
 
         The archive gets its name at the end of the block.
         """
-        attempted = f"see the manager {self.node.name} healthy again after its backup"
+        if self.is_cold and self.workloads.impact.interrupted:
+            dummy = self.trouble  # applications that are down come before the archive
         try:
             if facts is None:
                 with self.steps.step("check the copy"):
@@ -344,21 +380,22 @@ class Backup:
         except SwarmError as error:
             if self.trouble is None:
                 raise
-            remedy = f"Look after the manager now. There is no archive either: {error}"
-            raise SwarmError(attempted, str(self.trouble), remedy, downtime=downtime) from self.trouble
+            raise _with_outcome(
+                self.trouble, f"There is no archive either: {error}", downtime=downtime
+            ) from self.trouble
         if self.trouble is not None:
-            remedy = f"The archive {written.path} is good; look after the manager now"
-            details = {"archive": str(written.path), "downtime": downtime}
-            raise SwarmError(attempted, str(self.trouble), remedy, **details) from self.trouble
+            outcome = f"The backup itself succeeded: the archive {written.path} is good"
+            raise _with_outcome(self.trouble, outcome, archive=str(written.path), downtime=downtime) from self.trouble
         return written
 
     @functools.cached_property
     def trouble(self) -> SwarmError | None:
-        """Why this manager is not healthy again after its stop. Waited for once, however the backup ends."""
+        """Why this manager or its applications are not back after the stop. Waited for once, however the backup ends."""
         if self.is_cold:
             try:
                 with self.steps.step("wait until reachable"):
                     self._wait_back()
+                    self.workloads.resume()
             except SwarmError as error:
                 return error
         return None
@@ -376,6 +413,7 @@ class Backup:
                 unknown.append(f"this manager ({state})")
             return unknown
 
+        heal_down_node(self.host, timeout=self.params["wait_timeout"])
         wait_for(
             waiting,
             lambda names: not names,

@@ -9,10 +9,11 @@ import dataclasses
 import math
 import typing as t
 
+from ..engine.impact import Event, Fate, Impact, impact_of
 from ..engine.model import Node, Task
-from ..engine.placement import ENDED, REPLACED, Json, Place, may_run
+from ..engine.placement import ENDED, REPLACED
+from ..engine.workload import Workloads
 from ..errors import Refused
-from .move_first import can_move_first
 
 
 @dataclasses.dataclass
@@ -35,8 +36,8 @@ class Gaps:
 
 
 def _running(tasks: t.Iterable[Task]) -> frozenset[str]:
-    """IDs of services that run, without jobs, which come to an end."""
-    return frozenset(task.service_id for task in tasks if task.state == "running" and task.desired != "complete")
+    """IDs of services that run. A task that is being stopped serves nobody, and jobs come to an end."""
+    return frozenset(task.service_id for task in tasks if task.state == "running" and task.desired == "running")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -46,10 +47,11 @@ class Load:
     Attributes:
         services: Names by service ID of the services that have tasks on it.
         movable: Service IDs and slots of the tasks that go to another node. Those of global services only stop.
-        stranded: Service IDs of movable tasks that no other node may take.
+        stranded: Service IDs of movable tasks that no other node may take, or that are held on their data.
         leaving: IDs of the node, and of those that should not take anything.
         first: Service IDs of tasks whose replacements can run before they stop.
         gaps: What it costs the services.
+        impact: The answer of the workload model.
     """
 
     node: Node
@@ -59,6 +61,7 @@ class Load:
     leaving: frozenset[str]
     first: frozenset[str]
     gaps: Gaps
+    impact: Impact
 
     def as_dict(self) -> dict[str, t.Any]:
         """What the modules return of it."""
@@ -71,37 +74,32 @@ class Load:
         return sorted(self.services[service_id] for service_id in service_ids)
 
 
-def load_of(
-    node: Node,
-    *,
-    places: t.Sequence[Place],
-    services: t.Sequence[Json],
-    tasks: t.Sequence[Task],
-    avoid: t.Iterable[str],
-) -> Load:
+def load_of(node: Node, workloads: Workloads, event: Event, *, avoid: t.Iterable[str]) -> Load:
     """Find out what a node has to get rid of, and what of it no other node may take.
 
     Nodes whose ID or host name is to be avoided should not take anything.
     """
-    here = _alive(tasks, node)
-    specs: dict[str, Json] = {service["ID"]: service["Spec"] for service in services}
-    movable = frozenset((task.service_id, task.slot) for task in here if task.slot and task.desired not in REPLACED)
-    takers = [place for place in places if {node.id, *avoid}.isdisjoint((place.node.id, place.node.hostname))]
-    leaving = {node.id, *(place.node.id for place in places)} - {place.node.id for place in takers}
-    movers = [service for service in services if any(service["ID"] == service_id for service_id, dummy in movable)]
+    here, avoided = _alive(workloads.tasks, node), set(avoid)
+    names = {service["ID"]: service["Spec"]["Name"] for service in workloads.services}
+    leaving = {node.id, *(other.id for other in workloads.nodes.values() if avoided & {other.id, other.hostname})}
+    impact = impact_of(workloads, [node.id], event, avoid=leaving)
     return Load(
         node,
-        services={task.service_id: specs.get(task.service_id, {}).get("Name") or task.service_id for task in here},
-        movable=movable,
-        stranded=frozenset(
-            service_id
-            for service_id in {service_id for service_id, dummy in movable}
-            if not any(may_run(place, specs.get(service_id, {}).get("TaskTemplate") or {}) for place in takers)
-        ),
+        services={task.service_id: names.get(task.service_id, task.service_id) for task in here},
+        movable=frozenset((task.service_id, task.slot) for task in here if task.slot and task.desired not in REPLACED),
+        stranded=frozenset(effect.service_id for effect in impact.stranded),
         leaving=frozenset(leaving),
-        first=frozenset(service["ID"] for service in movers if can_move_first(service, leaving, takers, tasks)),
-        gaps=Gaps(_running(tasks)),
+        first=frozenset(effect.service_id for effect in impact.with_fate(Fate.MOVES_FIRST)),
+        gaps=Gaps(_running(workloads.tasks)),
+        impact=impact,
     )
+
+
+def running_jobs(load: Load, tasks: t.Iterable[Task]) -> list[str]:
+    """Names of the jobs that still run on the node. A drain does not stop them."""
+    jobs = {effect.service_id for effect in load.impact.effects if effect.is_job}
+    alive = _alive(tasks, load.node) if load.node.state == "ready" else []
+    return load.names(jobs.intersection(task.service_id for task in alive))
 
 
 def _alive(tasks: t.Iterable[Task], node: Node) -> list[Task]:
@@ -116,7 +114,7 @@ def require_room(load: Load, *, allowed_by: str = "allow_stranded") -> None:
         raise Refused(
             f"drain {load.node.name}",
             f"{len(names)} service(s) have tasks there that no other node may take: {', '.join(names)}; a node may when "
-            "it is ready and active, is not to be drained as well, and meets the placement constraints",
+            "it is ready and active, is not to be drained as well, meets the placement constraints, and the task has no local data",
             f"Make another node active, change the constraints, or set {allowed_by} to stop these tasks all the same",
             services=names,
         )
@@ -126,9 +124,10 @@ def undrained(load: Load, tasks: t.Sequence[Task]) -> list[str]:
     """Say what keeps a node from being drained: tasks of it that go on, and tasks that do not run elsewhere yet.
 
     The tasks of a node that is down are replaced elsewhere, but nobody hears that they have stopped. A slot without a
-    task that should run is one that the service has given up. Stranded services are not waited for.
+    task that should run is one that the service has given up. Stranded services and jobs are not waited for.
     """
-    alive = [task.service_id for task in _alive(tasks, load.node)] if load.node.state == "ready" else []
+    stopping = [task for task in _alive(tasks, load.node) if task.desired != "complete"]
+    alive = [task.service_id for task in stopping] if load.node.state == "ready" else []
     reasons = [
         f"{alive.count(service_id)} task(s) of {load.services.get(service_id, service_id)} have not stopped"
         for service_id in sorted(set(alive))

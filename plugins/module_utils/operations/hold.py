@@ -30,6 +30,8 @@ REPORTED = 30.0
 _ABANDONED = 3600
 #: Seconds in which the orchestrator replaces a dead task after an update.
 _REPLACED_IN = 20
+#: Seconds in which a global service gets a task on a node that has become active, if its restart policy allows one.
+_GLOBAL_STARTS_IN = 10
 _PASSING = (Unsettled, QuorumLost)
 
 
@@ -96,15 +98,17 @@ class Held:
         own = [task for task in self.tasks if task.service_id == service_id and task.slot in slots]
         return [task for task in own if task.desired not in REPLACED and task.state != "running"]
 
-    def revive(self, *, with_global: bool = True) -> None:
-        """Let Swarm replace the tasks that their restart policy has left dead."""
+    def revive(self, *, with_global: bool = True) -> bool:
+        """Let Swarm replace the tasks that their restart policy has left dead. Returns whether there were any."""
         interrupted = {service_id for service_id, each in self.holds.items() if each.reviving}
-        for service_id in sorted({task.service_id for task in self.dead} | interrupted):
+        wanted = {task.service_id for task in self.dead if task.slot or with_global} | interrupted
+        for service_id in sorted(wanted):
             spec = self.services[service_id]
             if "Replicated" in spec["Mode"]:
                 self._revive_slots(service_id, spec)
-            elif with_global:
+            else:
                 self.engine.update_service(service_id, forced, attempted=f"restart service {spec['Name']}")
+        return bool(wanted)
 
     def _revive_slots(self, service_id: str, spec: Json) -> None:
         """Exclude the node for a moment: Swarm then replaces the tasks there, dead ones included, and no others."""
@@ -126,14 +130,17 @@ class Held:
         for service_id in self.holds:
             if service_id not in but:
                 _write(self.engine, service_id, self.services[service_id]["Name"], None)
-        if self.note and not but:
+        if not but:
+            self.forget_note()
+
+    def forget_note(self) -> None:
+        if self.note:
             self.engine.update_node(self.node_id, without_hold, attempted=f"change node {self.node_id}")
 
 
 def _succeeds(other: Task, task: Task) -> bool:
     """Whether one task has taken the place of another."""
-    is_same_slot = (other.service_id, other.slot or other.node_id) == (task.service_id, task.slot or task.node_id)
-    return is_same_slot and (other.desired not in REPLACED or other.created > task.created)
+    return other.position == task.position and (other.desired not in REPLACED or other.created > task.created)
 
 
 def forced(spec: Json) -> dict[str, t.Any]:
@@ -167,6 +174,7 @@ def release(engine: Engine, node_id: str, *, timeout: float, grace: float = REPO
 
     held = wait(lambda seen: seen.node is None or seen.node.state == "ready", timeout)
     held = wait(lambda seen: not seen.unstopped, grace)
+    held = wait(lambda seen: all(task.slot for task in seen.dead), _GLOBAL_STARTS_IN)
     held.revive()
     held = wait(lambda seen: not late(seen), timeout)
     failing = {task.service_id: task.error or task.state for task in late(held)}

@@ -13,18 +13,23 @@ import dataclasses
 import functools
 import typing as t
 
+from ..engine.impact import Event
 from ..engine.model import Node, is_version
 from ..engine.quorum import managers_of, stop_reasons
+from ..engine.storage import Policy
 from ..engine.survey import survey
+from ..engine.workload import Workloads, read_workloads
 from ..errors import EngineError, Refused, SwarmError, TimedOut
 from ..host.critical import uninterrupted
 from ..module import Host
 from ..moment import moment, moment_text
 from ..raft import wal
-from .drain import Load, require_room
+from .drain import Load, load_of, require_room
+from .hold import Held, hold, release
 from .membership import IN_MAINTENANCE, MAINTAINED, Absence, Visit, changed_spec, find_node, leads
 from .move_first import move_first
-from .node import hand_over, load_of_node, wait_for_role, wait_until_drained
+from .node import hand_over, wait_for_jobs, wait_for_role, wait_until_drained
+from .outage import drained_from, wait_until_running
 
 # -- decisions -----------------------------------------------------------------------------------------------------
 
@@ -54,6 +59,16 @@ def require_quorum_without(nodes: t.Sequence[Node], node: Node, *, allow_outage:
         raise Refused(f"take {node.name} out of service", reasons[0].message, remedy)
 
 
+def as_in_service(workloads: Workloads) -> Workloads:
+    """The workloads with the availability that nodes in maintenance will have again."""
+    places = []
+    for place in workloads.places:
+        absence = Absence.of(place.node.labels)
+        node = dataclasses.replace(place.node, availability=absence.availability) if absence else place.node
+        places.append(place.with_node(node))
+    return dataclasses.replace(workloads, places=places)
+
+
 # -- acting --------------------------------------------------------------------------------------------------------
 
 
@@ -63,6 +78,7 @@ class Maintenance:
     Attributes:
         node: The node as it was seen last.
         absence: What it was before; None when it is in service.
+        interrupted: The outages of services, once it is back.
     """
 
     def __init__(self, host: Host) -> None:
@@ -77,6 +93,7 @@ class Maintenance:
             )
         self.nodes, self.node, self.here = found.nodes, node, found.this_node
         self.absence = Absence.of(node.labels)
+        self.interrupted: list[dict[str, t.Any]] = []
 
     @property
     def is_begun(self) -> bool:
@@ -95,7 +112,11 @@ class Maintenance:
         node, together = self.node, self.params["together"]
         require_others_in_service(self.nodes, node, together)
         require_quorum_without(self.nodes, node, allow_outage=self.params["allow_outage"])
-        load = load_of_node(self.engine, node, avoid=together)
+        workloads = read_workloads(
+            self.engine, Policy.from_options(self.params), here=self.here.id if self.here else ""
+        )
+        load = load_of(node, as_in_service(workloads), Event.MAINTAIN, avoid=together)
+        load.impact.require_data_stays(f"take {node.name} out of service")
         if not self.params["allow_outage"]:
             require_room(load, allowed_by="allow_outage")
         has_others = node.manager is not None and len(managers_of(self.nodes)) > 1
@@ -106,10 +127,13 @@ class Maintenance:
         self.absence = dataclasses.replace(before, run=self.params["run"])
         with uninterrupted():
             try:
+                hold(self.engine, load.impact)
                 paused = "pause" if node.availability == "active" else None  # no other task comes meanwhile
                 self._change(availability=paused, labels={IN_MAINTENANCE: str(self.absence)})
                 # Somebody else may have begun with another node at the same moment.
                 require_others_in_service(self.engine.nodes(), node, together)
+                go_on = self.params["allow_outage"]
+                wait_for_jobs(self.engine, load, timeout=self.timeout, go_on=go_on, allowed_by="allow_outage")
                 if hands_over:
                     hand_over(self.engine, node, timeout=self.timeout)
                 move_first(self.engine, load.leaving, load.first, timeout=self.timeout)
@@ -152,16 +176,31 @@ class Maintenance:
             raise EngineError(attempted, cause, "See which programs its service starts, and run again", node_id=node.id)
         if self.host.check:
             return True
+        self._change(role=absence.role, availability=absence.availability)
+        try:
+            self._resume_tasks(absence)
+        except TimedOut:
+            self._change(labels={IN_MAINTENANCE: None})
+            raise
         labels: dict[str, t.Any] = {IN_MAINTENANCE: None}
         if self.params["work"]:
             seconds = moment(moment_text()) - moment(absence.since)
             labels[MAINTAINED] = str(Visit(moment_text(), max(0, int(seconds)), self.params["work"]))
-        self._change(role=absence.role, availability=absence.availability, labels=labels)
+        self._change(labels=labels)
         if absence.role != node.role:
             wait_for_role(self.engine, node, absence.role, timeout=timeout)
         elif node.manager is not None and self.here and self.here.id == node.id:
             self._wait_for_log()
         return True
+
+    def _resume_tasks(self, absence: Absence) -> None:
+        """Wait until the tasks that have waited for the node run again, and release their holds."""
+        if absence.availability != "active":
+            Held(self.engine, self.node.id).forget_note()
+            return
+        release(self.engine, self.node.id, timeout=self.timeout, grace=0)
+        stopped = drained_from(self.engine.tasks(), self.node.id, absence.since)
+        self.interrupted = wait_until_running(self.engine, stopped, timeout=self.timeout)
 
     def _change(self, **change: t.Any) -> None:
         self.engine.update_node(
@@ -188,4 +227,9 @@ class Maintenance:
             outcome, remedy = f"; it is still out of service: {second.cause}", "Run again: it goes on with that node"
         else:
             outcome, remedy = "; it is back in service", error.remedy
+            try:
+                if not any(node.id == self.node.id and IN_MAINTENANCE in node.labels for node in self.engine.nodes()):
+                    release(self.engine, self.node.id, timeout=self.timeout, grace=0)
+            except SwarmError as second:
+                outcome += f", but its tasks are still held: {second.cause}"
         return type(error)(f"take {self.node.name} out of service", f"{error.cause}{outcome}", remedy, **error.details)

@@ -9,12 +9,11 @@ order of its updates; its other tasks go on, then and when the constraint is tak
 
 from __future__ import annotations
 
-import collections
 import typing as t
 
 from ..engine.client import Engine
 from ..engine.model import Task
-from ..engine.placement import Json, Place, is_active, rooms
+from ..engine.placement import Json, is_active
 from ..errors import QuorumLost, TimedOut, Unsettled
 from ..wait import watch
 
@@ -26,23 +25,6 @@ _ENDED = ("", "completed", "rollback_completed")
 _GIVEN_UP = 10
 
 # -- decisions -----------------------------------------------------------------------------------------------------
-
-
-def can_move_first(
-    service: Json, leaving: t.Container[str], places: t.Iterable[Place], tasks: t.Sequence[Task]
-) -> bool:
-    """Whether the replacements of tasks on some nodes can run before those stop.
-
-    The updates of the service start new tasks first, so it may run twice for a moment, and the other nodes have room for that.
-    """
-    order = (service["Spec"].get("UpdateConfig") or {}).get("Order")
-    state = (service.get("UpdateStatus") or {}).get("State") or ""
-    if "Replicated" not in service["Spec"]["Mode"] or order != "start-first" or state not in _ENDED:
-        return False
-    held = collections.Counter(task.node_id for task in tasks if task.service_id == service["ID"] and is_active(task))
-    others = [place for place in places if place.node.id not in leaving]
-    free = sum(max(0, most - held[node_id]) for node_id, most in rooms(service, others, tasks).items())
-    return free >= sum(count for node_id, count in held.items() if node_id in leaving)
 
 
 def kept_off(spec: Json, node_ids: t.Iterable[str]) -> dict[str, t.Any]:
@@ -90,7 +72,7 @@ def move_first(engine: Engine, leaving: t.Collection[str], service_ids: t.Collec
     Args:
         engine: A manager.
         leaving: IDs of the nodes.
-        service_ids: Of can_move_first().
+        service_ids: Of the services whose fate is to move first.
         timeout: Seconds.
 
     Raises:

@@ -8,6 +8,7 @@ operations/membership.py decides which changes are allowed.
 
 from __future__ import annotations
 
+import dataclasses
 import functools
 import time
 import typing as t
@@ -15,14 +16,17 @@ from pathlib import Path
 
 from ..engine import releases
 from ..engine.client import Engine
+from ..engine.impact import Event, Impact, evicted_services, impact_of
 from ..engine.model import Node
-from ..engine.placement import Place
+from ..engine.storage import Policy
 from ..engine.survey import survey, wait_until_settled
+from ..engine.workload import Workloads, read_workloads
 from ..errors import QuorumLost, Refused, SwarmError, TimedOut, Unsettled
 from ..module import Host
 from ..state.directory import StateDir
 from ..wait import wait_for, watch
 from . import drain, membership
+from .hold import Held, hold, release
 from .move_first import move_first
 
 Json = t.Dict[str, t.Any]
@@ -37,6 +41,8 @@ _FORGOTTEN = 20
 _TAKEN_ON = 3.0
 #: Seconds for which a demoted leader must have been a ready worker before it is promoted again.
 _SETTLED = 3.0
+#: Seconds for which a running job is waited for although the user has allowed to go on.
+SHORT_JOB = 15
 #: What a manager may answer while the leader changes, which a demotion can bring about.
 _PASSING = (Unsettled, QuorumLost)
 
@@ -99,14 +105,21 @@ class NodeChange:
                 _require_joinable(self.engine, self.nodes, node, attempted=f"promote {node.name}")
             else:
                 membership.require_demotable(self.nodes, node, this_node_id=self.this_node_id)
+        if (before["Role"], before["Labels"]) != (after["Role"], after["Labels"]):
+            changed_node = dataclasses.replace(node, role=after["Role"], labels=after["Labels"])
+            self._eviction(changed_node, Event.DRAIN).require_data_stays(f"change the role or labels of {node.name}")
         load = self._load(node) if self.params["availability"] == "drain" else None
         begins = before["Availability"] != "drain"
-        if load is not None and begins and not self.params["allow_stranded"]:
-            drain.require_room(load)
+        if load is not None and begins:
+            load.impact.require_data_stays(f"drain {node.name}")
+            if not self.params["allow_stranded"]:
+                drain.require_room(load)
         changed = before != after
         if not self.host.check:
             if load is not None and begins:
+                wait_for_jobs(self.engine, load, timeout=self.timeout, go_on=self.params["allow_stranded"])
                 move_first(self.engine, load.leaving, load.first, timeout=self.timeout)
+                hold(self.engine, load.impact)
             if changed:
                 change_node(self.engine, node, **change, timeout=self.timeout)
             elif role is not None and (node.manager is not None) != (role == "manager"):
@@ -115,6 +128,8 @@ class NodeChange:
             if load is not None:
                 undo_to = before["Availability"] if begins else None
                 wait_until_drained(self.engine, load, undo_to=undo_to, timeout=self.timeout)
+                Held(self.engine, node.id).forget_note()
+                self.host.known["drained"].update(load.as_dict())
         return changed, _shown(node, before), _shown(node, after)
 
     def _replace(self, node: Node) -> Change:
@@ -161,19 +176,41 @@ class NodeChange:
             time.sleep(_TAKEN_ON)
             change_node(self.engine, node, role=role, timeout=self.timeout)
 
+    @functools.cached_property
+    def _workloads(self) -> Workloads:
+        return read_workloads(self.engine, Policy.from_options(self.params), here=self.this_node_id)
+
+    def _eviction(self, changed: Node, event: Event) -> Impact:
+        """What happens to the tasks whose constraints a node no longer meets, such as C(node.role==manager)."""
+        return impact_of(self._workloads, [changed.id], event, service_ids=evicted_services(self._workloads, changed))
+
+    def _hand_over(self, node: Node) -> None:
+        """Hand the leadership over. The node is a worker for a moment, so tasks that need a manager are held."""
+        impact = self._eviction(dataclasses.replace(node, role="worker"), Event.RESTART)
+        impact.require_data_stays(f"make {node.name} hand over its leadership")
+        if self.host.check:
+            return
+        is_held_already = bool(Held(self.engine, node.id).records)  # by an operation that releases it later
+        hold(self.engine, impact)
+        try:
+            hand_over(self.engine, node, timeout=self.timeout)
+        finally:
+            if impact.effects and not is_held_already:
+                release(self.engine, node.id, timeout=self.timeout, grace=0)
+
     def _load(self, node: Node) -> drain.Load:
         """What a drain of this node is about, which is noted for the result as well."""
-        load = load_of_node(self.engine, node, avoid=self.params["avoid"])
+        load = drain.load_of(node, self._workloads, Event.DRAIN, avoid=self.params["avoid"])
         self.host.known["drained"] = {
             **load.as_dict(),
-            "containers": self.engine.plain_containers() if node.id == self.this_node_id else None,
+            "containers": self._workloads.containers.get(node.id),
         }
         return load
 
     def _step_down(self, node: Node) -> Change:
         leads = membership.leads(self.nodes, node, this_node_id=self.this_node_id)
-        if leads and not self.host.check:
-            hand_over(self.engine, node, timeout=self.timeout)
+        if leads:
+            self._hand_over(node)
         facts = _shown(node, membership.spec_of(node))
         return leads, {**facts, "leader": leads}, {**facts, "leader": False}
 
@@ -227,10 +264,26 @@ def _wait_for_membership(engine: Engine, node: Node, wanted: t.Container[str], *
     )
 
 
-def load_of_node(engine: Engine, node: Node, *, avoid: t.Iterable[str]) -> drain.Load:
-    """Read what a node has to get rid of when it is drained."""
-    places = [Place.from_api(entry) for entry in engine.node_objects()]
-    return drain.load_of(node, places=places, services=engine.services(), tasks=engine.tasks(), avoid=avoid)
+def wait_for_jobs(
+    engine: Engine, load: drain.Load, *, timeout: float, go_on: bool, allowed_by: str = "allow_stranded"
+) -> None:
+    """Wait until the jobs on a node have ended, before anything else is stopped there.
+
+    With C(go_on) only short jobs are waited for. Else it raises TimedOut.
+    """
+    jobs = [effect.service for effect in load.impact.effects if effect.is_job]
+    if jobs:
+        jobs = watch(
+            lambda: drain.running_jobs(load, engine.tasks()),
+            lambda names: not names,
+            first=jobs,
+            timeout=min(timeout, SHORT_JOB) if go_on else timeout,
+            tolerate=_PASSING,
+        )
+    if jobs and not go_on:
+        cause = f"the job {', '.join(jobs)} is still running there after {timeout:g} s"
+        remedy = f"Run again when it has ended, raise wait_timeout, or set {allowed_by} to go on without waiting"
+        raise TimedOut(f"drain {load.node.name}", cause, remedy, node_id=load.node.id)
 
 
 def wait_until_drained(engine: Engine, load: drain.Load, *, undo_to: str | None, timeout: float) -> None:
@@ -247,7 +300,10 @@ def wait_until_drained(engine: Engine, load: drain.Load, *, undo_to: str | None,
     def look() -> list[str]:
         tasks = engine.tasks()
         load.gaps.look(tasks, time.monotonic())
-        return drain.undrained(load, tasks)
+        reasons = drain.undrained(load, tasks)
+        if not reasons and Held(engine, node.id).revive(with_global=False):
+            return ["tasks that their restart policy has left dead do not run again yet"]
+        return reasons
 
     reasons = watch(
         look,

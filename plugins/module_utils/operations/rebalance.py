@@ -13,9 +13,12 @@ import dataclasses
 import fnmatch
 import typing as t
 
+from ..engine.impact import Event, Fate, Impact, impact_of
 from ..engine.model import Task
-from ..engine.placement import Place, is_active
+from ..engine.placement import is_active
+from ..engine.storage import Policy
 from ..engine.survey import survey
+from ..engine.workload import read_workloads
 from ..errors import QuorumLost, Refused, SwarmError, Unsettled, UpdateFailed
 from ..host.critical import uninterrupted
 from ..module import Host
@@ -148,7 +151,11 @@ class Rebalance:
     def run(self) -> None:
         """Rebalance the services that were chosen. Where one fails, those after it are not touched."""
         self._look()
-        for service in choose(self._services.values(), self._params):
+        chosen = choose(self._services.values(), self._params)
+        named = [each["ID"] for each in chosen if {each["ID"], each["Spec"]["Name"]} & set(self._params["services"])]
+        uneven = [service_id for service_id in named if self._judge(service_id).verdict == "uneven"]
+        self._impact(uneven).require_data_stays("rebalance services")
+        for service in chosen:
             if self.changed and not self._host.check:
                 self._look()
             self._one(service["ID"], service["Spec"]["Name"])
@@ -156,8 +163,8 @@ class Rebalance:
     def _look(self) -> None:
         """Read the swarm, and insist that what it says of tasks is true."""
         survey(self._engine, settled=True).require_manager()
-        self._places = [Place.from_api(node) for node in self._engine.node_objects()]
-        nodes = [place.node for place in self._places]
+        self._workloads = read_workloads(self._engine, Policy.from_options(self._params))
+        nodes = self._workloads.nodes.values()
         unsure = [f"{node.name}: {node.state}" for node in nodes if node.state not in ("ready", "down")]
         if unsure:
             raise Unsettled(
@@ -167,13 +174,25 @@ class Rebalance:
             )
         times = collections.Counter(node.hostname for node in nodes)
         self._names = {node.id: node.hostname if times[node.hostname] == 1 else node.name for node in nodes}
-        self._services = {service["ID"]: service for service in self._engine.services()}
-        self._tasks = self._engine.tasks()
+        self._services = {service["ID"]: dict(service) for service in self._workloads.services}
+
+    def _impact(self, service_ids: t.Container[str]) -> Impact:
+        return impact_of(self._workloads, self._workloads.nodes, Event.RECREATE, service_ids=service_ids)
+
+    def _bound_to_data(self, service_id: str) -> str:
+        """Why a service must stay where it is; empty when its tasks may move."""
+        impact = self._impact([service_id])
+        where = "; ".join(effect.where for effect in impact.with_fate(Fate.LEAVES_DATA))
+        if where and not impact.allow_empty:
+            return f"{where}. To move it without its data, set allow_empty_volumes=true"
+        if where and (self._services[service_id]["Spec"].get("UpdateConfig") or {}).get("Order") == "start-first":
+            return f"{where}, and its update order start-first could run two tasks on the same data"
+        return ""
 
     def _judge(self, service_id: str) -> Spread:
         if service_id not in self._services:
             raise Refused(f"rebalance service {service_id}", "it was removed meanwhile", "Run again")
-        return judge(self._services[service_id], self._places, self._tasks)
+        return judge(self._services[service_id], self._workloads.places, self._workloads.tasks)
 
     def _shown(self, spread: Spread, counts: t.Mapping[str, int]) -> dict[str, int]:
         """Numbers of tasks by host name, on the nodes that have one or may have one."""
@@ -198,6 +217,10 @@ class Rebalance:
             return
         if spread.moves < self._params["minimum_moves"]:
             entry["reason"] = f"fewer than {self._params['minimum_moves']} tasks are in the wrong place"
+            return
+        entry["reason"] = self._bound_to_data(service_id)
+        if entry["reason"]:
+            entry["outcome"] = "local_data"
             return
         self.changed = True
         image = (self._services[service_id]["Spec"]["TaskTemplate"].get("ContainerSpec") or {}).get("Image") or "@"

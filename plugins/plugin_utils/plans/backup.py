@@ -5,9 +5,8 @@
 
 from __future__ import annotations
 
-import dataclasses
-
 from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backup_choice import Choice, choose
 from ansible_collections.quorate.swarm.plugins.plugin_utils.copies import copies_made, copy_plan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.metrics import metrics_of_backup
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Json, Plan, Play, part
@@ -20,27 +19,29 @@ def plan(play: Play) -> Plan:
     """Give the manager that is backed up in each swarm the ID of that swarm.
 
     C(handovers) are leaders that step down first, C(leader) is what to do with one that has not: in check mode, none has.
-    C(copies) is where the archives are copied.
+    C(copies) is where the archives are copied, C(methods) how each manager is backed up.
     """
-    handovers: list[dict[str, str]] = []
-    answer = Plan(
-        facts={"handovers": handovers, "leader": "stop" if play.check else "refuse", "copies": copy_plan(play)}
-    )
-    for swarm in _choices(play):
+    handovers: list[Json] = []
+    methods: dict[str, str] = {}
+    leader = "stop" if play.check else "refuse"
+    answer = Plan(facts={"handovers": handovers, "methods": methods, "leader": leader, "copies": copy_plan(play)})
+    for choice in _choices(play):
+        swarm = choice.swarm
         if swarm.problem or not swarm.host:
             continue
-        first, answer.steps[swarm.host] = "", swarm.cluster_id
-        if _steps_down(swarm.view, play):
-            peer = next(host for host, info in swarm.infos.items() if info.state == "manager" and host != swarm.host)
-            handovers.append({"host": swarm.host, "node": swarm.view.node_id, "peer": peer})
-            first = f", after it has handed the leadership over to {peer}"
-        answer.lines.append(f"swarm {swarm.cluster_id}: {swarm.host} is backed up{first}")
+        answer.steps[swarm.host], methods[swarm.host] = swarm.cluster_id, choice.method
+        line = f"swarm {swarm.cluster_id}: will make a {choice.method} backup of {swarm.host}"
+        if choice.peer:
+            node, shared = swarm.view.node_id, list(choice.shared)
+            handovers.append({"host": swarm.host, "node": node, "peer": choice.peer, "shared": shared})
+            line += ", after it has handed over the leadership"
+        answer.lines += [f"{line}, because {choice.reason}" if choice.reason else line, *choice.impact]
     return answer
 
 
 def report(play: Play) -> Plan:
     """Report what became of each swarm and of the copies, and to which hosts another run may be limited."""
-    infos, swarms = _managers(play), _choices(play)
+    infos, swarms = _managers(play), [choice.swarm for choice in _choices(play)]
     handed = {entry["item"]["host"]: Answer(entry) for entry in play.result("handed_over").get("results", ())}
     outcomes = {**play.said["made"], **{host: entry for host, entry in handed.items() if entry.cause}}
     copies = copies_made(play, {host: made["archive"] for host, made in outcomes.items() if "archive" in made})
@@ -79,33 +80,8 @@ def _managers(play: Play) -> dict[str, Answer]:
     return {host: info for host, info in play.infos.items() if info.state not in ("worker", "inactive")}
 
 
-def _choices(play: Play) -> list[fleet.Swarm]:
-    """The swarms, each with the manager that is backed up as its host."""
-    return [_choose(swarm, play) for swarm in fleet.swarms_of(_managers(play))]
-
-
-def _choose(swarm: fleet.Swarm, play: Play) -> fleet.Swarm:
-    """A follower is taken before the leader, a drained one before one with tasks, and then the first by name."""
-    able = {host: info for host, info in swarm.infos.items() if info.state == "manager"}
-    named = [host for host in play.options["hosts"] if host in swarm.infos]
-    bad = {host: swarm.infos[host] for host in named if host not in able}
-    if swarm.problem or bad:
-        return dataclasses.replace(swarm, host=None, problem=swarm.problem or fleet.unable(bad))
-
-    def rank(host: str) -> tuple[bool, bool, str]:
-        info = able[host]
-        drained = any(node.id == info.node_id and node.availability == "drain" for node in info.nodes)
-        return (bool(info.node.get("is_leader")), not drained, host)
-
-    host, problem = min(named or able, key=rank), ""
-    if _steps_down(able[host], play) and len(able) == 1:
-        problem = f"{host} is the leader, and no other manager of its swarm is there to promote it again"
-    return dataclasses.replace(swarm, host=host, problem=problem)
-
-
-def _steps_down(info: Answer, play: Play) -> bool:
-    """Whether this manager leads others, whose API would hang while it is stopped. A hot backup does not stop it."""
-    return play.options["method"] == "cold" and bool(info.node.get("is_leader")) and info["quorum"]["managers"] > 1
+def _choices(play: Play) -> list[Choice]:
+    return [choose(swarm, play) for swarm in fleet.swarms_of(_managers(play))]
 
 
 def _success(outcome: Answer) -> str:
@@ -114,6 +90,7 @@ def _success(outcome: Answer) -> str:
     parts = [
         f"{outcome['archive']} ({outcome['size'] / 1e6:.2f} MB, sha256 {outcome['checksum'][:16]}…)",
         f"engine down for {outcome['downtime']:.1f} s" if outcome["downtime"] else "engine not stopped",
+        *(f"{gap['name']} down for {gap['seconds']} s" for gap in outcome.get("interrupted") or ()),
         f"{sum(step['seconds'] for step in outcome['steps']):.0f} s in all",
     ]
     copied = [copy["target"] for copy in outcome["copies"] if not copy["problem"]]

@@ -5,16 +5,18 @@
 
 from __future__ import annotations
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import SITE_PREFIX, shared_volumes, workloads_of
 
 
 def plan(play: Play) -> Plan:
     """Give each manager that speaks for its swarm the C(id) and C(name) of those that it drains, one after the other."""
     attempted, infos, named = "drain managers", play.infos, set(play.options["nodes"])
     hosts = {info.node_id: host for host, info in infos.items()}
-    answer, found = Plan(), set()
+    answer, found = Plan(facts={"shared": {}}), set()
     for swarm in fleet.quorate_swarms(attempted, infos).values():
         targets = []
         for node in swarm.view.nodes:
@@ -32,6 +34,11 @@ def plan(play: Play) -> Plan:
                 was = "is drained already" if node.availability == "drain" else "is to be drained"
                 answer.lines.append(f"{node.name} {was}; {rest}")
         if targets:
+            workloads = workloads_of(play, swarm.view, swarm.infos.values())
+            impact = impact_of(workloads, [node.id for node in targets], Event.DRAIN)
+            impact.require_data_stays(attempted, prefix=SITE_PREFIX)
+            answer.lines += impact.lines()
+            answer.facts["shared"].update({node.id: shared_volumes(workloads, node.id) for node in targets})
             answer.steps[str(swarm.host)] = fleet.named(targets)
     if named - found:
         names = ", ".join(sorted(named - found))

@@ -8,13 +8,19 @@ from __future__ import annotations
 import typing as t
 from pathlib import Path
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event, Fate, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.releases import Profile, defects_of_upgrade
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import writes_to_storage
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment, moment_text
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.maintenance import as_in_service
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.membership import Absence, Visit
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.node import SHORT_JOB
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import NO_ANSWER, Answer, Info, Json, Plan, Play, part
 from ansible_collections.quorate.swarm.plugins.plugin_utils.upgrades import NEWEST, Upgrade, upgrade_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import SITE_PREFIX, shared_volumes, workloads_of
 
 #: The order in which the nodes of a swarm have their turn.
 TURNS = ("begun", "followers", "leader", "workers")
@@ -68,9 +74,19 @@ def plan(play: Play) -> Plan:
             elif not why and (upgrade.words or not _is_done(node, play)):
                 due[_turn(node)].append(node)
         later = _cut(due, play.options["pause_after"])
+        infos = [_said(play, "health_info", host) for host in hosts.values()]
+        workloads = as_in_service(workloads_of(play, _said(play, "health_info", swarm["host"]), infos))
+        fresh = [node for turn in TURNS[1:] for node in due[turn]]
+        problem = _workload_problem(workloads, fresh, play)
+        if problem:
+            left_out.append(f"swarm {swarm['cluster_id']} is left alone: {problem}")
+            due, later = {"begun": due["begun"]}, []
+            if not due["begun"]:
+                continue
         for turn, its in due.items():
             size = _at_a_time(play.options["workers_at_a_time"], nodes) if turn == "workers" else 1
-            for number, together in enumerate(_rounds(its, size, members), 1):
+            for number, together in enumerate(_rounds(its, size, members, workloads), 1):
+                answer.lines += impact_of(workloads, [node.id for node in together], Event.MAINTAIN).lines()
                 for node in together:
                     host, upgrade = hosts[node.id], upgrades[node.id]
                     last = Visit.of(node.labels)
@@ -83,6 +99,7 @@ def plan(play: Play) -> Plan:
                         "reboot": _reboot(packages.get(host), play.options),
                         "cluster_id": swarm["cluster_id"],
                         "locks": bool(swarm["autolock"] and node.manager),
+                        "shared": shared_volumes(workloads, node.id),
                         "through": through,
                         "back_through": host if node.manager else through,
                         "together": [other.id for other in (*begun, *together)],
@@ -90,12 +107,7 @@ def plan(play: Play) -> Plan:
         order = ", ".join(hosts[node.id] for its in due.values() for node in its) or "no node is due"
         rest = f"; in the next run {', '.join(hosts[node.id] for node in later)}" if later else ""
         answer.lines.append(f"swarm {swarm['cluster_id']}: {order}{rest}")
-        alone = sorted(service["name"] for service in swarm["services"] if _is_interrupted(service))
-        if alone and any(due.values()):
-            answer.lines.append(
-                f"these services of it have one task, which stops before it starts elsewhere: {', '.join(alone)}. With "
-                "docker service update --update-order start-first it stops afterwards"
-            )
+        answer.lines += _advice(workloads, [node for its in due.values() for node in its], play)
     answer.lines += left_out
     answer.facts = {"nodes": steps, "turns": turns, "managers": managers, "left_out": left_out}
     answer.facts.update(
@@ -135,9 +147,42 @@ def _defect(swarm: Info, upgrades: t.Iterable[Upgrade], play: Play) -> str:
     )
 
 
-def _is_interrupted(service: Info) -> bool:
-    """Whether a service has no running task while its node is drained."""
-    return service["mode"] == "replicated" and service["desired"] == 1 and not service["start_first"]
+def _workload_problem(workloads: Workloads, nodes: t.Iterable[Node], play: Play) -> str:
+    """What the maintenance of these nodes would do to applications that the user has not allowed; empty if nothing."""
+    problems, down = [], []
+    for node in nodes:
+        impact = impact_of(workloads, [node.id], Event.MAINTAIN)
+        refusal = impact.refusal(f"maintain {node.hostname}", prefix=SITE_PREFIX)
+        problems += [str(refusal)] if refusal else []
+        down += [
+            effect.where if effect.data else f"service {effect.service} can run only on {effect.node}"
+            for effect in impact.stranded
+        ]
+    if down and not play.options["allow_outage"]:
+        problems.append(
+            f"{'; '.join(down)}. These tasks cannot move, and would be down while their node is maintained. Set "
+            "maintain_allow_outage=true to accept that; they then restart on the same node."
+        )
+    return " ".join(problems)
+
+
+def _advice(workloads: Workloads, nodes: t.Iterable[Node], play: Play) -> list[str]:
+    """How to avoid the interruptions that can be avoided. A service with a volume must never run twice."""
+    effects = [effect for node in nodes for effect in impact_of(workloads, [node.id], Event.MAINTAIN).effects]
+    with_volumes = {service["ID"] for service in workloads.services if writes_to_storage(service["Spec"])}
+    with_volumes.update(effect.service_id for effect in effects if effect.data)
+    jobs = sorted({effect.service for effect in effects if effect.is_job})
+    moving = [effect for effect in effects if effect.fate is Fate.MOVES and effect.is_outage and not effect.is_job]
+    stateless = sorted({effect.service for effect in moving if effect.service_id not in with_volumes})
+    lines = []
+    if stateless:
+        command = "docker service update --update-order start-first SERVICE"
+        lines.append(f"To move {', '.join(stateless)} without an interruption, run first: {command}")
+    if jobs and play.options["allow_outage"]:
+        lines.append(f"If {', '.join(jobs)} does not end within {SHORT_JOB} s, an engine restart will interrupt it")
+    elif jobs:
+        lines.append(f"To go on without waiting for {', '.join(jobs)}, set maintain_allow_outage=true")
+    return lines
 
 
 def _place(host: str | None, play: Play) -> int:
@@ -156,6 +201,7 @@ def _step(node: Node, upgrade: Upgrade) -> Json:
     return {
         "id": node.id,
         "is_manager": node.manager is not None,
+        "stays_drained": (Absence.of(node.labels) or node).availability == "drain",
         "before": node.engine_version,
         "engine": upgrade.engine,
         "packages": list(upgrade.packages),
@@ -195,13 +241,31 @@ def _at_a_time(wanted: str, nodes: t.Sequence[Node]) -> int:
     return max(1, sum(node.role == "worker" for node in nodes) * int(number) // 100) if is_part else int(number)
 
 
-def _rounds(nodes: t.Iterable[Node], size: int, members: t.Mapping[str, Info]) -> t.Iterator[list[Node]]:
-    """Nodes that have their turn together, so many at most, and never of two zones."""
+def _rounds(
+    nodes: t.Iterable[Node], size: int, members: t.Mapping[str, Info], workloads: Workloads
+) -> t.Iterator[list[Node]]:
+    """Nodes that have their turn together, so many at most, never of two zones, and never with data of one service."""
     by_zone: dict[str | None, list[Node]] = {}
     for node in nodes:
         by_zone.setdefault(members[node.id]["zone"] if size > 1 else None, []).append(node)
     for same in by_zone.values():
-        yield from (same[first : first + size] for first in range(0, len(same), size))
+        together: list[Node] = []
+        for node in same:
+            if len(together) == size or _share_data(workloads, node, together):
+                yield together
+                together = []
+            together.append(node)
+        yield together
+
+
+def _share_data(workloads: Workloads, node: Node, others: t.Iterable[Node]) -> bool:
+    """Whether a replicated service has local data on this node and on one of the others. Its slots could swap nodes."""
+
+    def with_data(node_ids: list[str]) -> set[str]:
+        effects = impact_of(workloads, node_ids, Event.MAINTAIN).effects
+        return {effect.service_id for effect in effects if effect.data and effect.fate is not Fate.STOPS}
+
+    return not with_data([node.id]).isdisjoint(with_data([other.id for other in others]))
 
 
 def _is_done(node: Node, play: Play) -> bool:
@@ -256,7 +320,7 @@ def proceed(play: Play) -> Plan:
         return Plan(facts={"hosts": []})
     steps, stopped = play.result("plan")["nodes"], set(_not_ready(play))
     for host, step in steps.items():
-        if _said(play, "begun", host) and not _has_ended(play, host):
+        if _has_begun(play, host) and not _has_ended(play, host):
             stopped.add(step["cluster_id"])
     return Plan(facts={"hosts": [host for host, step in steps.items() if step["cluster_id"] not in stopped]})
 
@@ -273,9 +337,22 @@ def _said(play: Play, name: str, host: str) -> Answer:
     return Answer() if answer == NO_ANSWER else answer
 
 
+def _has_begun(play: Play, host: str) -> bool:
+    return bool(_said(play, "prepared", host) or _said(play, "begun", host))
+
+
+def _outages(play: Play, host: str) -> dict[str, float]:
+    """Seconds without a running task, by service. The drain has seen only the beginning of those that waited for the node."""
+    seconds: dict[str, float] = {}
+    for result in (_said(play, "begun", host).get("drained") or {}, _said(play, "ended", host)):
+        for gap in result.get("interrupted") or ():
+            seconds[gap["name"]] = max(gap["seconds"], seconds.get(gap["name"], 0))
+    return dict(sorted(seconds.items()))
+
+
 def _has_ended(play: Play, host: str) -> bool:
     ended = _said(play, "ended", host)
-    return bool(ended) and not ended.cause
+    return bool(ended) and not ended.cause and not _said(play, "containers", host).cause
 
 
 def _not_ready(play: Play) -> dict[str, str]:
@@ -307,6 +384,15 @@ def rest(play: Play) -> Plan:
     return answer
 
 
+def _cause(play: Play, host: str) -> str:
+    """Why the turn of a host has failed."""
+    for name in ("prepared", "begun", "ended", "containers"):
+        if _said(play, name, host).cause:
+            return _said(play, name, host).cause
+    cause, task = _said(play, "ansible_failed_result", host).cause, _said(play, "ansible_failed_task", host).get("name")
+    return f"the task '{task}' failed: {cause}" if cause and task else cause or "Ansible has lost its host"
+
+
 def report(play: Play) -> Plan:
     """Report what became of each node, and fail where something went wrong."""
     answer, waiting = Plan(), []
@@ -315,20 +401,18 @@ def report(play: Play) -> Plan:
     back = {result["item"]["id"] for result in results if not Answer(result).cause}
     for host, step in play.result("plan")["nodes"].items():
         labels = nodes[step["id"]].labels if step["id"] in nodes else {}
-        failed = [_said(play, name, host).cause for name in ("begun", "ended", "ansible_failed_result")]
-        cause = next(filter(None, failed), "Ansible has lost its host")
+        cause = _cause(play, host)
         if _has_ended(play, host):
             last = Visit.of(labels)
             version = nodes[step["id"]].engine_version if step["id"] in nodes else step["before"]
             words = [f"{host} was maintained" + (f" in {last.seconds} s" if last else "")]
             words += [f"Docker Engine {step['before']} -> {version}"] if version != step["before"] else []
-            gaps = (_said(play, "begun", host).get("drained") or {}).get("interrupted") or ()
-            words += [f"no task of {gap['name']} ran for {gap['seconds']} s" for gap in gaps]
+            words += [f"no task of {name} ran for {seconds} s" for name, seconds in _outages(play, host).items()]
             answer.lines.append("; ".join(words))
         elif Absence.of(labels) and step["id"] not in back:
             remedy = "When it is repaired, run again: it goes on with this node"
             answer.failures.append(f"{host} is out of service: {cause}. {remedy}.")
-        elif _said(play, "begun", host):
+        elif _has_begun(play, host):
             answer.failures.append(f"{host} is in service as before: {cause}.")
         else:
             waiting.append(host)

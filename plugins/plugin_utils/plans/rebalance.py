@@ -8,6 +8,7 @@ from __future__ import annotations
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.fleet import outcome_of, swarms_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.variables import as_typed
 
 
 def plan(play: Play) -> Plan:
@@ -39,6 +40,8 @@ def _spreads(result: Answer) -> str:
         if entry["outcome"] in ("rebalanced", "still_uneven"):
             counts = (f"{host} {count} to {entry['after'].get(host, 0)}" for host, count in entry["before"].items())
             changed.append(f"{entry['name']} {outcome} ({', '.join(counts)})")
+        elif entry["outcome"] == "local_data":
+            changed.append(f"{entry['name']} left uneven ({as_typed(entry['reason'], 'rebalance')})")
         elif entry["outcome"] != "failed":
             same.append(f"{entry['name']} {outcome}")
     changed += [f"not touched: {', '.join(same)}"] if same else []

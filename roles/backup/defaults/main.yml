@@ -1,5 +1,5 @@
 --- # written from meta/argument_specs.yml by make generate
 backup_hosts: []
-backup_method: cold
+backup_method: auto
 backup_allow_control_plane_outage: false
 backup_keep: 14

@@ -3,7 +3,7 @@ argument_specs:
   main:
     short_description: Back up one manager of every swarm in the inventory
     description:
-      - Finds out which hosts of the play form which swarm, takes one healthy follower of each, and backs it up with
+      - Finds out which hosts of the play form which swarm, takes one healthy manager of each, and backs it up with
         M(quorate.swarm.swarm_backup). Swarms are backed up in parallel, and never two managers of one swarm.
       - Run it on all managers of all swarms in one play without C(serial).
       - Fails at the end when any swarm was not backed up, after all others were.
@@ -15,13 +15,15 @@ argument_specs:
         default: []
       backup_method:
         description:
+          - V(auto) makes a cold backup of the manager whose stop disturbs least. It makes a hot one, and says why,
+            where every stop would interrupt an application or cost the quorum.
           - V(cold) stops the engine while the state is copied, as the guide of Docker has it.
           - V(hot) stops nothing, and is verified alike. All that was confirmed before it began is in it.
         type: str
-        choices: [cold, hot]
-        default: cold
+        choices: [auto, cold, hot]
+        default: auto
       backup_allow_control_plane_outage:
-        description: Allow the backup of swarms with one or two managers, which nobody can manage meanwhile.
+        description: Allow a cold backup of swarms with one or two managers, which nobody can manage meanwhile.
         type: bool
         default: false
       backup_keep:

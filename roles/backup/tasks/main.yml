@@ -1,7 +1,7 @@
 ---
 - name: Find out the state of every manager
   quorate.swarm.swarm_info:
-    gather: [nodes, identity]
+    gather: "{{ ['nodes', 'identity'] + ([] if backup_method == 'hot' else ['workloads', 'start']) }}"
   register: __backup_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- a host that cannot answer is reported at the end, with its swarm
@@ -17,6 +17,7 @@
   quorate.swarm.swarm_node:
     node: "{{ item.node }}"
     step_down: true
+    shared_volumes: "{{ item.shared }}"
   loop: "{{ __backup_plan.handovers }}"
   loop_control:
     label: "{{ item.host }}"
@@ -28,7 +29,7 @@
 
 - name: Back up the manager that was chosen
   quorate.swarm.swarm_backup:
-    method: "{{ backup_method }}"
+    method: "{{ __backup_plan.methods[inventory_hostname] }}"
     leader: "{{ __backup_plan.leader }}"
     allow_control_plane_outage: "{{ backup_allow_control_plane_outage }}"
     keep: "{{ backup_keep }}"

@@ -5,7 +5,8 @@ argument_specs:
     description:
       - Drains one manager after the other, and waits each time until its tasks have stopped and run on other nodes. A
         drain that does not come true is undone.
-      - Refuses before anything is changed where a service could not run without these managers.
+      - Refuses before anything is changed where a service could not run without these managers, or would leave its
+        local data behind.
       - Run it on all managers in one play. Containers that are not tasks of a swarm are named, and left where they are.
     options:
       drain_managers_nodes:
@@ -14,6 +15,8 @@ argument_specs:
         elements: str
         default: []
       drain_managers_allow_stranded:
-        description: Drain them although services have tasks there that no other node may take. These stop.
+        description:
+          - Drain them although services have tasks there that no other node may take. These stop.
+          - Running jobs are then waited for only 15 seconds, and go on running there.
         type: bool
         default: false

@@ -1,7 +1,7 @@
 ---
 - name: Find out the state of every manager
   quorate.swarm.swarm_info:
-    gather: [nodes, identity, containers]
+    gather: [nodes, identity, containers, workloads]
   register: __drain_managers_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- a manager may be drained by another one without its own help
@@ -18,6 +18,7 @@
     node: "{{ item.id }}"
     availability: drain
     avoid: "{{ __drain_managers_targets | map(attribute='id') }}"
+    shared_volumes: "{{ __drain_managers_plan.shared[item.id] }}"
     allow_stranded: "{{ drain_managers_allow_stranded }}"
   loop: "{{ __drain_managers_targets }}"
   loop_control: &label

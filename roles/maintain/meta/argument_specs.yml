@@ -32,6 +32,13 @@ argument_specs:
             after the upgrade of packages, and before a reboot. Their handlers run before the next node has its turn.
         type: path
         default: ""
+      maintain_handlers:
+        description:
+          - File on the controller with the handlers that O(maintain_tasks) notifies. Give it with C(-e) or as a
+            variable of the play, because Ansible loads handlers before the inventory's variables.
+          - Not needed in a playbook of your own that has these handlers.
+        type: path
+        default: ""
       maintain_workers_at_a_time:
         description:
           - How many workers of a swarm are maintained at once, as a number, or as a percentage such as V(20%). They are
@@ -52,6 +59,7 @@ argument_specs:
         description:
           - Accept that services stop that no other node may take, and that nobody can manage a swarm of one or two
             managers while one of them is maintained.
+          - Tasks with local data then wait for their node, and running jobs are waited for only 15 seconds.
         type: bool
         default: false
       maintain_rebalance:

@@ -24,10 +24,15 @@
         apply:
           when: false
 
+    - name: Check that their handlers exist
+      quorate.swarm.swarm_handlers:
+        tasks_file: "{{ maintain_tasks | realpath }}"
+      run_once: true
+
 - name: Decide which nodes are maintained, and in which order
   quorate.swarm.swarm_plan:
     operation: maintain
-    seen: [health_result, __maintain_packages]
+    seen: [health_result, __health_info, __maintain_packages]
   register: __maintain_plan
   run_once: true
 
@@ -129,9 +134,12 @@
       - __maintain_rehearsal
       - __maintain_rehearsed
       - backup_result
+      - __maintain_prepared
       - __maintain_begun
       - __maintain_ended
+      - __maintain_containers
       - ansible_failed_result
+      - ansible_failed_task
       - __maintain_now
       - __maintain_rest
   register: __maintain_report

@@ -4,8 +4,8 @@
   quorate.swarm.swarm_plan:
     operation: maintain
     phase: proceed
-    seen: [__maintain_plan, backup_result, __maintain_rehearsal, __maintain_rehearsed, __maintain_begun,
-           __maintain_ended]
+    seen: [__maintain_plan, backup_result, __maintain_rehearsal, __maintain_rehearsed, __maintain_prepared,
+           __maintain_begun, __maintain_ended, __maintain_containers]
   register: __maintain_turn
   run_once: true
 
@@ -14,12 +14,18 @@
   vars:
     __maintain_node: "{{ __maintain_plan.nodes[inventory_hostname] }}"
   block:
+    - name: Check that its engine can start again, and record its standalone containers
+      quorate.swarm.swarm_engine:
+        state: prepared
+      register: __maintain_prepared
+
     - name: Take it out of service
       quorate.swarm.swarm_maintenance:
         state: begun
         node: "{{ __maintain_node.id }}"
         run: "{{ __maintain_plan.run }}"
         together: "{{ __maintain_node.together }}"
+        shared_volumes: "{{ __maintain_node.shared }}"
         allow_outage: "{{ maintain_allow_outage }}"
       register: __maintain_begun
       delegate_to: "{{ __maintain_node.through }}"
@@ -45,9 +51,15 @@
       register: __maintain_host
       when: __maintain_node.reboot == 'ask'
 
-    - name: Reboot it
-      ansible.builtin.reboot:
+    - name: Reboot the host if that is due
       when: __maintain_node.reboot == 'yes' or __maintain_host.reboot_required | default(false, true)
+      block:
+        - name: Check that its engine can still start
+          quorate.swarm.swarm_engine:
+            state: prepared
+
+        - name: Reboot it
+          ansible.builtin.reboot:
 
     - name: Check that its engine is up
       ansible.builtin.include_tasks: wake.yml
@@ -61,10 +73,21 @@
         engine_version: "{{ __maintain_node.engine }}"
       register: __maintain_ended
       delegate_to: "{{ __maintain_node.back_through }}"
+
+    - name: Start the standalone containers that have waited for the node
+      quorate.swarm.swarm_engine: &containers
+        state: ready
+        drained: "{{ __maintain_node.stays_drained }}"
+      register: __maintain_containers
+      when: __maintain_woken.containers.waiting | default({}) | length > 0
   rescue:
     - name: Put it back into service all the same if it works
       ignore_errors: true # noqa ignore-errors -- the report says how it is
       block:
+        # The next run would find the notifying tasks unchanged, and never run their handlers.
+        - name: Run the handlers that were notified before the failure
+          ansible.builtin.meta: flush_handlers
+
         - name: Wake its engine
           ansible.builtin.include_tasks: wake.yml
 
@@ -76,3 +99,6 @@
             wait_timeout: 30
           register: __maintain_given_up
           delegate_to: "{{ __maintain_node.through }}"
+
+        - name: Start its standalone containers
+          quorate.swarm.swarm_engine: *containers

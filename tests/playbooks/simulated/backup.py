@@ -62,6 +62,7 @@ def swarm_backup(call: Call) -> Json:
         "size": file.stat().st_size,
         "manifest": manifest,
         "downtime": 0.5 if options["method"] == "cold" else 0.0,
+        "interrupted": [],
         "removed": [],
         "steps": STEPS,
     }

@@ -79,6 +79,8 @@ def swarm_info(call: Call) -> Json:
         "containers": [] if runs and "containers" in gather else None,
         "workloads": workload_facts(call) if runs and "workloads" in gather else None,
         "volumes": host.get("volumes", []) if runs and "volumes" in gather else None,
+        "start_problems": host.get("start_problems", []) if "start" in gather else None,
+        "stopped_containers": host.get("stopped_containers", []) if runs and "start" in gather else None,
         "state_directory": state_directory(call) if {"disk", "identity"}.intersection(gather) else None,
         "addresses": [
             {"address": address, "prefix": 24, "interface": "eth0", "kind": kind}

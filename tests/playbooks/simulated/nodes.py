@@ -80,6 +80,7 @@ def swarm_maintenance(call: Call) -> Json:
     absence = Absence.of(entry["labels"])
     answer = {
         "drained": None,
+        "interrupted": [],
         "since": absence and absence.since,
         "engine_version": call.world.hosts[entry["host"]]["version"],
     }

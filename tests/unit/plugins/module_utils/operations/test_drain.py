@@ -9,10 +9,11 @@ from typing import Any, Sequence
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, Task
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import Place
 from ansible_collections.quorate.swarm.plugins.module_utils.operations import drain
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_node, api_service, api_task, managers
+from ansible_collections.quorate.swarm.tests.unit.workloads import workloads
 
 NODES = [
     *managers(3),
@@ -27,9 +28,8 @@ def load(*tasks: dict[str, Any], constraints: Sequence[str] = (), state: str = "
     known = [Node.from_api(entry) for entry in NODES]
     return drain.load_of(
         next(dataclasses.replace(node, state=state) for node in known if node.id == "id-w1"),
-        places=[Place.from_api(entry) for entry in NODES],
-        services=[api_service("web", *constraints), api_service("agent")],
-        tasks=[Task.from_api(task) for task in tasks],
+        workloads([api_service("web", *constraints), api_service("agent")], tasks, NODES),
+        Event.DRAIN,
         avoid=(),
     )
 

@@ -9,28 +9,20 @@ from typing import Any, Callable
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event, Fate, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import Place
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import TimedOut
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.move_first import (
     LEAVES,
     anywhere_again,
-    can_move_first,
     kept_off,
     move_first,
 )
-from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_node, api_service, api_task
+from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_service, api_task
 from ansible_collections.quorate.swarm.tests.unit.plugins.conftest import Clock
+from ansible_collections.quorate.swarm.tests.unit.workloads import running, workloads
 
 START_FIRST = {"Order": "start-first", "Parallelism": 1}
-
-
-def places(*names: str) -> list[Place]:
-    return [Place.from_api(api_node(name)) for name in names]
-
-
-def tasks(*nodes: str) -> list[Task]:
-    return [Task.from_api(api_task("web", node, slot=slot)) for slot, node in enumerate(nodes, 1)]
 
 
 @pytest.mark.parametrize(
@@ -50,7 +42,10 @@ def tasks(*nodes: str) -> list[Task]:
 def test_only_what_may_run_twice_and_has_room_moves_first(changes: dict[str, Any], expected: bool) -> None:
     """Two tasks run, one of them on the only node that is left."""
     service = api_service("web", replicas=2, **changes)
-    assert can_move_first(service, {"id-w1"}, places("w1", "w2"), tasks("w1", "w2")) is expected
+    (effect,) = impact_of(
+        workloads([service], running("web", "w1", "w2"), ["w1", "w2"]), ["id-w1"], Event.DRAIN
+    ).effects
+    assert (effect.fate is Fate.MOVES_FIRST) is expected
 
 
 @pytest.mark.parametrize("constraints", [[], ["node.role==worker"]])

@@ -12,7 +12,9 @@ import pytest
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import backup
+from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_service
 from ansible_collections.quorate.swarm.tests.unit.hosts import NODES, UNREACHABLE, fleet, info, node, play
+from ansible_collections.quorate.swarm.tests.unit.workloads import database, running, with_workloads
 
 MADE = {
     "archive": "/srv/a.tar.gz",
@@ -29,7 +31,13 @@ STORE = {"host": "w1", "directory": "/srv/a"}
 
 
 def play_of(infos: dict[str, Any], *, check: bool = False, **options: Any) -> Play:
-    defaults = {"hosts": [], "method": "cold", "swarm_copies": [], "swarm_metrics_directory": ""}
+    defaults = {
+        "hosts": [],
+        "method": "cold",
+        "allow_control_plane_outage": False,
+        "swarm_copies": [],
+        "swarm_metrics_directory": "",
+    }
     return dataclasses.replace(play(infos, **{**defaults, **options}), check=check)
 
 
@@ -200,3 +208,43 @@ def test_a_host_that_may_be_missed_is_a_failure(infos: dict[str, Any], named: li
 def test_a_play_without_any_manager_fails() -> None:
     answer = told({"w1": info("w1", "worker"), "w2": info("w2", "inactive")}, {})
     assert answer.failures == ["no swarm was found: no host of this play is a manager"]
+
+
+# The method auto
+
+
+def auto(infos, **options):
+    answer = backup.plan(play_of(infos, method="auto", **options))
+    return answer.facts["methods"], " ".join(answer.lines)
+
+
+def test_the_manager_whose_stop_disturbs_least_is_stopped():
+    services, web = [database(), api_service("web")], running("web", "m2", "w1")
+    assert auto(with_workloads(fleet(), services, running("db", "m2")))[0] == {"m3": "cold"}
+    assert auto(with_workloads(fleet(), services, web))[0] == {"m3": "cold"}
+    assert auto(with_workloads(fleet(), services, web, m3=["vpn"]))[0] == {"m2": "cold"}
+    assert auto(with_workloads(fleet(), services, running("db", "m2", "m3")))[0] == {"m1": "cold"}
+
+
+def test_it_is_hot_where_every_stop_would_interrupt_an_application():
+    methods, said = auto(with_workloads(fleet(), [database()], running("db", "m1", "m2"), m3=["vpn"]))
+    assert methods == {"m2": "hot"}
+    assert "stopping m2 would interrupt db; stopping m3 would interrupt container vpn" in said
+
+
+def test_the_only_manager_is_stopped_only_when_that_is_allowed_and_interrupts_nothing():
+    idle, busy = with_workloads({"r1": LEADING}), with_workloads({"r1": LEADING}, r1=["vpn"])
+    assert auto(idle) == ({"r1": "hot"}, "swarm red: will make a hot backup of r1, because it is the only manager")
+    assert auto(idle, allow_control_plane_outage=True)[0] == {"r1": "cold"}
+    assert auto(busy, allow_control_plane_outage=True)[0] == {"r1": "hot"}
+
+
+def test_nothing_is_stopped_when_the_workloads_are_unknown():
+    assert auto(fleet())[0] == {"m2": "hot"}
+
+
+def test_an_engine_that_would_not_start_again_is_not_stopped():
+    broken = info("m2", start_problems=[{"message": "live-restore is enabled", "remedy": "Remove it"}])
+    infos = with_workloads(fleet(m2=broken))
+    assert auto(infos)[0] == {"m3": "cold"}
+    assert "would not start again: live-restore is enabled" in told(infos, {}, hosts=["m2"]).failures[0]

@@ -14,7 +14,9 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.releases impo
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import NO_ANSWER, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import maintain
-from ansible_collections.quorate.swarm.tests.unit.hosts import UNREACHABLE, defaults, node
+from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_service
+from ansible_collections.quorate.swarm.tests.unit.hosts import UNREACHABLE, defaults, info, node
+from ansible_collections.quorate.swarm.tests.unit.workloads import database, running, with_workloads
 
 NOW = 1_800_000_000.0  # 2027-01-15
 BEGUN = {"quorate.swarm.maintenance": "manager drain 2027-01-15T07:00:00Z some-run"}
@@ -97,14 +99,39 @@ def test_what_was_begun_comes_first_and_what_is_done_is_not_done_again() -> None
     assert answer.facts["fresh"]
 
 
-def test_what_is_interrupted_and_how_long_it_takes_is_said_beforehand() -> None:
-    alone: dict[str, Any] = {"name": "db", "mode": "replicated", "desired": 1, "start_first": False}
-    others = [{**alone, "name": "web", "start_first": True}, {**alone, "name": "api", "desired": 2}]
-    found = three(services=[*others, alone, {**alone, "name": "agent", "mode": "global"}])
-    found["nodes"][1]["labels"] = {"quorate.swarm.maintained": "2026-12-14T08:00:00Z 48 patch.yml"}
-    first, dummy, last = maintain.plan(play(found)).lines
-    assert first == "m2: its last maintenance took 48 s"
-    assert "have one task, which stops before it starts elsewhere: db. With" in last
+def plan_with(services, tasks, **options):
+    infos = with_workloads({"m1": info("m1")}, services, tasks)
+    return maintain.plan(play(three(), said={"health_info": infos}, **options))
+
+
+def test_how_long_it_takes_is_said_beforehand():
+    found = three()
+    found["nodes"][3]["labels"] = {"quorate.swarm.maintained": "2026-12-14T08:00:00Z 48 patch.yml"}
+    assert "w1: its last maintenance took 48 s" in maintain.plan(play(found)).lines
+
+
+def test_the_outage_of_a_database_is_refused_before_the_first_node():
+    answer = plan_with([database()], running("db", "w2"))
+    assert order(answer) == []
+    (problem,) = answer.facts["left_out"]
+    assert "service db has volume data on w2" in problem and "maintain_allow_outage=true" in problem
+
+
+def test_interruptions_are_planned_and_start_first_is_advised_only_without_data():
+    services = [database(), api_service("web"), api_service("sum", mode={"ReplicatedJob": {}})]
+    tasks = [task for name in ("db", "web", "sum") for task in running(name, "w1")]
+    lines = plan_with(services, tasks, allow_outage=True).lines
+    assert "w1: db will be down until the node is back, held on its data (volume data)" in lines
+    assert "w1: web will be down and move to another node" in lines
+    assert any(line.startswith("w1: sum (running job)") for line in lines)
+    (advice,) = [line for line in lines if "start-first" in line]
+    assert advice.startswith("To move web without")
+
+
+def test_workers_with_data_of_one_service_never_go_together():
+    options = {"allow_outage": True, "workers_at_a_time": "2"}
+    assert order(plan_with([database()], running("db", "w1", "w2"), **options))[3:] == [["w1"], ["w2"]]
+    assert order(plan_with([database()], running("db", "w1", "m2"), **options))[3:] == [["w1", "w2"]]
 
 
 def test_nothing_is_due() -> None:

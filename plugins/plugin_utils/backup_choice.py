@@ -1,0 +1,109 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which manager of a swarm is backed up, and whether its engine is stopped for that. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event, Impact, impact_of
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import quorum_health, stop_reasons
+from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import SITE_PREFIX, shared_volumes, workloads_of
+
+
+@dataclasses.dataclass(frozen=True)
+class Choice:
+    """How one swarm is backed up."""
+
+    swarm: fleet.Swarm  #: its host is the manager that is backed up, its problem why none is
+    method: str = ""  #: C(cold) or C(hot)
+    reason: str = ""  #: why C(auto) has chosen a hot backup
+    peer: str = ""  #: the manager that makes a leader step down first
+    impact: tuple[str, ...] = ()  #: what the stop will do to the applications
+    shared: tuple[str, ...] = ()  #: the shared storage of the manager
+
+
+@dataclasses.dataclass(frozen=True)
+class _Candidate:
+    host: str
+    info: Answer
+    impact: Impact
+
+    @property
+    def availability(self) -> str:
+        return next((node.availability for node in self.info.nodes if node.id == self.info.node_id), "active")
+
+    @property
+    def leads_others(self) -> bool:
+        """Whether the API of other managers would hang while it is stopped."""
+        return bool(self.info.node.get("is_leader")) and self.info["quorum"]["managers"] > 1
+
+    @property
+    def hot_rank(self) -> tuple[object, ...]:
+        return bool(self.info.unstartable), self.leads_others, self.availability != "drain", self.host
+
+    @property
+    def cold_rank(self) -> tuple[object, ...]:
+        """Harm to applications counts most, then a change of leader, then the number of tasks that restart."""
+        *harm, tasks = self.impact.disturbance
+        return bool(self.info.unstartable), harm, self.leads_others, tasks, self.hot_rank
+
+
+def choose(swarm: fleet.Swarm, play: Play) -> Choice:
+    """Choose among the managers that the user has named in this swarm, or else among all."""
+    able = [host for host, info in swarm.infos.items() if info.state == "manager"]
+    named = [host for host in play.options["hosts"] if host in swarm.infos]
+    bad = {host: swarm.infos[host] for host in named if host not in able}
+    if swarm.problem or bad:
+        return Choice(dataclasses.replace(swarm, host=None, problem=swarm.problem or fleet.unable(bad)))
+    workloads = workloads_of(play, swarm.view, swarm.infos.values())
+    candidates = [
+        _Candidate(host, swarm.infos[host], impact_of(workloads, [swarm.infos[host].node_id], Event.RESTART))
+        for host in named or able
+    ]
+    stoppable, reason = candidates, ""
+    if play.options["method"] == "auto":
+        objections = [_objection(each, swarm, play, has_peer=len(able) > 1) for each in candidates]
+        stoppable = [each for each, objection in zip(candidates, objections) if not objection]
+        reason = "; ".join(dict.fromkeys(objections))
+    if play.options["method"] == "hot" or not stoppable:
+        chosen = min(candidates, key=lambda each: each.hot_rank)
+        return Choice(dataclasses.replace(swarm, host=chosen.host), "hot", reason)
+    chosen = min(stoppable, key=lambda each: each.cold_rank)
+    peer = next((host for host in able if host != chosen.host and chosen.leads_others), "")
+    return Choice(
+        dataclasses.replace(swarm, host=chosen.host, problem=_refusal(chosen, has_peer=bool(peer))),
+        "cold",
+        peer=peer,
+        impact=tuple(chosen.impact.lines()),
+        shared=tuple(shared_volumes(workloads, chosen.info.node_id)),
+    )
+
+
+def _objection(candidate: _Candidate, swarm: fleet.Swarm, play: Play, *, has_peer: bool) -> str:
+    """Why C(auto) does not stop a manager; empty when it may."""
+    host, info = candidate.host, candidate.info
+    health = quorum_health(info.nodes)
+    is_allowed = play.options["allow_control_plane_outage"] and health.reachable == health.managers <= 2
+    if any(stop_reasons(info.nodes, [info.node_id])) and not is_allowed:
+        return "it is the only manager" if health.managers == 1 else "stopping a manager would cost the quorum"
+    if not info.get("workloads") or not swarm.view.get("workloads"):
+        return f"the workloads of {host} could not be read"
+    if candidate.impact.interrupted:
+        return f"stopping {host} would interrupt {', '.join(candidate.impact.interrupted)}"
+    if candidate.impact.effects and candidate.availability == "pause":
+        return f"{host} is paused, and would not get its tasks back"
+    return _refusal(candidate, has_peer=has_peer)
+
+
+def _refusal(candidate: _Candidate, *, has_peer: bool) -> str:
+    """Why a manager is not stopped even on request; empty when it is."""
+    if candidate.info.unstartable:
+        return f"the engine of {candidate.host} would not start again: {candidate.info.unstartable}"
+    if candidate.leads_others and not has_peer:
+        return f"{candidate.host} is the leader, and no other manager of its swarm is there to promote it again"
+    refusal = candidate.impact.refusal(f"stop {candidate.host}", prefix=SITE_PREFIX)
+    return f"{refusal} A hot backup stops nothing: backup_method=hot" if refusal else ""

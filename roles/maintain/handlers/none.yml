@@ -1,0 +1,3 @@
+---
+# Imported when maintain_handlers is not set.
+[]

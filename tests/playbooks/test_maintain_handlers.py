@@ -1,0 +1,36 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The handlers of the tasks that maintain runs on each host."""
+
+from __future__ import annotations
+
+import json
+
+from cases import RED
+
+NOTIFY = {"name": "Configure", "debug": {"msg": "configured"}, "changed_when": True, "notify": "restart docker"}
+HANDLER = {"name": "restart docker", "debug": {"msg": "handled on {{ inventory_hostname }}"}}
+
+
+def maintain(site, tasks, *arguments):
+    site.world.add_swarm(RED, ["m1", "m2", "m3"])
+    (site.controller / "patch.yml").write_text(json.dumps(tasks))
+    (site.controller / "handlers.yml").write_text(json.dumps([HANDLER]))
+    run = site.play("maintain", "maintain_tasks=patch.yml", "maintain_confirmed=true", *arguments)
+    assert {node["availability"] for node in site.world.swarms[RED]["nodes"].values()} == {"active"}, run.output
+    return run
+
+
+def test_a_missing_handler_is_refused_before_any_change(site):
+    run = maintain(site, [{"block": [NOTIFY]}])
+    assert run.status != 0 and site.world.changes == 0
+    assert "does not have: restart docker" in run.output and "maintain_handlers=" in run.output
+
+
+def test_handlers_run_on_each_node_also_when_a_later_task_fails(site):
+    fails = {"name": "Check the disk", "fail": {"msg": "it is full"}, "when": "inventory_hostname == 'm3'"}
+    run = maintain(site, [NOTIFY, fails], "maintain_handlers=handlers.yml")
+    assert [run.output.count(f"handled on {host}") for host in ("m2", "m3", "m1")] == [1, 1, 0], run.output
+    assert run.status != 0
+    assert "m3 is in service as before: the task 'Check the disk' failed: it is full" in run.output

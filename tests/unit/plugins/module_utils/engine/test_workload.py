@@ -1,0 +1,41 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import json
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine import workload
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.client import Engine
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import unpinned
+from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_service
+from ansible_collections.quorate.swarm.tests.unit.workloads import database, running, volume, workloads
+
+
+def test_facts_hold_no_password_and_give_the_same_answer():
+    mounts = [volume("share", type="cifs", o="password=hunter2"), volume("own", o="bind,key=hunter2", device="/srv")]
+    container = {"Mounts": mounts, "Env": ["A=hunter2"], "Args": ["hunter2"]}
+    service = api_service("db", container=container, labels={"auth": "hunter2"})
+    service["Spec"]["TaskTemplate"]["LogDriver"] = {"Options": {"token": "hunter2"}}
+    text = json.dumps(workloads([service], running("db", "w1")).as_facts())
+    assert "hunter2" not in text
+    (effect,) = unpinned(workload.Workloads.from_facts(json.loads(text)))
+    assert effect.where == "service db has volume own on w1"
+
+
+def test_shared_storage_of_a_host(api, tmp_path, monkeypatch):
+    mounts = tmp_path / "mounts"
+    mounts.write_text(
+        "/dev/sda1 /srv ext4 rw 0 0\nnas:/a /mnt/my\\040nas nfs4 rw 0 0\ng:/v /gfs fuse.glusterfs rw 0 0\n"
+    )
+    monkeypatch.setattr(workload, "MOUNTS", mounts)
+    options = {"plain": None, "nfs": {"type": "nfs"}, "bound": {"o": "bind", "device": "/gfs/db"}}
+    volumes = [{"Name": name, "Driver": "local", "Options": given} for name, given in options.items()]
+    api.answers["/volumes"] = [200, {"Volumes": volumes}]
+    assert workload.shared_storage(Engine()) == ["/gfs", "/mnt/my nas", "bound", "nfs"]
+
+
+def test_storage_is_shared_only_on_the_node_that_says_so():
+    found = workloads([database(replicas=2)], running("db", "w1", "w2"), shared={"id-w1": ["data"]})
+    assert [effect.node for effect in unpinned(found)] == ["w2"]

@@ -72,6 +72,8 @@ options:
     description:
       - IDs of nodes that the host of this one was before. The node gets the labels and the availability of the first of them that has
         any, unless it has some of its own, and they are removed after that.
+      - A node that is paused and has no labels inherits too.
+      - Constraints on their IDs are changed to the new ID, unless that would rerun a job or resume a paused update.
       - With this option, even an empty one, nodes of the same host name and address that are down and out of the quorum count as well. The
         node is waited for until it is ready.
     type: list
@@ -139,6 +141,11 @@ node:
     availability: {description: "V(active), V(pause) or V(drain).", type: str}
     labels: {description: Node labels., type: dict}
     state: {description: "State of the node when it was seen last, such as V(ready), V(down) or V(unknown).", type: str}
+constraints:
+  description: What became of each placement constraint on a former node ID.
+  returned: with O(replaces)
+  type: list
+  elements: str
 drained:
   description: What the drain was about. Null without O(availability=drain).
   returned: success

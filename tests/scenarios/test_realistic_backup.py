@@ -46,7 +46,7 @@ def test_the_next_backup_undoes_what_a_killed_run_has_left(swarm, playbook, modu
     assert module(swarm.lab, "m1", "swarm_hold", node="w1")["services"] == ["shard"]
     assert not module(swarm.lab, "m1", "swarm_hold", node="w1")["changed"]
     worker.run("systemctl restart docker")
-    wait_until(lambda: worker.run("docker ps -q -f name=shard").stdout.strip(), timeout=90, what="shard.2", interval=1)
+    wait_until(lambda: worker.run("docker ps -q -f name=shard").stdout, timeout=90, what="shard.2", interval=1)
     assert "Released the hold" in playbook(swarm.lab, "backup", args=["-e", "backup_method=hot"]).stderr
     swarm.check()
 

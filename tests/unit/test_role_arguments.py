@@ -31,7 +31,7 @@ def options_of(role: str) -> dict[str, Any]:
 
 def code_of(role: str) -> str:
     """The tasks, variables and templates of a role, and its plan, which has its variables without the name of the role."""
-    parts = ("tasks/*.yml", "vars/*.yml", "templates/*.j2")
+    parts = ("tasks/*.yml", "handlers/*.yml", "vars/*.yml", "templates/*.j2")
     files = (path for part in parts for path in (COLLECTION / "roles" / role).glob(part))
     plans = [f"plans/{role}.py", *(["findings.py"] if role == "health" else [])]
     decisions = "".join(path.read_text() for plan in plans for path in (COLLECTION / "plugins/plugin_utils").glob(plan))

@@ -13,6 +13,7 @@ import typing as t
 from ..errors import Refused
 from .hold_label import HOLD, Hold, without_hold
 from .model import Json, Node, Task
+from .parking import PARKED
 from .placement import may_run, most_per_node, qualifies, rooms
 from .storage import LocalData, is_anonymous, mounts_of
 from .workload import Workloads
@@ -205,6 +206,8 @@ class _Case:
         fate = self._fate()
         restart = self.template.get("RestartPolicy") or {}
         is_job = self.mode.endswith("Job")
+        is_restarted = restart.get("Condition", "any") == "any" and not restart.get("MaxAttempts")
+        is_parked = PARKED in self.labels  # an update would destroy its standby tasks
         goes_on = any(task.state == "running" and task.node_id not in self.away for task in self.all_tasks)
         return Effect(
             service_id=self.service["ID"],
@@ -217,7 +220,7 @@ class _Case:
             is_job=is_job,
             has_taker=fate is Fate.STOPS or (fate is not Fate.STRANDED and self._has_taker()),
             is_outage=not goes_on and fate is not Fate.MOVES_FIRST,
-            may_stay_dead=not is_job and (restart.get("Condition", "any") != "any" or bool(restart.get("MaxAttempts"))),
+            may_stay_dead=not (is_job or is_restarted or is_parked),
             anonymous=tuple(mount.get("Target") or "" for mount in mounts_of(self.spec) if is_anonymous(mount)),
             obstacle=self._obstacle() if fate is Fate.LEAVES_DATA and self.event.returns else "",
             hold=self._hold() if fate is Fate.KEPT else None,

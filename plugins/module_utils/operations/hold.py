@@ -18,6 +18,7 @@ from ..engine.client import Engine
 from ..engine.hold_label import HOLD, Hold, with_hold, without_hold
 from ..engine.impact import Impact
 from ..engine.model import Json, Task
+from ..engine.parking import PARKED
 from ..engine.placement import REPLACED
 from ..errors import QuorumLost, TimedOut, Unsettled
 from ..moment import moment, moment_text
@@ -90,6 +91,7 @@ class Held:
     def dead(self) -> list[Task]:
         """The noted tasks that have ended without a successor."""
         noted = [task for task in self.tasks if self.note and task.id in self.note.tasks and task.desired == "shutdown"]
+        noted = [task for task in noted if PARKED not in (self.services[task.service_id].get("Labels") or {})]
         return [task for task in noted if not any(_succeeds(other, task) for other in self.tasks)]
 
     def starting(self, service_id: str) -> list[Task]:

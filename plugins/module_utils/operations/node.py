@@ -28,6 +28,7 @@ from ..wait import wait_for, watch
 from . import drain, membership
 from .hold import Held, hold, release
 from .move_first import move_first
+from .node_constraints import carry_over
 
 Json = t.Dict[str, t.Any]
 #: Whether there was a change, and the node before and after it.
@@ -137,13 +138,17 @@ class NodeChange:
         node = self._settled(node, "ready")
         given, former = membership.succession(self.nodes, node, self.params["replaces"])
         before = membership.spec_of(node)
+        former_ids = [*self.params["replaces"], *(entry.id for entry in former)]
+        carried, self.host.known["constraints"] = carry_over(
+            self.engine, node, former_ids, check=self.host.check, timeout=self.timeout
+        )
         if not self.host.check:
             if given:
                 change = {"availability": given["Availability"], "labels": given["Labels"]}
                 change_node(self.engine, node, **change, timeout=self.timeout)
             for entry in former:
                 remove_node(self.engine, entry, demote=False, force=True, timeout=self.timeout)
-        return bool(given or former), _shown(node, before), _shown(node, {**before, **given})
+        return bool(given or former or carried), _shown(node, before), _shown(node, {**before, **given})
 
     def _settled(self, node: Node, *wanted: str) -> Node:
         """Wait until a node is in one of these states, and return it as it was seen last, also if it is not.

@@ -24,6 +24,7 @@ from ansible_collections.quorate.swarm.tests.unit.fake_host import (
     FakeHost,
     raft_contents,
     raft_newest_entry,
+    raft_position,
 )
 from ansible_collections.quorate.swarm.tests.unit.plugins.conftest import Clock
 
@@ -36,6 +37,7 @@ def host(tmp_path: Path, api: FakeApi, clock: Clock, monkeypatch: pytest.MonkeyP
     monkeypatch.setattr(daemon.os.path, "isdir", lambda path: path == "/run/systemd/system")
     monkeypatch.setattr(wal, "newest_entry", raft_newest_entry)
     monkeypatch.setattr(raft_store, "contents", raft_contents)
+    monkeypatch.setattr(raft_store, "position", raft_position)
     monkeypatch.setattr(state_directory.StateDir, "require_room", lambda self, archives: None)
     return host
 

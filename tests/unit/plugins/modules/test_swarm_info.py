@@ -282,6 +282,8 @@ def test_state_directory(api: FakeApi, run_module: RunModule, monkeypatch: pytes
         "exists": True,
         "size": 2,
         "free": 5,
+        "network": {"advertise_address": "10.0.0.1:2377", "listen_address": "", "data_path_address": ""},
+        "rejoin": None,
         "snapshot_size": 0,
         "certificate_expires": "2026-04-01T00:00:00Z",
         "root_ca_sha256": "a" * 64,

@@ -246,7 +246,7 @@ def test_a_drain_waits_until_the_tasks_run_elsewhere(
         "services": ["agent", "web"],
         "moved_first": [],
         "stranded": [],
-        "interrupted": [],
+        "interrupted": [{"name": "agent", "seconds": 0.2}],
         "containers": None,
     }
     assert len(clock.pauses) == 3

@@ -51,6 +51,7 @@ from ansible_collections.quorate.swarm.tests.unit.fake_host import (
     node_key_pem,
     raft_contents,
     raft_newest_entry,
+    raft_position,
 )
 from ansible_collections.quorate.swarm.tests.unit.plugins.conftest import Clock
 
@@ -95,7 +96,8 @@ def test_a_small_swarm_is_refused_with_numbers_and_the_option(count: int, stayin
     name = f"m{count} (id-m{count})"
     assert str(caught.value) == (
         f"Could not stop the manager {name} for a backup: with {name} down, {staying} managers are reachable, "
-        f"{count} are needed. Set allow_control_plane_outage to accept that the swarm cannot be managed for some seconds."
+        f"{count} are needed. Make a hot backup, which stops nothing. Or set allow_control_plane_outage to accept that "
+        "every container on this host stops, and that the swarm cannot be managed meanwhile."
     )
     assert [reason["code"] for reason in caught.value.details["reasons"]] == ["stop_loses_quorum"]
     module.outage_decision(nodes, nodes[-1], allow_control_plane_outage=True)
@@ -217,6 +219,7 @@ def world(tmp_path: Path, api: FakeApi, clock: Clock, monkeypatch: pytest.Monkey
     monkeypatch.setattr(archive_file, "new_archive", noted)
     monkeypatch.setattr(wal, "newest_entry", raft_newest_entry)
     monkeypatch.setattr(raft_store, "contents", raft_contents)
+    monkeypatch.setattr(raft_store, "position", raft_position)
     monkeypatch.setattr(module.time, "sleep", clock.pause)
     return world
 
@@ -797,7 +800,7 @@ def test_the_archive_is_kept_when_the_manager_does_not_come_back(world: World) -
 @pytest.mark.parametrize(
     ("change", "waiting"),
     [
-        (lambda me: me["Status"].update(State="down"), "this manager (down)"),
+        (lambda me: me["Status"].update(State="down"), "still lists it as down after 2 more restarts"),
         (lambda me: me["ManagerStatus"].update(Reachability="unreachable"), "this manager (ready)"),
         (lambda me: me.pop("ManagerStatus"), "this manager (ready)"),
     ],
@@ -1002,3 +1005,13 @@ def test_a_hot_backup_does_not_remove_what_another_run_may_need(world: World) ->
     folder = world.host.state.new_work_folder("restore")
     world.make(method="hot")
     assert folder.is_dir()
+
+
+def test_an_engine_with_a_damaged_log_is_not_stopped(world, monkeypatch):
+    def damaged(*args, **options):
+        raise BadArchive("read the log", "the checksum is wrong")
+
+    monkeypatch.setattr(raft_store, "position", damaged)
+    with pytest.raises(Refused, match="would not start again: the raft store is damaged.*the checksum is wrong"):
+        world.make()
+    assert world.host.effects == []

@@ -85,7 +85,7 @@ def is_shared_volume(driver: str, options: Json, shared_paths: t.Iterable[str]) 
 
 def mounts_of(spec: Json) -> list[Json]:
     """The mounts of a service. A plugin service has none."""
-    return list((spec["TaskTemplate"].get("ContainerSpec") or {}).get("Mounts") or ())
+    return list((spec.get("TaskTemplate", {}).get("ContainerSpec") or {}).get("Mounts") or ())
 
 
 def driver_of(mount: Json) -> tuple[str, Json]:

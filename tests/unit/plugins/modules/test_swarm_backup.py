@@ -59,6 +59,7 @@ def test_backup(host: FakeHost, run_module: RunModule, directory: str) -> None:
         "size",
         "manifest",
         "downtime",
+        "interrupted",
         "removed",
         "steps",
     }

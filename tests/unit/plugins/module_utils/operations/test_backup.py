@@ -790,8 +790,8 @@ def test_the_archive_is_kept_when_the_manager_does_not_come_back(world: World) -
     assert world.effects == COLD
     (archive,) = world.archives()
     error = caught.value
-    assert f"see the manager {M2} healthy again after its backup" in str(error)
-    assert f"The archive {world.directory / archive} is good" in str(error)
+    assert f"see the manager {M2} ready and reachable after its start" in str(error)
+    assert f"succeeded: the archive {world.directory / archive} is good" in str(error)
     assert error.details["archive"] == str(world.directory / archive)
     assert error.details["downtime"] > 0
     assert archive_file.verify(world.directory / archive).manifest is not None
@@ -901,7 +901,7 @@ def test_both_are_told_when_neither_the_manager_comes_back_nor_an_archive_is_mad
     with pytest.raises(SwarmError) as caught:
         world.make()
     error = str(caught.value)
-    assert f"see the manager {M2} healthy again after its backup" in error
+    assert f"see the manager {M2} ready and reachable after its start" in error
     assert "There is no archive either: Could not check the copy" in error
     assert error.count("not within") == 1
     assert (world.archives(), world.leftovers()) == ([], [])

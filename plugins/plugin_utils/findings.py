@@ -11,12 +11,16 @@ import functools
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import quorum
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.hold_label import Hold
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import unpinned
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.releases import Profile, defects_of
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import days_since, has_come, moment
 from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet
 from ansible_collections.quorate.swarm.plugins.plugin_utils.expectation import unmet_expectations
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Info, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import workloads_of
 
 #: The worst first.
 SEVERITIES = ("error", "warning", "info")
@@ -32,6 +36,8 @@ _NO_ROOM = 256 << 20
 _LARGE = 256 << 20
 #: The root CA lives for 20 years, and all nodes have to be up when it is renewed.
 _ROOT_CA = 90 * _DAY
+_RESTART = "quorate.swarm.health -e health_remedy=restart -e health_confirmed=true"
+_FIX_FIRST = "Fix engine_cannot_start first: a restart will not help"
 
 #: What to do about a finding, where that is always the same.
 REMEDIES = {
@@ -114,6 +120,10 @@ class Scene:
             autolock=bool((self.swarm.view.get("cluster") or {}).get("autolock")),
         )
 
+    @functools.cached_property
+    def workloads(self) -> Workloads:
+        return workloads_of(self.play, self.swarm.view, self.swarm.infos.values())
+
     def name_of(self, node: Node) -> str:
         """The inventory host of a node, else its host name and ID."""
         return self.hosts.get(node.id) or node.name
@@ -165,6 +175,15 @@ def _from(reasons: t.Iterable[quorum.Reason], severity: str, subject: str = "") 
         yield Finding(reason.code, severity, reason.message, subject, reason.remedy)
 
 
+def start_obstacles(info: Answer | None) -> str:
+    """Why the engine of a host would not start; empty if no reason is known."""
+    return "; ".join(problem["message"] for problem in (info or Answer()).get("start_problems") or ())
+
+
+def _module_command(host: str | None, module: str, arguments: str) -> str:
+    return f"ansible {host} --become -m quorate.swarm.{module} -a '{arguments}'"
+
+
 def _mib(size: float) -> str:
     return f"{size / (1 << 20):.0f} MiB"
 
@@ -188,6 +207,9 @@ def _quorum(scene: Scene) -> Found:
     managers = {host: info for host, info in infos.items() if info.disk.get("role") != "worker"}
     is_locked = any(info.state == "locked" for info in infos.values())
     first = "unlock the locked managers with quorate.swarm.unlock, " if is_locked else ""
+    unstartable = ", ".join(host for host, info in sorted(managers.items()) if start_obstacles(info))
+    if unstartable:
+        first = f"fix engine_cannot_start on {unstartable}, then {first}"
     remedy = (
         f"Bring the managers back: {first}start the engines. If too few are left, run quorate.swarm.recover_quorum, which "
         "forces nothing at first; see the runbook quorum_lost"
@@ -205,14 +227,15 @@ def _managers(scene: Scene) -> Found:
         first = {
             "": "Start its host",
             "unreachable": "Check that the host runs and reaches the others",
-            "daemon_down": "Start its engine: quorate.swarm.health -e health_remedy=restart -e health_confirmed=true",
+            "daemon_down": f"Start its engine: {_RESTART}",
             "failed": "See why it does not answer; a host that is frozen needs a reboot",
         }.get(info.state if info else "", "Check that it reaches the others on TCP port 2377")
         last = f"gone for good: quorate.swarm.remove_node -e remove_node_node={host or node.id} -e remove_node_confirmed=true"
         if info and info.state != "unreachable":
             last = f"broken for good: quorate.swarm.rejoin_manager -e rejoin_manager_host={host} -e rejoin_manager_confirmed=true"
         seen = f"the swarm does not reach this manager ({info.why if info else 'it is not a host of this play'})"
-        yield Finding("manager_unreachable", "error", seen, scene.name_of(node), f"{first}. If it is {last}")
+        remedy = _FIX_FIRST if start_obstacles(info) else f"{first}. If it is {last}"
+        yield Finding("manager_unreachable", "error", seen, scene.name_of(node), remedy)
     for host, info in sorted(scene.swarm.infos.items()):
         if info.state == "locked":
             remedy = f"Run quorate.swarm.unlock --limit {host}, with the key or the escrow"
@@ -281,10 +304,43 @@ def _node_list(scene: Scene) -> Found:
                 seen = f"{seen}, and {gone}: it is not coming back"
                 yield Finding("dead_entry", "warning", seen, node.name, f"Remove {how}")
             else:
-                yield Finding("node_down", "warning", seen, node.name, f"Start its engine, or remove {how}")
+                yield Finding(
+                    "node_down", "warning", seen, node.name, _down_worker_remedy(scene, node, f"remove {how}")
+                )
     if len(versions) > 1:
         seen = "; ".join(f"engine {version} on {', '.join(names)}" for version, names in sorted(versions.items()))
         yield Finding("engines_mixed", "warning", seen)
+
+
+def _down_worker_remedy(scene: Scene, node: Node, removal: str) -> str:
+    info = scene.host_of(node)
+    if start_obstacles(info):
+        return _FIX_FIRST
+    if info is None or info.state != "worker":
+        return f"Start its engine, or {removal}"
+    restart = _module_command(scene.name_of(node), "swarm_engine", "state=restarted")
+    return f"Its engine is running. If it reaches the managers on TCP port 2377, restart it: {restart}"
+
+
+def _down_managers(scene: Scene) -> Found:
+    """A manager can vote in the quorum while its node is down for good (module_utils/operations/restart.py)."""
+    for node in scene.nodes:
+        if node.is_reachable and node.state == "down":
+            seen = "this manager is reachable, but the swarm lists its node as down and gives it no tasks"
+            remedy = _FIX_FIRST if start_obstacles(scene.host_of(node)) else f"Restart its engine: {_RESTART}"
+            yield Finding("manager_stays_down", "error", seen, scene.name_of(node), remedy)
+
+
+def _engines(scene: Scene) -> Found:
+    for host, info in sorted(scene.swarm.infos.items()):
+        for problem in info.get("start_problems") or ():
+            seen = f"its engine would fail at the next start: {problem['message']}"
+            yield Finding("engine_cannot_start", "error", seen, host, problem["remedy"])
+        if info.get("stopped_containers"):
+            seen = f"an operation has left standalone containers stopped: {', '.join(info['stopped_containers'])}"
+            start = _module_command(host, "swarm_engine", "state=ready")
+            remedy = f"Once the node is unlocked and active, run: {start}"
+            yield Finding("containers_left_stopped", "warning", seen, host, remedy)
 
 
 def _defects(scene: Scene) -> Found:
@@ -299,6 +355,38 @@ def _services(scene: Scene) -> Found:
         if service["mode"] in ("replicated", "global") and desired is not None and running < desired:
             seen, remedy = f"{running} of {desired} tasks run", f"See docker service ps --no-trunc {name}"
             yield Finding("service_below_replicas", "warning" if running else "error", seen, name, remedy)
+
+
+def _local_data(scene: Scene) -> Found:
+    by_service = collections.defaultdict(list)
+    for effect in unpinned(scene.workloads):
+        by_service[effect.service].append(effect)
+    for name, effects in sorted(by_service.items()):
+        places = "; ".join(f"{', '.join(map(str, effect.data))} on {effect.node}" for effect in effects)
+        seen = f"it has local data ({places}), and Swarm may restart it on another node without that data"
+        if len(effects) == 1:
+            pin = f"Pin it: docker service update --constraint-add node.hostname=={effects[0].node} {name}"
+        else:
+            pin = "Split it into one pinned service per node"
+        remedy = f"{pin}. Or list the volumes in swarm_shared_volumes or swarm_disposable_volumes"
+        yield Finding("service_unpinned", "warning", seen, name, remedy)
+
+
+def _holds(scene: Scene) -> Found:
+    specs = [service["Spec"] for service in scene.workloads.services]
+    labelled = [(f"service {spec['Name']}", spec.get("Labels")) for spec in specs]
+    labelled += [("the node itself", node.labels) for node in scene.nodes]
+    held: dict[str, dict[str, Hold]] = collections.defaultdict(dict)
+    for name, labels in labelled:
+        hold = Hold.of(labels)
+        if hold is not None:
+            held[hold.node][name] = hold
+    for node_id, holds in sorted(held.items()):
+        since = min(hold.since for hold in holds.values())
+        seen = f"an operation has held tasks on this node since {since} ({', '.join(sorted(holds))})"
+        release = _module_command(scene.swarm.host, "swarm_hold", f"node={node_id} state=absent")
+        remedy = f"If that operation was interrupted, run it again, or bring the node back and run: {release}"
+        yield Finding("hold_left", "warning", seen, scene.workloads.hostname(node_id), remedy)
 
 
 # -- certificates and disks ----------------------------------------------------------------------------------------
@@ -400,6 +488,7 @@ def _expectations(scene: Scene) -> Found:
 
 
 CHECKS: tuple[t.Callable[[Scene], Found], ...] = (
-    *(_identities, _quorum, _managers, _numbers, _addresses, _node_list, _defects, _services),
+    *(_identities, _engines, _quorum, _managers, _down_managers, _numbers, _addresses, _node_list, _defects),
+    *(_services, _local_data, _holds),
     *(_certificates, _disks, _unlock_key, _ages, _backups, _expectations),
 )

@@ -12,6 +12,7 @@ import collections
 import dataclasses
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import majority
 from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet
 from ansible_collections.quorate.swarm.plugins.plugin_utils.expectation import unmet_expectations
@@ -22,9 +23,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.findings import (
     findings,
     newest_archive,
     reaches_back_to,
+    start_obstacles,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.metrics import metrics_of_health
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Info, Json, Plan, Play, part
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Answers, Info, Json, Plan, Play, part
+from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import SITE_PREFIX, shared_volumes, workloads_of
 
 #: What has no place in the statistics of a workflow, because it can be long.
 _LONG = ("nodes", "services", "archives", "unlock_keys", "profile")
@@ -81,10 +84,12 @@ def _disagreements(swarm: fleet.Swarm) -> list[str]:
 
 
 def _in_transit(swarm: fleet.Swarm) -> list[str]:
-    """What passes by itself: nodes are in state unknown after each change of leader."""
+    """What passes by itself: nodes are in state unknown after each change of leader, and down just after a start."""
     if swarm.host is not None:
         unknown = [node.hostname or node.id for node in swarm.view.nodes if node.state == "unknown"]
-        return [f"the state of {', '.join(unknown)} is not known"] if unknown else []
+        reasons = [f"the state of {', '.join(unknown)} is not known"] if unknown else []
+        down = [node for node in swarm.view.nodes if node.state == "down" and node.is_reachable]
+        return [*reasons, *(f"{node.hostname or node.id} is reachable, but down" for node in down)]
     running = {host: info for host, info in sorted(swarm.infos.items()) if info.state in fleet.LEADERLESS}
     managers = max((len(info.known_managers) for info in running.values()), default=0)
     undecided = any(info.state != "quorum_lost" for info in running.values())
@@ -93,13 +98,24 @@ def _in_transit(swarm: fleet.Swarm) -> list[str]:
     return [f"{host}: {info.why}" for host, info in running.items() if waiting]
 
 
+def _latest(play: Play) -> Answers:
+    return {**play.infos, **{host: play.said["again"][host] for host in play.result("plan")["again"]}}
+
+
+def _stray(host: str, info: Answer, problem: str) -> Json:
+    """A host that is in no known swarm. A damaged certificate may be the reason for that."""
+    if info.state != "inactive" and start_obstacles(info):
+        problem = f"{problem or info.why}. Its engine would fail at the next start: {start_obstacles(info)}"
+    return {"host": host, "state": info.state, "problem": problem}
+
+
 def judge(play: Play) -> Plan:
     """Make one verdict a swarm.
 
     As facts: C(swarms), each with its findings and what a report shows of it; C(others), hosts in none of them, with
     C(host), C(state) and C(problem); C(worst), the worst severity, or None; and C(metrics), for a site that wants them.
     """
-    infos = {**play.infos, **{host: play.said["again"][host] for host in play.result("plan")["again"]}}
+    infos = _latest(play)
     archives = collections.defaultdict(list)
     for answer in play.said.get("archives", {}).values():
         for archive in answer.get("archives") or ():
@@ -111,7 +127,7 @@ def judge(play: Play) -> Plan:
         seen = [*archives[swarm.cluster_id], *archives[None]]
         swarms.append(_verdict(Scene(play, swarm, _disagreements(swarm), seen, key if play.has_escrow else None)))
     strays = fleet.strays(infos, found).items()
-    others = [{"host": host, "state": infos[host].state, "problem": problem} for host, problem in strays]
+    others = [_stray(host, infos[host], problem) for host, problem in strays]
     severities = [swarm["worst"] for swarm in swarms if swarm["worst"]]
     if not swarms or any(other["problem"] for other in others):
         severities.append("error")
@@ -203,30 +219,14 @@ def report(play: Play) -> Plan:
 def remedy(play: Play) -> Plan:
     """Give the manager that speaks for each swarm the managers that it brings back or replaces, one after the other.
 
-    Nothing is done in a swarm without a leader, or whose managers do not agree. What is done never takes a reachable
-    manager away, so the quorum that is there stays.
+    Nothing is done in a swarm without a leader, or whose managers do not agree. A reachable manager is restarted only
+    if the swarm lists it as down.
     """
-    how, answer, names = play.options["remedy"], Plan(), []
+    how, answer, infos = play.options["remedy"], Plan(), _latest(play)
     for swarm in play.result("result")["swarms"]:
-        doubt = sorted({finding["id"] for finding in swarm["findings"]}.intersection(DOUBTS))
-        taken: set[str] = set()
-        for member in swarm["members"]:
-            if not swarm["host"] or not member["is_manager"] or member["reachable"]:
-                continue
-            host, node = member["host"], member["node_id"]
-            name = host or f"{member['hostname']} ({node})"
-            replacement = _replacement(swarm["nodes"], node, taken) if how == "replace" else ""
-            problem = _problem(member, how, doubt, replacement)
-            if problem:
-                answer.lines.append(f"{name} is not {_DONE[how]}: {problem}")
-                continue
-            names.append(name)
-            taken.add(replacement)
-            command = play.variables.get(host, {}).get("health_reboot_command") or play.options["reboot_command"]
-            step = {"name": name, "node_id": node, "host": host, "replacement": replacement, "reboot_command": command}
-            step["answers"] = not Answer(state=member["state"]).is_silent
-            step["seconds"] = play.options["swarm_wait_timeout"] or 180
-            answer.steps.setdefault(swarm["host"], []).append(step)
+        if swarm["host"]:
+            _plan_remedies(play, swarm, infos, answer)
+    names = [step["name"] for steps in answer.steps.values() for step in steps]
     if names:
         answer.intent = f"{', '.join(names)} would be {_DONE[how]}."
     if play.check:
@@ -234,8 +234,53 @@ def remedy(play: Play) -> Plan:
     return answer
 
 
-def _problem(member: Info, how: str, doubt: t.Sequence[str], replacement: str) -> str:
+def _plan_remedies(play: Play, swarm: Info, infos: Answers, answer: Plan) -> None:
+    """Add the steps for one swarm to the plan, with what each will do to the applications."""
+    how = play.options["remedy"]
+    workloads = workloads_of(play, infos[swarm["host"]], infos.values())
+    taken: set[str] = set()
+    for member in _in_need(swarm, how):
+        host, node = member["host"], member["node_id"]
+        name = host or f"{member['hostname']} ({node})"
+        replacement = _replacement(swarm["nodes"], node, taken) if how == "replace" else ""
+        impact = impact_of(workloads, [node], Event.DRAIN if how == "replace" else Event.RESTART)
+        refusal = impact.refusal(f"{how} {name}", prefix=SITE_PREFIX)
+        problem = _problem(swarm, member, infos.get(host), how, replacement)
+        if refusal and not problem:
+            problem = f"{refusal.cause}. {refusal.remedy}"
+        if problem:
+            answer.lines.append(f"{name} is not {_DONE[how]}: {problem}")
+            continue
+        taken.add(replacement)
+        answer.lines += impact.lines()
+        if member["reachable"] and not swarm["quorum"]["can_lose"]:
+            answer.lines.append(f"The swarm will have no quorum while {name} restarts")
+        command = play.variables.get(host, {}).get("health_reboot_command") or play.options["reboot_command"]
+        step = {
+            "name": name,
+            "node_id": node,
+            "host": host,
+            "replacement": replacement,
+            "reboot_command": command,
+            "answers": not Answer(state=member["state"]).is_silent,
+            "seconds": play.options["swarm_wait_timeout"] or 180,
+            "holds": how != "replace" and bool(impact.effects),
+            "shared_volumes": shared_volumes(workloads, node),
+        }
+        answer.steps.setdefault(swarm["host"], []).append(step)
+
+
+def _in_need(swarm: Info, how: str) -> list[Info]:
+    """The managers that a remedy is for: the unreachable ones, and for a restart also those that stay down."""
+    down = {finding["object"] for finding in swarm["findings"] if finding["id"] == "manager_stays_down"}
+    managers = [member for member in swarm["members"] if member["is_manager"]]
+    unreachable = [member for member in managers if not member["reachable"]]
+    return [*unreachable, *(member for member in managers if how == "restart" and member["host"] in down)]
+
+
+def _problem(swarm: Info, member: Info, info: Answer | None, how: str, replacement: str) -> str:
     """Why nothing may be done about a manager; empty when something may."""
+    doubt = sorted({finding["id"] for finding in swarm["findings"]}.intersection(DOUBTS))
     if doubt:
         return f"the state of its swarm is not certain: {', '.join(doubt)}"
     if member["state"] == "locked":
@@ -244,6 +289,10 @@ def _problem(member: Info, how: str, doubt: t.Sequence[str], replacement: str) -
         return "" if replacement else "there is no ready worker that could be promoted in its place"
     if not member["host"]:
         return "it is not a host of this play"
+    if start_obstacles(info):
+        return f"its engine would not start: {start_obstacles(info)}"
+    if member["reachable"] and swarm["quorum"]["managers"] > 2 and not swarm["quorum"]["can_lose"]:
+        return "the swarm would lose its quorum: run again when the other managers are reachable"
     if how == "restart" and Answer(state=member["state"]).is_silent:
         return "its host does not answer, so its engine cannot be restarted: set health_remedy to reboot or replace"
     return ""

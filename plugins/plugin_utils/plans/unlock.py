@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event, impact_of
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.plugin_utils.fleet import LEADERLESS, swarms_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Answers, Info, Plan, Play
 
@@ -17,7 +19,15 @@ def plan(play: Play) -> Plan:
     found = {host: info for host, info in sorted(play.infos.items()) if info.state in ("locked", *LEADERLESS)}
     locked = ", ".join(host for host, info in found.items() if info.state == "locked")
     lines = [f"These are locked, and get the key that fits them: {locked}"] if locked else []
+    if play.options["restart_if_stuck"]:
+        lines += [f"If its engine has to be restarted, {line}" for line in _restart_impact(found)]
     return Plan(lines=lines, steps={host: info.cluster_id for host, info in found.items()})
+
+
+def _restart_impact(infos: Answers) -> list[str]:
+    """What restarts would stop. A manager that has had no quorum since its unlock runs only standalone containers."""
+    workloads = Workloads(containers={host: info.get("containers") or () for host, info in infos.items()})
+    return impact_of(workloads, list(infos), Event.RESTART).lines()
 
 
 def wait(play: Play) -> Plan:
@@ -39,11 +49,24 @@ def report(play: Play) -> Plan:
     lines = [f"swarm {cluster}: {_swarm(members, check=play.check)}" for cluster, members in swarms.items()]
     led = {host for members in swarms.values() if _has_leader(members) for host in members}
     lines += [f"host {host}: {_host(play, host, last, host in led)}" for host, last in sorted(_last(play).items())]
+    lines += [f"host {host}: {note}" for host in sorted(play.infos) for note in _completion(play, host)]
     if not swarms:
         lines.append("FAILED: no swarm was found: no host of this play is a manager")
     # Hosts that were skipped are a reason as well, once there is a failure.
     failures = [line for line in lines if "FAILED: " in line or ": skipped, " in line]
     return Plan(lines=lines, failures=failures if any("FAILED: " in line for line in failures) else [])
+
+
+def _completion(play: Play, host: str) -> list[str]:
+    """What was done on a host after its unlock, or could not be done."""
+    result = play.said.get("completed", {}).get(host) or play.said.get("checked", {}).get(host, Answer())
+    notes, done = [], "would be" if play.check else "was"
+    if result.get("healed"):
+        notes.append(f"the swarm listed it as down, so its engine {done} restarted and unlocked again")
+    notes += [f"container {name} {done} started again" for name in result.get("containers", {}).get("started", ())]
+    if result.get("failed"):
+        notes.append(f"FAILED: {result.cause}")
+    return notes
 
 
 def _last(play: Play) -> dict[str, Answer]:

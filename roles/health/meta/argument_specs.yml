@@ -52,6 +52,7 @@ argument_specs:
           - What to do about managers that their swarm does not reach, one after the other, in swarms with a quorum.
             V(restart) restarts the engine, V(reboot) the host, and V(replace) promotes a ready worker, and demotes
             and removes the manager.
+          - V(restart) also heals a reachable manager that the swarm lists as down.
           - The run judges again afterwards, and fails by what is still wrong then.
         type: str
         choices: [none, restart, reboot, replace]

@@ -1,7 +1,7 @@
 ---
 - name: Ask every host what it sees
   quorate.swarm.swarm_info:
-    gather: [nodes, services, networks, disk, addresses]
+    gather: [nodes, services, networks, disk, addresses, start, workloads]
   register: __health_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- a host that cannot answer is judged with its swarm

@@ -12,7 +12,7 @@
 # All wait up to 30 seconds for the same nodes. One that had answered earlier would see another swarm than the last one.
 - name: Ask the hosts again whose managers did not agree
   quorate.swarm.swarm_info:
-    gather: [nodes, services, networks, disk, addresses]
+    gather: [nodes, services, networks, disk, addresses, start, workloads]
     await_nodes: "{{ __health_plan.awaited }}"
   register: __health_again
   ignore_unreachable: true

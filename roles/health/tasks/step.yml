@@ -11,6 +11,12 @@
     __health_lost.node_id not in __health_now.managers | selectattr('reachability', 'eq', 'reachable')
     | map(attribute='id')
   block:
+    - name: Keep its tasks with local data on it
+      quorate.swarm.swarm_hold:
+        node: "{{ __health_lost.node_id }}"
+        shared_volumes: "{{ __health_lost.shared_volumes }}"
+      when: __health_lost.holds
+
     - name: Restart its engine
       quorate.swarm.swarm_engine:
         state: restarted
@@ -18,11 +24,9 @@
       delegate_to: "{{ __health_lost.host or inventory_hostname }}"
       when: health_remedy == 'restart'
 
-    - name: Check that no other operation is at work on its host
+    - name: Check that its engine will start again, and record its standalone containers
       quorate.swarm.swarm_engine:
-        state: started
-      check_mode: true
-      changed_when: false
+        state: prepared
       delegate_to: "{{ __health_lost.host or inventory_hostname }}"
       when:
         - health_remedy == 'reboot'
@@ -57,6 +61,7 @@
       quorate.swarm.swarm_node:
         node: "{{ __health_lost.node_id }}"
         state: absent
+        shared_volumes: "{{ __health_lost.shared_volumes }}"
       when: health_remedy == 'replace'
 
     - name: Wait until it is reachable again
@@ -68,3 +73,17 @@
       retries: "{{ __health_lost.seconds // 5 }}"
       delay: 5
       when: health_remedy != 'replace'
+
+- name: "Get the node ready, and start its standalone containers: {{ __health_lost.name }}"
+  quorate.swarm.swarm_engine:
+    state: ready
+  delegate_to: "{{ __health_lost.host or inventory_hostname }}"
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- the hold must be released, and the next verdict reports what is left
+  when: health_remedy != 'replace'
+
+- name: "Wait for its tasks, and release them: {{ __health_lost.name }}"
+  quorate.swarm.swarm_hold:
+    node: "{{ __health_lost.node_id }}"
+    state: absent
+  when: __health_lost.holds

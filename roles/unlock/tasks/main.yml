@@ -1,7 +1,7 @@
 ---
 - name: Find out the state of every manager
   quorate.swarm.swarm_info:
-    gather: [nodes, identity]
+    gather: [nodes, identity, containers]
     settle_timeout: 0
   register: __unlock_info
   ignore_unreachable: true
@@ -51,9 +51,28 @@
     - unlock_restart_if_stuck | bool
     - __unlock_waited.stuck | default(false)
 
+- name: Check for managers that stay down, and for standalone containers that waited for the unlock
+  quorate.swarm.swarm_engine:
+    state: ready
+  check_mode: true
+  changed_when: false
+  register: __unlock_checked
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- likewise
+  when: __unlock_waited.state | default(__unlock_tried.state) | default('') == 'manager'
+
+- name: Get these nodes ready, and start these containers
+  quorate.swarm.swarm_engine:
+    state: ready
+  throttle: 1 # two managers never restart at once
+  register: __unlock_completed
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- likewise
+  when: __unlock_checked.healed | default(false) or __unlock_checked.containers.started | default([]) | length > 0
+
 - name: Report what became of each swarm and host
   quorate.swarm.swarm_plan:
     operation: unlock
     phase: report
-    seen: [__unlock_info, __unlock_tried, __unlock_waited, __unlock_restarted]
+    seen: [__unlock_info, __unlock_tried, __unlock_waited, __unlock_restarted, __unlock_checked, __unlock_completed]
   run_once: true

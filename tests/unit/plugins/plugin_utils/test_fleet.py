@@ -351,3 +351,17 @@ def test_a_host_that_says_nothing_is_known_by_its_addresses(entry: Any, addresse
     swarms = module.swarms_of(infos)
     assert ("m4" in swarms[0].infos) == known
     assert bool(module.strays(infos, swarms)) != known
+
+
+@pytest.mark.parametrize(
+    "answer, is_stopped",
+    [
+        ({"failed": True, "error": "missing_library", "msg": "Not supported URL scheme http+docker"}, False),
+        ({"state": "pending", "state_directory": {"cluster_id": "blue", "role": "manager"}}, False),
+        ({"state": "pending", "state_directory": {"cluster_id": "blue", "role": "worker"}}, True),
+        ({"state": "error", "state_directory": {"cluster_id": "blue", "role": "worker"}}, True),
+    ],
+)
+def test_the_fence_needs_proof_that_no_manager_runs(answer: dict[str, Any], is_stopped: bool) -> None:
+    plan = fence({**HERE, "m2": answer}, lost=["m3"])
+    assert ("m2" in plan["stopped"], not plan["reasons"]) == (is_stopped, is_stopped)

@@ -213,3 +213,16 @@ def test_a_manager_that_was_demoted_meanwhile_ends_the_wait(api: FakeApi, clock:
     with pytest.raises(NotAManager):
         wait_until_settled(Engine(), timeout=10)
     assert clock.pauses == []
+
+
+@pytest.mark.parametrize(
+    "error",
+    [
+        requests.exceptions.InvalidURL("Not supported URL scheme http+docker"),
+        requests.exceptions.SSLError("SSLError(1, 'certificate verify failed')"),
+    ],
+)
+def test_a_client_that_does_not_work_is_no_stopped_engine(api: FakeApi, error: Exception) -> None:
+    api.answers["/info"] = error
+    with pytest.raises(SwarmError, match="http.docker|certificate verify failed"):
+        survey(Engine())

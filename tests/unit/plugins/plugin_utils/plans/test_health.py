@@ -15,13 +15,16 @@ from typing import Any, Callable, Dict, Sequence
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, Task
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import Place
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import quorum_health
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.findings import _NO_ROOM
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import health
+from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_node, api_task
 from ansible_collections.quorate.swarm.tests.unit.hosts import defaults, play
 
 NOW = moment("2026-01-31T00:00:00Z")
@@ -784,7 +787,7 @@ def test_a_ready_worker_of_the_same_zone_takes_the_place_and_only_one() -> None:
 def test_check_mode_tells_what_would_be_done_and_does_nothing() -> None:
     given = played(healthy(), remedy="restart", said={"result": {"m1": {"swarms": []}}})
     lost: Any = judge(unreachable("m3", m3=away("m3", "daemon_down")))
-    answer = health.remedy(dataclasses.replace(given, said={"result": {"m1": lost}}, check=True))
+    answer = health.remedy(dataclasses.replace(given, said={**given.said, "result": {"m1": lost}}, check=True))
     assert (answer.steps, answer.intent) == ({}, "m3 would be restarted.")
 
 
@@ -802,3 +805,86 @@ def test_tells_how_far_a_restore_can_go_back() -> None:
     verdict = judge(healthy(), said=found(*archives))
     assert verdict["swarms"][0]["reaches_back_to"] == "2026-01-30T18:00:00Z"
     assert "any moment from 2026-01-30T18:00:00Z to 2026-01-30T23:00:00Z" in verdict["lines"][1]
+
+
+# -- engines and workloads -----------------------------------------------------------------------------------------
+
+LIVE_RESTORE = [{"kind": "configuration", "message": "live-restore is enabled", "remedy": "Remove live-restore"}]
+
+
+def remedy_for(infos: Infos, how: str, **options: Any) -> Plan:
+    return health.remedy(played(infos, remedy=how, said={"result": {"m1": judge(infos)}}, **options))
+
+
+def with_database(infos: Infos, *, constraints: Sequence[str] = (), labels: Any = None) -> Infos:
+    """Add a service with a local volume on m3."""
+    template = {
+        "ContainerSpec": {"Mounts": [{"Type": "volume", "Source": "dbdata", "Target": "/data"}]},
+        "Placement": {"Constraints": list(constraints)},
+    }
+    spec = {"Name": "db", "Labels": labels, "Mode": {"Replicated": {"Replicas": 1}}, "TaskTemplate": template}
+    places = [Place.from_api(api_node(name)) for name in HOSTS]
+    workloads = Workloads([{"ID": "id-db", "Spec": spec}], [Task.from_api(api_task("db", "m3"))], places)
+    infos["m1"]["workloads"] = {**workloads.as_facts(), "containers": [], "shared": []}
+    return infos
+
+
+def test_what_a_running_engine_reports_of_itself() -> None:
+    infos = healthy()
+    infos["m2"].update(start_problems=LIVE_RESTORE, stopped_containers=["proxy"])
+    assert named(judge(infos)) == [("engine_cannot_start", "error", "m2"), ("containers_left_stopped", "warning", "m2")]
+
+
+@pytest.mark.parametrize("how", ["restart", "reboot"])
+def test_a_restart_is_neither_offered_nor_done_for_an_engine_that_cannot_start(how: str) -> None:
+    infos = unreachable("m3", m3={**away("m3", "daemon_down"), "start_problems": LIVE_RESTORE})
+    assert not re.search("health_remedy|rejoin_manager", " ".join(judge(infos)["lines"]))
+    answer = remedy_for(infos, how)
+    assert not allowed(answer)
+    assert "live-restore is enabled" in answer.lines[0]
+
+
+def test_a_host_without_its_certificate_is_reported_with_the_reason() -> None:
+    problem = {"kind": "certificate", "message": "swarm-node.crt: it is missing", "remedy": "Restore a backup"}
+    (failure,) = judge({"m1": {"state": "daemon_down", "start_problems": [problem]}})["failures"]
+    assert "swarm-node.crt: it is missing" in failure
+
+
+def test_a_reachable_manager_that_stays_down_is_restarted_but_never_rebooted_or_replaced() -> None:
+    infos = everywhere(lambda nodes: nodes["m2"].update(state="down"))
+    verdict = judge(infos)
+    assert named(verdict) == [("manager_stays_down", "error", "m2")]
+    assert verdict["unsettled"] == ["m2 is reachable, but down"]
+    assert [remedy_for(infos, how).intent for how in REMEDIES] == ["m2 would be restarted.", "", ""]
+
+
+def test_a_manager_that_stays_down_is_not_restarted_while_the_quorum_needs_it() -> None:
+    infos = unreachable("m3", m3={"unreachable": True})
+    infos["m1"]["nodes"][1]["state"] = "down"
+    answer = remedy_for(infos, "restart")
+    assert not allowed(answer)
+    assert "m2 is not restarted: the swarm would lose its quorum" in answer.lines[-1]
+
+
+def test_a_service_with_local_data_is_reported_until_it_is_pinned_or_declared() -> None:
+    verdict = judge(with_database(healthy()))
+    assert named(verdict) == [("service_unpinned", "warning", "db")]
+    assert "docker service update --constraint-add node.hostname==m3 db" in verdict["lines"][1]
+    assert named(judge(with_database(healthy(), constraints=["node.hostname==m3"]))) == []
+    assert named(judge(with_database(healthy()), swarm_disposable_volumes=["dbdata"])) == []
+
+
+def test_a_hold_is_reported_and_does_not_count_as_pinning() -> None:
+    hold = '{"version":1,"node":"id-m3","since":"2026-01-30T00:00:00Z","constraints":["node.id==id-m3"]}'
+    verdict = judge(with_database(healthy(), constraints=["node.id==id-m3"], labels={"quorate.swarm.hold": hold}))
+    assert named(verdict) == [("service_unpinned", "warning", "db"), ("hold_left", "warning", "m3")]
+
+
+def test_a_restart_holds_local_data_and_a_replacement_is_refused_for_it() -> None:
+    infos = with_database(unreachable("m3", m3=away("m3", "quorum_lost")))
+    restart, replace = remedy_for(infos, "restart"), remedy_for(infos, "replace")
+    assert restart.steps["m1"][0]["holds"]
+    assert re.search("m3: db .*dbdata", restart.lines[0])
+    assert not allowed(replace)
+    assert re.search("db .*dbdata.* m3.*swarm_allow_empty_volumes", replace.lines[0])
+    assert remedy_for(infos, "replace", swarm_allow_empty_volumes=True).steps

@@ -141,3 +141,15 @@ def test_check_mode_tells_whether_there_would_be_a_quorum() -> None:
     assert told(answer)["m1"] == f"would be unlocked with key {KEY}"
     answer = unlock.report(seen(locked("m1", "m2", "m3"), check=True, tried={"m1": answers["m1"], "m3": failed()}))
     assert answer.failures[0] == "swarm blue: FAILED: no quorum: 1 of 3 managers known to be unlocked, 2 needed"
+
+
+def test_the_plan_names_the_containers_that_a_restart_would_stop() -> None:
+    answer = unlock.plan(play({"m1": info("m1", "locked", containers=["proxy"])}, restart_if_stuck=True))
+    assert "If its engine has to be restarted, m1: container proxy will stop" in answer.lines[-1]
+
+
+def test_a_container_that_does_not_start_after_the_unlock_fails_the_run() -> None:
+    completed = {"failed": True, "msg": "proxy: port is taken", "containers": {"started": ["tool"]}}
+    answer = unlock.report(seen(locked("m1"), tried={"m1": tried()}, completed={"m1": completed}))
+    assert "host m1: container tool was started again" in answer.lines
+    assert answer.failures == ["host m1: FAILED: proxy: port is taken"]

@@ -60,6 +60,10 @@ options:
     description: The address or interface for the traffic of overlay networks, when it is another one.
     type: str
     default: ""
+  availability:
+    description: The availability with which a new node starts, by default V(active). An existing node is not changed.
+    type: str
+    choices: [active, pause, drain]
   cluster_id:
     description:
       - ID of the swarm that is meant. A host that is in another one is refused for O(state=manager) and O(state=worker),
@@ -165,6 +169,7 @@ ARGUMENTS: dict[str, t.Any] = {
     "advertise_address": {"type": "str", "default": ""},
     "listen_address": {"type": "str", "default": ""},
     "data_path_address": {"type": "str", "default": ""},
+    "availability": {"type": "str", "choices": ["active", "pause", "drain"]},
     "cluster_id": {"type": "str"},
     "init": {"type": "bool", "default": False},
     "autolock": {"type": "bool", "default": False},

@@ -9,6 +9,7 @@ import contextlib
 import typing as t
 from pathlib import Path
 
+from ..engine.startable import CONFIGURATION, require_startable
 from ..engine.survey import Survey, survey
 from ..errors import (
     DaemonFailed,
@@ -22,6 +23,7 @@ from ..errors import (
     Unsettled,
 )
 from ..host import fence
+from ..host.daemon_config import read_config
 from ..module import Host
 from ..state import certificates, rejoin_record
 from ..state.layout import NODE_CERTIFICATE
@@ -60,6 +62,7 @@ def become(host: Host) -> Json:
     will_enter = wanted != "absent" and (rejoins or found.state == "inactive")
     network = rejoin.network_settings(host, record if will_enter else None)
     if rejoins and record:
+        _require_configuration(host, found)
         _require_way_back(host)
         if not host.check:
             record = rejoin.save(host, record, with_containers=found.state != "daemon_down")
@@ -76,6 +79,8 @@ def become(host: Host) -> Json:
         can_join=bool(params["join_token"] and params["remote_addresses"]),
         force=params["force"],
     )
+    if step == "leave" and found.state == "daemon_down":
+        _require_valid_configuration(host)
     if step != "none" and host.check:
         after = {**_NOWHERE, "state": wanted}
     elif step == "leave":
@@ -125,6 +130,25 @@ def _is_member(found: Survey) -> bool:
     """Whether this host is a manager that its swarm counts on. One that was demoted a moment ago is none."""
     node = found.this_node
     return found.state == "manager" and node is not None and node.role == "manager" and node.manager is not None
+
+
+def _require_configuration(host: Host, found: Survey) -> None:
+    """Refuse to let this host leave when its daemon configuration would keep it from joining again."""
+    attempted = "let this host leave its swarm and join it anew"
+    require_startable(host, kinds=[CONFIGURATION], attempted=attempted)
+    # A reload does not switch live-restore off when the setting was only removed from the file.
+    with contextlib.suppress(Unsettled):
+        if found.local and host.engine.info().get("LiveRestoreEnabled"):
+            cause = "its engine runs with live-restore, which is incompatible with swarm mode"
+            raise Refused(attempted, cause, 'Set "live-restore": false in daemon.json, and run systemctl reload docker')
+
+
+def _require_valid_configuration(host: Host) -> None:
+    """Refuse to put the state of a stopped engine aside when the engine would not start without it either."""
+    config = read_config(host.daemon)
+    rejection = config.rejection(host.run) if config else ""
+    if rejection:
+        raise Refused("take this host out of its swarm", rejection, "Correct the daemon configuration first")
 
 
 def _require_way_back(host: Host) -> None:
@@ -267,6 +291,8 @@ def enter(host: Host, network: NetworkSettings, *, creates: bool) -> Survey:
     """
     params, engine = host.params, host.engine
     addresses = network.as_request()
+    if params["availability"]:
+        addresses["Availability"] = params["availability"]
     if creates:
         engine.init(addresses, autolock=params["autolock"])
         return _wait_until_member(host)

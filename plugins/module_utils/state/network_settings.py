@@ -76,8 +76,11 @@ def settings_for_rejoin(
 
     if not listen_host:
         listen_host = host if old_host and old_listen_host == old_host and host in own_addresses else old_listen_host
-        if listen_host not in ("", "0.0.0.0", "::", *own_addresses):
+        if _is_foreign(listen_host, own_addresses):
             raise lost("listen_address", listen_host)
+    elif _is_foreign(listen_host, own_addresses):
+        cause = f"the listen address {listen_host} is not an address of the host"
+        raise Refused(attempted, cause, "Correct the host variable swarm_listen_address")
 
     data_path = given.data_path_address or previous.data_path_address
     if data_path and not given.data_path_address:
@@ -86,6 +89,15 @@ def settings_for_rejoin(
         elif not leads_here(data_path):
             raise lost("data_path_address", data_path)
     return NetworkSettings(_join(host, port), _join(listen_host, listen_port or old_listen_port), data_path)
+
+
+def _is_foreign(listen_host: str, own_addresses: t.Container[str]) -> bool:
+    """Whether this is an IP address on which the host cannot listen. The engine resolves the name of an interface."""
+    try:
+        address = ipaddress.ip_address(listen_host)
+    except ValueError:
+        return False
+    return not address.is_unspecified and str(address) not in own_addresses
 
 
 def _is_nat_address(address: str, own_addresses: t.Iterable[str]) -> bool:

@@ -6,14 +6,25 @@
 from __future__ import annotations
 
 import collections
+import dataclasses
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import quorum
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import host_of
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import Place, qualifies
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.membership import changed_spec, spec_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet
+from ansible_collections.quorate.swarm.plugins.plugin_utils.joining import (
+    inventory_network,
+    outcome,
+    plan_join,
+    require_configuration,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Answers, Json, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import SITE_PREFIX, shared_volumes, workloads_of
 
 
 def plan(play: Play) -> Plan:
@@ -21,7 +32,7 @@ def plan(play: Play) -> Plan:
 
     Facts: C(first), the C(host) and the C(address) of the manager that takes the others in, which creates the swarm
     where there is none; C(joining), for each role what roles/swarm/tasks/join.yml takes; C(wanted), what the node of
-    each host should be.
+    each host should be; C(network), the addresses with which the swarm is created; C(shared), the shared storage of nodes.
     """
     infos, meant = play.infos, play.members("swarm_managers_group")
     hosts = list(dict.fromkeys([*meant, *play.members("swarm_workers_group")]))
@@ -42,29 +53,92 @@ def plan(play: Play) -> Plan:
         raise Refused("bootstrap the swarm", "; ".join(problems), "Nothing was changed")
     first = through or managers[0]
     joining: dict[str, Json] = {"manager": {}, "worker": {}}
+    details = []
+    if not through:
+        require_configuration(f"create a swarm on {first}", infos[first])
     for host in sorted(hosts, key=lambda host: host not in managers):
         if host != first and infos[host].state == "inactive":
             role, address = ("manager", addresses[host][0]) if host in managers else ("worker", play.address_of(host))
-            joining[role][host] = {"rejoin": False, "replaces": [], "address": address}
+            join = plan_join(play, host, infos[first], [], rejoin=False, address=address, attempted=f"let {host} join")
+            joining[role][host] = join.step
+            details += join.lines
     for host in joining["manager"]:
         fleet.require_joinable(f"let {host} join", infos[first], infos[host])
     wanted = {host: _wanted(play, host, is_manager=host in managers) for host in hosts}
     steps = [] if through else [f"{first} creates a swarm at {addresses[first][0]}"]
     steps += [f"{host} joins as a {role}" for role in joining for host in joining[role]]
     steps += [_change_line(node) for node in _changes(infos[first], infos, wanted)]
-    door = {"host": first, "address": infos[first].raft_address or addresses[first][0]}
+    workloads = workloads_of(play, infos[first], infos.values())
+    steps += [*details, *_impact_lines(play, workloads, wanted)]
+    network = inventory_network(play, first, addresses[first][0])
+    door = {"host": first, "address": infos[first].raft_address or network.manager_address}
+    shared = {node_id: shared_volumes(workloads, node_id) for node_id, found in workloads.shared.items() if found}
     return Plan(
         lines=steps or ["All hosts are as the inventory wants them"],
         intent="A run without --check does this." if steps else "",
-        facts={"first": door, "joining": joining, "wanted": wanted},
+        facts={
+            "first": door,
+            "joining": joining,
+            "wanted": wanted,
+            "network": dataclasses.asdict(network),
+            "shared": shared,
+        },
     )
+
+
+def _impact_lines(play: Play, workloads: Workloads, wanted: t.Mapping[str, Json]) -> list[str]:
+    """What drains, promotions and new labels will do to tasks. Raises Refused if one would leave its data behind."""
+    if not workloads.services:
+        return []
+    before = {place.node.id: place for place in workloads.places}
+    after = dict(before)
+    for host, parts in wanted.items():
+        node_id = play.infos[host].node_id or host
+        place = before.get(node_id) or _new_place(host, play.infos[host], like=workloads.places[0])
+        after[node_id] = _changed_place(place, parts)
+    future = dataclasses.replace(workloads, places=list(after.values()))
+    lines = []
+    for node_id, place in before.items():
+        is_drained = after[node_id].node.availability == "drain" and place.node.availability != "drain"
+        templates = {service["ID"]: service["Spec"]["TaskTemplate"] for service in workloads.services}
+        evicted = {
+            service_id
+            for service_id, template in templates.items()
+            if is_drained or (qualifies(place, template) and not qualifies(after[node_id], template))
+        }
+        impact = impact_of(future, [node_id], Event.DRAIN, service_ids=evicted)
+        impact.require_data_stays("bootstrap the swarm", prefix=SITE_PREFIX)
+        lines += impact.lines()
+    return lines
+
+
+def _new_place(host: str, info: Answer, *, like: Place) -> Place:
+    """The node that a host will be once it has joined, assuming the platform and the plugins of an existing one."""
+    place = Place.from_api(
+        {"ID": host, "Description": {"Hostname": info.node.get("hostname")}, "Status": {"State": "ready"}}
+    )
+    platform = {name: value for name, value in like.facts.items() if name.startswith("node.platform.")}
+    return dataclasses.replace(like, node=place.node, facts={**place.facts, **platform})
+
+
+def _changed_place(place: Place, parts: Json) -> Place:
+    """A node as the scheduler will see it when it is what the inventory wants."""
+    spec = changed_spec(spec_of(place.node), **parts)
+    node = dataclasses.replace(place.node, role=spec["Role"], availability=spec["Availability"], labels=spec["Labels"])
+    facts = {name: value for name, value in place.facts.items() if not name.startswith("node.labels.")}
+    labels = {f"node.labels.{name}": value for name, value in node.labels.items()}
+    return dataclasses.replace(place, node=node, facts={**facts, **labels, "node.role": node.role})
 
 
 def finish(play: Play) -> Plan:
     """Promote nodes, and set their labels and availability, where they are not what they should be."""
     decided, now = play.result("plan"), play.said["now"]
     first = decided["first"]["host"]
-    return Plan(facts={"host": first, "nodes": _changes(now[first], now, decided["wanted"])})
+    changes = _changes(now[first], now, decided["wanted"])
+    for change in changes:
+        if change["id"] in decided.get("shared", ()):
+            change["shared_volumes"] = decided["shared"][change["id"]]
+    return Plan(facts={"host": first, "nodes": changes})
 
 
 def report(play: Play) -> Plan:
@@ -82,6 +156,9 @@ def report(play: Play) -> Plan:
         if label and any(node.labels.get(label) for node in end.nodes):
             reasons += quorum.zone_reasons(end.nodes, label)
         answer.lines = [fleet.quorum_line(end), *(f"{reason.message}. {reason.remedy}" for reason in reasons)]
+    lines, failures = outcome(play)
+    answer.lines += lines
+    answer.failures += failures
     return answer
 
 

@@ -10,10 +10,12 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet
+from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet, joining
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Answers, Info, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import SITE_PREFIX, workloads_of
 
 #: States of a host that takes part in no quorum, or cannot be asked.
 APART = ("inactive", "daemon_down", "worker", "unreachable", "failed")
@@ -38,7 +40,7 @@ def wake(play: Play) -> Plan:
         awaited = [
             infos[host].node_id
             for host in running
-            if infos[host].node_id in away and _can_reconnect(infos[host], swarm)
+            if infos[host].node_id in away and joining.can_reconnect(infos[host], swarm.view)
         ]
         if awaited:
             answer.lines.append(f"managers that come back by themselves get {WAY_BACK} s to do so")
@@ -94,13 +96,6 @@ def _is_worker(info: Answer) -> bool:
     return info.disk.get("role") == "worker" and info.state not in ("manager", "quorum_lost")
 
 
-def _can_reconnect(info: Answer, swarm: fleet.Swarm) -> bool:
-    """Whether a host can come back without joining again: not if it trusts another root CA than the swarm has."""
-    cluster = swarm.view["cluster"] or {}
-    trusted, current = info.disk.get("root_ca_sha256"), cluster.get("root_ca_sha256")
-    return not trusted or not current or trusted == current or bool(cluster.get("root_rotation_in_progress"))
-
-
 def _members_of_quorum(infos: Answers, swarm: fleet.Swarm) -> set[str]:
     """The managers that count for the quorum, by their node IDs, and those left out that know no more than these."""
     if not swarm.host:
@@ -117,13 +112,20 @@ def managers(play: Play) -> Plan:
     of another swarm, and a worker that is ready.
     """
     swarm = _swarm(play, play.everybody())
-    answer = _joining(play, "manager", swarm.through, swarm.view.nodes)
-    taken = {node for joining in answer.facts["joining"].values() for node in joining["replaces"]}
+    answer = _joining(play, "manager", swarm.through, swarm.view)
+    taken = {node for step in answer.facts["joining"].values() for node in step["replaces"]}
     gone = [node for node in swarm.view.nodes if fleet.is_left_out(node) and node.id not in taken]
     if answer.facts["kept_out"]:
         gone = []  # one that joins later gets the labels of its entry
+    workloads = workloads_of(play, swarm.view, play.everybody().values())
+    for node in list(gone):
+        impact = joining.impact_on_unparked(workloads, [node.id], Event.DRAIN)
+        refusal = impact.refusal(f"remove the entry of {node.name}", prefix=SITE_PREFIX)
+        answer.lines += [str(refusal)] if refusal else impact.lines()
+        if refusal:
+            gone.remove(node)
     answer.lines += [f"{node.name} is no longer a manager, and its entry is removed" for node in gone]
-    answer.facts.update(through=swarm.through, gone=fleet.named(gone))
+    answer.facts.update(gone=fleet.named(gone))
     return answer
 
 
@@ -135,7 +137,7 @@ def wait(play: Play) -> Plan:
     for host, info in play.latest("swarm_workers_group").items():
         if info.node_id not in away:
             continue
-        if _can_reconnect(info, swarm):
+        if joining.can_reconnect(info, swarm.view):
             workers.append(away[info.node_id])
         else:
             answer.lines.append(f"Will not wait for {host}: it trusts another root CA, and has to join again")
@@ -152,11 +154,14 @@ def workers(play: Play) -> Plan:
 
     Facts: C(leader), one that steps down first, and C(steps_down_on), the manager that lets it. A node that registers in the moment
     in which the swarm gets its quorum back is taken for down for good, until there is another leader
-    (docs/how_swarm_behaves.md, Loss of the quorum).
+    (docs/how_swarm_behaves.md, Loss of the quorum). C(expected) are the nodes that should be ready in the end.
     """
     through = play.result("managers")["through"]
-    back = (play.said["back"].get(through["host"]) or Answer()).nodes
-    answer = _joining(play, "worker", through, back or play.everybody()[through["host"]].nodes)
+    waited = play.said["back"].get(through["host"]) or Answer()
+    back = waited.nodes
+    view = waited if back else play.everybody()[through["host"]]
+    answer = _joining(play, "worker", through, view)
+    answer.facts["expected"] = [node.id for node in view.nodes if node.is_back or node.is_reachable]
     stuck = [node.name for node in back if node.state == "down" and node.is_reachable]
     leader = next((node.id for node in back if node.manager and node.manager.leader), "")
     managers = play.latest("swarm_managers_group").items()
@@ -168,9 +173,10 @@ def workers(play: Play) -> Plan:
     return answer
 
 
-def _joining(play: Play, role: str, through: Info, nodes: t.Sequence[Node]) -> Plan:
+def _joining(play: Play, role: str, through: Info, view: Answer) -> Plan:
     """What each host does that should have a role and joins, for roles/swarm/tasks/join.yml, and why others may not join."""
-    answer = Plan(facts={"joining": {}, "kept_out": {}})
+    answer = Plan(facts={"joining": {}, "holds": [], "kept_out": {}, "through": through})
+    nodes = view.nodes
     by_id = {node.id: node for node in nodes}
     for host, info in play.latest(f"swarm_{role}s_group").items():
         if host not in play.hosts:
@@ -179,24 +185,26 @@ def _joining(play: Play, role: str, through: Info, nodes: t.Sequence[Node]) -> P
             continue
         node, former = by_id.get(info.node_id), fleet.former_nodes(info, nodes)
         is_settled = node is not None and (node.manager is not None or node.state == "ready")
-        if is_settled and not (former and info.state == role):
+        is_unfinished = former or joining.unfinished_rejoin(info, through["cluster_id"])
+        if is_settled and not (is_unfinished and info.state == role):
             continue
         try:
             if role == "manager" and not is_settled:
                 fleet.require_joinable("let it join", play.everybody()[through["host"]], info)
+            rejoin = not is_settled and info.state != "inactive"
+            address = play.address_of(host)
+            join = joining.plan_join(play, host, view, former, rejoin=rejoin, address=address, attempted="let it join")
         except Refused as error:
             answer.facts["kept_out"][host] = str(error).rstrip(".")
             answer.lines.append(f"{host}: {error}")
             continue
-        answer.facts["joining"][host] = {
-            "rejoin": not is_settled and info.state != "inactive",
-            "replaces": [node.id for node in former],
-            "address": play.address_of(host),
-        }
+        answer.facts["joining"][host] = join.step
+        answer.facts["holds"] += join.holds
         found = "it does not find the managers" if info.cluster_id and info.state != "daemon_down" else info.why
         answer.lines.append(
             f"{host} gets the labels and the availability that it had" if is_settled else f"{host}: {found}, and joins"
         )
+        answer.lines += join.lines
     return answer
 
 
@@ -230,6 +238,9 @@ def report(play: Play, *, before: Info | None = None, lost: t.Iterable[str] = ()
             )
         elif reason:
             missing.append(f"{host}: {reason}")
+    lines, failures = joining.outcome(play)
+    answer.lines += lines
+    answer.failures += [*failures, *_missing_workers(play)]
     if missing:
         answer.failures.append(
             f"The swarm works, but not all of its managers are back: {'; '.join(missing)}. Repair these hosts, or set "
@@ -237,6 +248,14 @@ def report(play: Play, *, before: Info | None = None, lost: t.Iterable[str] = ()
             f"come back out of the group {play.options['swarm_managers_group']}."
         )
     return answer
+
+
+def _missing_workers(play: Play) -> list[str]:
+    """A failure for each worker that had to join again and has not."""
+    decided = play.result("workers")
+    causes = {host: play.said["joined"].get(host, Answer()).cause for host in decided.get("joining", ())}
+    causes.update(decided.get("kept_out", {}))
+    return [f"The swarm works, but the worker {host} is not back: {cause}." for host, cause in causes.items() if cause]
 
 
 def _missing(play: Play, host: str, info: Answer, nodes: t.Sequence[Node]) -> str:

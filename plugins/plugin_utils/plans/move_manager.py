@@ -17,7 +17,7 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, host_of
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.host.addresses import ENGINE_INTERFACES
-from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet
+from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet, joining
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Answers, Info, Plan, Play
 
 #: Seconds that workers get to find a manager that has its old address again, and hosts to find a quorum.
@@ -44,6 +44,7 @@ def plan(play: Play) -> Plan:
             answer.lines.append(f"{host} is known by an address of its own, so there is nothing to do")
             continue
         answer.facts["moves"].append(host)
+        answer.lines += _own_join(play, host, step).lines
         intents.append(
             f"{host} was moved by a run that was interrupted. Its leftovers are removed."
             if step.is_there
@@ -62,30 +63,49 @@ def _is_stray(infos: Answers, host: str) -> bool:
     me = infos[host]
     if me.state == "inactive" and any(fleet.former_nodes(me, info.nodes, has_moved=True) for info in infos.values()):
         return True  # it has left, and not joined again
-    return bool(lent_address(me)) or _is_elsewhere(me)
+    return bool(lent_address(me) or me.disk.get("rejoin")) or _is_elsewhere(me)
+
+
+def _own_join(play: Play, host: str, step: Step) -> joining.Join:
+    """How the manager that moves joins again. Without a quorum its workloads are unknown until the phase C(move)."""
+    view = play.latest("swarm_managers_group")[step.through or host]
+    former = [node for node in view.nodes if node.id == view.node_id] if step.second else step.former
+    return joining.plan_join(
+        play, host, view, former, rejoin=not step.is_there, address=step.own, attempted=f"move {host}"
+    )
 
 
 def prepare(play: Play) -> Plan:
     """Bring about that another manager is there: by the quorum, or by a second manager that joins.
 
     The facts are C(lend) (hosts that are lent the address by which their swarm knows them), C(interface) and C(prefix)
-    (where), C(joining) and C(through) (as roles/swarm/tasks/join.yml takes them), C(old) (the address to get rid of),
+    (where), C(holds), C(joining) and C(through) (as roles/swarm/tasks/join.yml takes them), C(old) (the address to get rid of),
     C(awaited) (workers that have to know the second manager, by their node IDs) and C(seconds) (to wait for all that).
     """
     infos, (host,) = play.latest("swarm_managers_group"), play.options["hosts"]
     step = next_step(play, host)
     through = {"host": host, "cluster_id": step.cluster_id, "address": step.address}
     answer = Plan(facts={"lend": step.lend, "joining": {}, "through": through, "old": step.old, "awaited": []})
-    answer.facts.update(place_of(play.options), seconds=_PATIENCE if step.lend or step.second else 30)
+    answer.facts.update(place_of(play.options), holds=[], seconds=_PATIENCE if step.lend or step.second else 30)
     if step.lend:
         names = ", ".join(step.lend)
         answer.lines.append(f"{names}: lent the address by which the swarm knows it, until it has moved")
     if step.second:
         second = infos[step.second]
-        replaces = [node.id for node in fleet.former_nodes(second, infos[host].nodes)]
-        join = {"rejoin": second.state != "inactive", "replaces": replaces, "address": play.address_of(step.second)}
-        answer.facts["joining"] = {step.second: join}
-        answer.facts["awaited"] = [node.id for node in infos[host].nodes if node.role == "worker"]
+        join = joining.plan_join(
+            play,
+            step.second,
+            infos[host],
+            fleet.former_nodes(second, infos[host].nodes),
+            rejoin=second.state != "inactive",
+            address=play.address_of(step.second),
+            attempted=f"let {step.second} join",
+        )
+        answer.lines += join.lines
+        answer.facts.update(joining={step.second: join.step}, holds=join.holds)
+        hopeless = {info.node_id for info in play.everybody().values() if not joining.can_reconnect(info, infos[host])}
+        workers = [node.id for node in infos[host].nodes if node.role == "worker"]
+        answer.facts["awaited"] = [node_id for node_id in workers if node_id not in hopeless]
         answer.lines.append(f"{step.second} joins as the second manager, because {host} cannot leave as the only one")
     return answer
 
@@ -102,8 +122,8 @@ def place_of(options: Info) -> dict[str, t.Any]:
 def move(play: Play) -> Plan:
     """Let it leave, under the eyes of another manager, and join at its own address.
 
-    The facts are C(demote) (its node, or empty), C(joining) and C(through) (as above), and C(give_back) (the hosts that
-    have a lent address and need it no more).
+    The facts are C(demote) (its node, or empty), C(holds), C(joining) and C(through) (as above), C(expected) (the nodes that
+    should be ready again afterwards) and C(give_back) (the hosts that have a lent address and need it no more).
     """
     (host,) = play.options["hosts"]
     step = next_step(play, host)
@@ -113,9 +133,12 @@ def move(play: Play) -> Plan:
     through = {"host": step.through or host, "cluster_id": step.cluster_id, "address": step.address}
     answer = Plan(facts={"through": through, "demote": "", "joining": {}})
     answer.facts["give_back"] = {host: step.old} if step.old else {}
-    if step.through or step.former:
-        replaces = [node.id for node in step.former]
-        answer.facts["joining"] = {host: {"rejoin": not step.is_there, "replaces": replaces, "address": step.own}}
+    view = play.latest("swarm_managers_group")[step.through or host]
+    answer.facts.update(holds=[], expected=[node.id for node in view.nodes if node.is_back])
+    if step.through or step.former or step.is_unfinished:
+        join = _own_join(play, host, step)
+        answer.lines += join.lines
+        answer.facts.update(joining={host: join.step}, holds=join.holds)
         answer.facts["demote"] = next((node.id for node in step.former if node.manager), "")
     if step.through:
         answer.lines.append(f"{host} leaves, and joins {step.through} at {step.own}")
@@ -137,7 +160,9 @@ def verify(play: Play) -> Plan:
             f"{host} was moved, but not all is as it should be: {found}. Run again; let a worker that looks for a "
         )
         return Plan(failures=[f"{failure}manager at the old address leave and join again."])
-    return Plan(lines=[f"{host} is a manager at {known}" + (f", and {old} is nowhere in use" if old else "")])
+    lines, failures = joining.outcome(play)
+    moved = f"{host} is a manager at {known}" + (f", and {old} is nowhere in use" if old else "")
+    return Plan(lines=[moved, *lines], failures=failures)
 
 
 # -- the decision --------------------------------------------------------------------------------------------------
@@ -157,10 +182,11 @@ class Step:
     second: str = ""  #: the host that joins before, where there is no other
     address: str = ""  #: where that manager, or for the second one this one, is found by those who join
     lend: t.Sequence[str] = ()  #: hosts that are lent the address by which their swarm knows them, before all that
+    is_unfinished: bool = False  #: whether it has joined, and its tasks and containers still wait for the last steps
 
     @property
     def is_needed(self) -> bool:
-        return not self.is_there or bool(self.old or self.former)
+        return not self.is_there or self.is_unfinished or bool(self.old or self.former)
 
 
 def next_step(play: Play, target: str) -> Step:
@@ -177,7 +203,8 @@ def next_step(play: Play, target: str) -> Step:
     if _is_settled(me):
         taken = {info.node_id for info in infos.values()}
         left = [node for node in fleet.former_nodes(me, me.nodes, has_moved=True) if node.id not in taken]
-        return Step(me.cluster_id, lent_address(me), former=left, is_there=True)
+        is_unfinished = bool(joining.unfinished_rejoin(me, me.cluster_id))
+        return Step(me.cluster_id, lent_address(me), former=left, is_there=True, is_unfinished=is_unfinished)
     cluster = "" if me.state == "inactive" else me.cluster_id
     working = [
         host
@@ -270,15 +297,18 @@ def own_address(info: Answer, *, wanted: str, near: str) -> str:
         if known["kind"] == "permanent" and known["interface"] not in ENGINE_INTERFACES and ":" not in known["address"]
     }
     if wanted:
-        return wanted if wanted in fixed else ""
-    beside = [address for address, network in fixed.items() if near and ipaddress.ip_address(near) in network]
+        return wanted if host_of(wanted) in fixed else ""
+    beside = [address for address, network in fixed.items() if near and ipaddress.ip_address(host_of(near)) in network]
     return next((found[0] for found in ([*fixed], beside) if len(found) == 1), "")
 
 
 def _reached_at(info: Answer, *, wanted: str, near: str) -> str:
     """Address and port at which a manager lets others join: one that stays, with the port of its raft address."""
     port = info.disk["address"].rpartition(":")[2]
-    return f"{own_address(info, wanted=wanted, near=near) or known_address(info)}:{port}"
+    listens_on = host_of((info.disk.get("network") or {}).get("listen_address") or "0.0.0.0")
+    if listens_on not in ("0.0.0.0", "::"):
+        return str(info.disk["address"])
+    return f"{host_of(own_address(info, wanted=wanted, near=near)) or known_address(info)}:{port}"
 
 
 def address_traces(infos: Answers, address: str) -> list[str]:

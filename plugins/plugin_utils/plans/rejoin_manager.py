@@ -7,14 +7,14 @@ from __future__ import annotations
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, host_of
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet
+from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet, joining
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Plan, Play
 
 
 def plan(play: Play) -> Plan:
     """Decide how the host becomes a manager with fresh state, and which manager takes it in.
 
-    Facts: C(demote), its nodes that are in the quorum; C(joining) and C(through), see roles/swarm/tasks/join.yml;
+    Facts: C(demote), its nodes that are in the quorum; C(joining) and C(through), see roles/swarm/tasks/join.yml; C(holds), see hold.yml;
     C(reach), the C(host) and the C(port) at which it has to find that manager; C(intent), for the phase C(confirm).
     """
     target, infos = play.options["host"], play.infos
@@ -38,13 +38,15 @@ def plan(play: Play) -> Plan:
     fleet.require_quorum_without(f"rejoin {target}", nodes, demote)
     if not stays:
         fleet.require_joinable(f"rejoin {target}", swarm.view, me)
-    places = [place for node in going for place in sorted(node.places & (me.words | me.own_addresses))]
-    address = play.address_of(target) or (places[0] if places else "")
-    join = {"rejoin": not stays, "replaces": [node.id for node in going], "address": address}
+    address = _address(play, swarm, going)
+    join = joining.plan_join(
+        play, target, swarm.view, going, rejoin=not stays, address=address, attempted=f"rejoin {target}"
+    )
     door = swarm.view.raft_address
     answer = Plan(
-        facts={"demote": fleet.named(demote), "joining": {target: join}, "through": swarm.through, "intent": ""}
+        facts={"demote": fleet.named(demote), "joining": {target: join.step}, "through": swarm.through, "intent": ""}
     )
+    answer.facts["holds"] = join.holds
     answer.facts["reach"] = {"host": host_of(door), "port": int(door.rpartition(":")[2])}
     names = ", ".join(node.name for node in going)
     if not stays:
@@ -58,19 +60,35 @@ def plan(play: Play) -> Plan:
     elif former:
         answer.lines = [f"{target}: it is a reachable manager, and its former nodes are still listed: {names}"]
         answer.facts["intent"] = f"{target} would get their labels and availability if it has none, and replace them."
+    elif joining.unfinished_rejoin(me, swarm.cluster_id):
+        answer.lines = [f"{target}: it is a reachable manager, but its rejoin was interrupted"]
+        answer.facts["intent"] = f"The held tasks of {target} would be released, and its containers reconnected."
     else:
         again = "Set rejoin_manager_even_if_healthy to rejoin it all the same"
         answer.lines = [f"{target}: it is a reachable manager. {again}"]
         answer.facts["joining"] = {}
+    answer.lines += join.lines
     return answer
 
 
+def _address(play: Play, swarm: fleet.Swarm, going: list[Node]) -> str:
+    """The address to advertise: that of the inventory; none if the host remembers one; else one that its nodes had."""
+    target = play.options["host"]
+    me = play.infos[target]
+    if play.address_of(target) or joining.previous_network(me, swarm.cluster_id).advertise_address:
+        return play.address_of(target)
+    known = [host_of(node.manager.address) for node in going if node.manager] + [node.address for node in going]
+    return next((address for address in known if address in me.words | me.own_addresses), "")
+
+
 def finish(play: Play) -> Plan:
-    """Make the host a manager again where it was demoted and has not left."""
+    """Make the host a manager again where it was demoted and has not left. C(release) is its node then, if that is held."""
     through = play.result("plan")["through"]["host"]
     here, there = play.said["now"][play.options["host"]], play.said["now"][through]
     back = [node for node in there.nodes if (node.id, node.role, node.state) == (here.node_id, "worker", "ready")]
-    return Plan(facts={"host": through, "nodes": [{**node, "role": "manager"} for node in fleet.named(back)]})
+    is_held = any(node["id"] == here.node_id for node in play.result("plan").get("holds", ()))
+    nodes = [{**node, "role": "manager"} for node in fleet.named(back)]
+    return Plan(facts={"host": through, "nodes": nodes, "release": here.node_id if is_held else ""})
 
 
 def report(play: Play) -> Plan:
@@ -81,7 +99,8 @@ def report(play: Play) -> Plan:
     is_back = any(node.id == node_id and node.is_reachable for node in end.nodes)
     cause = play.result("demoted").cause or joined.cause
     if is_back and not cause:
-        return Plan(lines=[f"{target} is a reachable manager", fleet.quorum_line(end)])
+        lines, failures = joining.outcome(play)
+        return Plan(lines=[f"{target} is a reachable manager", *lines, fleet.quorum_line(end)], failures=failures)
     outcome = "It is out of the quorum. When the cause is repaired, run again: it goes on from there."
     outcome = "It is a manager again, as before." if is_back else outcome
     return Plan(failures=[f"Could not rejoin {target}: {cause or 'the other managers do not reach it'}. {outcome}"])

@@ -5,10 +5,12 @@
 
 from __future__ import annotations
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Plan, Play, part
+from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import SITE_PREFIX, shared_volumes, workloads_of
 
 
 def plan(play: Play) -> Plan:
@@ -16,7 +18,8 @@ def plan(play: Play) -> Plan:
 
     Facts: C(through), that manager; C(host), empty where nobody reaches it; C(cluster_id), empty when there is nothing
     to do; the node with C(id), C(name), C(role) and C(availability), in C(nodes) when it is listed, in C(drain) and
-    C(demote) when that has to be done; and C(intent), for the phase C(confirm).
+    C(demote) when that has to be done; C(shared_volumes), for the drain; C(engine_is_down), of that host; and
+    C(intent), for the phase C(confirm).
     """
     wanted, infos = play.options["node"], play.infos
     cluster, node = _find(play)
@@ -40,14 +43,23 @@ def plan(play: Play) -> Plan:
     if drain and not host and not play.options["force"]:
         cause = "it is ready, and no host that can be reached is this node, so it would go on running its containers"
         raise _refused(name, cause, "Put its host into the inventory, stop it, or set remove_node_force")
+    workloads = workloads_of(play, infos[through], infos.values())
+    impact = impact_of(workloads, [node_id], Event.DRAIN)
+    impact.require_data_stays(f"remove {name}", prefix=SITE_PREFIX)
+    lines = [f"{name}: {through} removes it from swarm {cluster}", *impact.lines()]
+    if workloads.containers.get(node_id):
+        names = ", ".join(workloads.containers[node_id])
+        lines.append(f"{host}: standalone containers ({names}) will stay on the host and lose their overlay networks")
     told = f"its host {host} ({infos[host].why}) told to leave" if host else "its host not told, as nobody reaches it"
     steps = ", ".join(["drained"] * bool(drain) + ["demoted"] * bool(demote) + [told])
     intent = f"{name} would be removed from swarm {cluster} by {through}: {steps}, and its entry removed."
     return Plan(
-        lines=[f"{name}: {through} removes it from swarm {cluster}"],
+        lines=lines,
         facts={
             **{"through": through, "host": host, "cluster_id": cluster, "intent": intent},
             **{"nodes": nodes, "drain": drain, "demote": demote},
+            "shared_volumes": shared_volumes(workloads, node_id),
+            "engine_is_down": bool(host) and infos[host].state == "daemon_down",
         },
     )
 

@@ -1,7 +1,7 @@
 ---
 - name: Find out the state of every host
   quorate.swarm.swarm_info:
-    gather: [nodes, identity, addresses]
+    gather: [nodes, identity, addresses, workloads, volumes, start]
   register: __bootstrap_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- what a host cannot tell is a reason in the plan
@@ -22,6 +22,8 @@
         init: true
         autolock: "{{ bootstrap_autolock }}"
         advertise_address: "{{ __bootstrap_plan.first.address }}"
+        listen_address: "{{ __bootstrap_plan.network.listen_address }}"
+        data_path_address: "{{ __bootstrap_plan.network.data_path_address }}"
       register: __bootstrap_created
       delegate_to: "{{ __bootstrap_plan.first.host }}"
       run_once: true

@@ -8,5 +8,6 @@
   quorate.swarm.swarm_plan:
     operation: bring_nodes_back
     phase: report
-    seen: [__swarm_info, __swarm_later, __swarm_managers, __swarm_joined, __swarm_after]
+    seen: [__swarm_info, __swarm_later, __swarm_managers, __swarm_workers, __swarm_joined, __swarm_replaced,
+           __swarm_released, __swarm_after]
   run_once: true

@@ -1,7 +1,7 @@
 ---
 - name: Look at every host
   quorate.swarm.swarm_info:
-    gather: [nodes, identity, addresses]
+    gather: [nodes, identity, addresses, workloads, volumes, start]
   register: __move_manager_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- whether that is an obstacle, the plan says

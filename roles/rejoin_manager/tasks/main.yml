@@ -1,7 +1,7 @@
 ---
 - name: Find out the state of every manager
   quorate.swarm.swarm_info:
-    gather: [nodes, identity, addresses]
+    gather: [nodes, identity, addresses, workloads, volumes, start]
   register: __rejoin_manager_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- what a host cannot tell is a reason in the plan
@@ -36,6 +36,14 @@
         seen: [__rejoin_manager_plan]
       run_once: true
 
+    - name: Hold its tasks
+      ansible.builtin.include_role:
+        name: quorate.swarm.swarm
+        tasks_from: hold.yml
+      vars:
+        swarm_holding: "{{ __rejoin_manager_plan }}"
+      when: __rejoin_manager_plan.holds | length > 0
+
     - name: Take it out of the quorum
       quorate.swarm.swarm_node:
         node: "{{ item.id }}"
@@ -69,3 +77,11 @@
         swarm_hosts: ["{{ rejoin_manager_host }}", "{{ __rejoin_manager_plan.through.host }}"]
         swarm_seen: [__rejoin_manager_plan, __rejoin_manager_demoted]
       when: not ansible_check_mode
+  always:
+    - name: Release its tasks if it has not left
+      quorate.swarm.swarm_hold:
+        node: "{{ __swarm_finish.release }}"
+        state: absent
+      delegate_to: "{{ __rejoin_manager_plan.through.host }}"
+      run_once: true
+      when: __swarm_finish.release | default('') | length > 0

@@ -1,7 +1,7 @@
 ---
 - name: Find out the state of every host
   quorate.swarm.swarm_info:
-    gather: [nodes, identity]
+    gather: [nodes, identity, workloads]
   register: __remove_node_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- a host that is gone is removed by the others
@@ -21,6 +21,7 @@
         node: "{{ item.id }}"
         availability: drain
         allow_stranded: "{{ remove_node_allow_stranded }}"
+        shared_volumes: "{{ __remove_node_plan.shared_volumes }}"
       loop: "{{ __remove_node_plan.drain }}"
       loop_control: &label
         label: "{{ item.name }}"
@@ -28,6 +29,17 @@
       run_once: true
       check_mode: true
       changed_when: false
+
+    - name: Check that its host can leave
+      quorate.swarm.swarm_member: &leave
+        state: absent
+        cluster_id: "{{ __remove_node_plan.cluster_id }}"
+        force: true
+      delegate_to: "{{ __remove_node_plan.host or __remove_node_plan.through }}"
+      run_once: true
+      check_mode: true
+      changed_when: false
+      when: __remove_node_plan.engine_is_down
 
     - name: Check that it was confirmed
       quorate.swarm.swarm_plan:
@@ -56,10 +68,7 @@
       ignore_errors: true # noqa ignore-errors -- it gets back what it had then
 
     - name: Let its host leave
-      quorate.swarm.swarm_member:
-        state: absent
-        cluster_id: "{{ __remove_node_plan.cluster_id }}"
-        force: true
+      quorate.swarm.swarm_member: *leave
       register: __remove_node_left
       ignore_unreachable: true
       ignore_errors: true # noqa ignore-errors -- likewise

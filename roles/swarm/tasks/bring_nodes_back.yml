@@ -5,7 +5,7 @@
   ansible.builtin.include_tasks: wake.yml
   vars:
     swarm_operation: bring_nodes_back
-    swarm_gather: [nodes, identity]
+    swarm_gather: [nodes, identity, addresses, workloads, volumes]
 
 - name: Decide which managers join
   quorate.swarm.swarm_plan:
@@ -14,6 +14,12 @@
     seen: [__swarm_info, __swarm_later]
   register: __swarm_managers
   run_once: true
+
+- name: Hold their tasks
+  ansible.builtin.include_tasks: hold.yml
+  vars:
+    swarm_holding: "{{ __swarm_managers }}"
+  when: __swarm_managers.holds | length > 0
 
 - name: Let the managers join
   ansible.builtin.include_tasks: join.yml
@@ -33,9 +39,10 @@
 
 - name: Wait for nodes to reconnect
   quorate.swarm.swarm_info:
-    gather: [nodes]
+    gather: [nodes, workloads]
     settle_timeout: "{{ __swarm_wait.patience }}"
     await_nodes: "{{ __swarm_wait.awaited }}"
+    await_settled: false
   register: __swarm_back
   when:
     - inventory_hostname == __swarm_managers.through.host
@@ -55,6 +62,12 @@
     step_down: true
   ignore_errors: true # noqa ignore-errors -- the report shows the nodes
   when: inventory_hostname == __swarm_workers.steps_down_on
+
+- name: Hold the tasks of the workers
+  ansible.builtin.include_tasks: hold.yml
+  vars:
+    swarm_holding: "{{ __swarm_workers }}"
+  when: __swarm_workers.holds | length > 0
 
 - name: Let the workers join
   ansible.builtin.include_tasks: join.yml
@@ -78,6 +91,15 @@
 - name: Look at the swarm as it is now
   quorate.swarm.swarm_info:
     gather: [nodes, services, networks, secrets, configs]
-    await_nodes: []
+    await_nodes: "{{ __swarm_workers.expected }}"
+    await_settled: false
   register: __swarm_after
   when: inventory_hostname == __swarm_managers.through.host
+
+- name: Start the standalone containers that waited for the swarm
+  quorate.swarm.swarm_engine:
+    state: ready
+  ignore_unreachable: true
+  when:
+    - inventory_hostname in __swarm_wake.start
+    - not ansible_check_mode

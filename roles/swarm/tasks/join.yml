@@ -1,6 +1,6 @@
 ---
 # Lets the hosts for which it is included join a swarm as swarm_role, managers one at a time. A plan says
-#   swarm_joining  for each of them: rejoin, replaces (the nodes that it was) and address
+#   swarm_joining  for each of them: rejoin, replaces (the nodes that it was), address, and perhaps availability
 #   swarm_through  the manager that takes them in: host, cluster_id and address
 # One that cannot join does not keep the others from it: __swarm_joined has what became of each, for a report.
 - name: "Read the token of a {{ swarm_role }}"
@@ -25,6 +25,8 @@
     listen_address: "{{ swarm_listen_address | default('', true) }}"
     data_path_address: "{{ swarm_data_path_address | default('', true) }}"
     rejoin: "{{ swarm_joining[inventory_hostname].rejoin }}"
+    availability: "{{ swarm_joining[inventory_hostname].availability | default(omit) }}"
+    finish_rejoin: false
   register: __swarm_joined
   throttle: "{{ 1 if swarm_role == 'manager' else 0 }}"
   ignore_unreachable: true
@@ -34,5 +36,25 @@
   quorate.swarm.swarm_node:
     node: "{{ __swarm_joined.node_id }}"
     replaces: "{{ swarm_joining[inventory_hostname].replaces }}"
+  register: __swarm_replaced
   delegate_to: "{{ swarm_through.host }}"
   when: __swarm_joined.node_id | default('', true) | length > 0
+
+- name: Finish the rejoin
+  when:
+    - __swarm_joined.rejoin_unfinished | default(false) or swarm_joining[inventory_hostname].replaces | length > 0
+    - __swarm_joined.node_id | default('', true) | length > 0
+  block:
+    - name: Wait for the held tasks, and release them
+      quorate.swarm.swarm_hold:
+        node: "{{ __swarm_joined.node_id }}"
+        state: absent
+      register: __swarm_released
+      delegate_to: "{{ swarm_through.host }}"
+      ignore_errors: true # noqa ignore-errors -- the report says it
+
+    - name: Reconnect the standalone containers
+      quorate.swarm.swarm_member:
+        state: "{{ swarm_role }}"
+        cluster_id: "{{ swarm_through.cluster_id }}"
+      when: __swarm_joined.rejoin_unfinished

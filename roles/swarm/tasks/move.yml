@@ -3,7 +3,7 @@
 # is the only one, a second manager joins before. The host is lent the old address as long as the quorum needs it.
 - name: Look at every host
   quorate.swarm.swarm_info: &look
-    gather: [nodes, identity, addresses]
+    gather: [nodes, identity, addresses, workloads, volumes, start]
   register: __swarm_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- whether that is an obstacle, the plan says
@@ -33,6 +33,12 @@
       {{ __swarm_prepare.old }} through {{ __swarm_prepare.through.address }}, and run again.
   when: inventory_hostname in __swarm_prepare.joining
 
+- name: Hold the tasks of the second manager
+  ansible.builtin.include_tasks: hold.yml
+  vars:
+    swarm_holding: "{{ __swarm_prepare }}"
+  when: __swarm_prepare.holds | length > 0
+
 - name: Let the second manager join
   ansible.builtin.include_tasks: join.yml
   vars:
@@ -46,6 +52,7 @@
     <<: *look
     settle_timeout: "{{ __swarm_prepare.seconds }}"
     await_nodes: "{{ __swarm_prepare.awaited }}"
+    await_settled: false
   register: __swarm_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- likewise
@@ -57,6 +64,12 @@
     seen: [__swarm_info, __swarm_joined]
   register: __swarm_move
   run_once: true
+
+- name: Hold its tasks
+  ansible.builtin.include_tasks: hold.yml
+  vars:
+    swarm_holding: "{{ __swarm_move }}"
+  when: __swarm_move.holds | length > 0
 
 - name: Take it out of the quorum
   quorate.swarm.swarm_node:
@@ -82,8 +95,9 @@
 
 - name: Look who knows the old address
   quorate.swarm.swarm_info:
-    <<: *look
-    await_nodes: []
+    gather: [nodes, identity, addresses]
+    await_nodes: "{{ __swarm_move.expected }}"
+    await_settled: false
   register: __swarm_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- likewise
@@ -92,5 +106,5 @@
   quorate.swarm.swarm_plan:
     operation: move_manager
     phase: verify
-    seen: [__swarm_info, __swarm_prepare, __swarm_joined]
+    seen: [__swarm_info, __swarm_prepare, __swarm_joined, __swarm_replaced, __swarm_released]
   run_once: true

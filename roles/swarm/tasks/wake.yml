@@ -37,6 +37,7 @@
     gather: "{{ swarm_gather }}"
     settle_timeout: "{{ __swarm_wake.seconds }}"
     await_nodes: "{{ __swarm_wake.awaited or omit }}"
+    await_settled: false
   register: __swarm_later
   until: __swarm_later.state | default('') not in __swarm_wake.passing
   retries: 5

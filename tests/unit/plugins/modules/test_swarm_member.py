@@ -13,6 +13,7 @@ import requests.exceptions
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorate.swarm.plugins.module_utils import module
+from ansible_collections.quorate.swarm.plugins.module_utils.engine import startable
 from ansible_collections.quorate.swarm.plugins.module_utils.host import daemon
 from ansible_collections.quorate.swarm.plugins.module_utils.host.addresses import HostAddress
 from ansible_collections.quorate.swarm.plugins.module_utils.operations import member
@@ -67,6 +68,12 @@ class Host:
     def done(self) -> list[str]:
         """What the engine was told to do."""
         return [request.path for request in self.api.asked("POST")]
+
+
+@pytest.fixture(autouse=True)
+def no_daemon_configuration(monkeypatch: pytest.MonkeyPatch) -> None:
+    for reader in (member, startable):
+        monkeypatch.setattr(reader, "read_config", lambda daemon: None)
 
 
 @pytest.fixture
@@ -488,6 +495,12 @@ def test_a_host_that_lost_its_data_path_address_does_not_leave(run_module, host,
     host.info = WORKER
     (host.directory / "docker-state.json").write_text(json.dumps({**SETTINGS, "DataPathAddr": "10.9.0.3"}))
     assert "data path address 10.9.0.3" in run_module(swarm_member.main, rejoin=True, **AS_WORKER)["msg"]
+    assert host.done == []
+
+
+def test_a_host_with_live_restore_does_not_leave(run_module, host, record):
+    host.info = {**WORKER, "LiveRestoreEnabled": True}
+    assert "live-restore" in run_module(swarm_member.main, rejoin=True, **AS_WORKER)["msg"]
     assert host.done == []
 
 

@@ -160,7 +160,7 @@ TIMEOUT = [503, {"message": "Timeout was reached before node joined. The attempt
 
 def host(**options: Any) -> Host:
     """This host, as a module with these options works on it."""
-    params = {"autolock": False, "wait_timeout": 60, **options}
+    params = {"autolock": False, "availability": None, "wait_timeout": 60, **options}
     seen = Host(params, lambda argv: (0, "", ""), check=False, hide=print, warn=print)
     seen.engine = Engine()
     return seen

@@ -133,7 +133,7 @@ def test_former_nodes_are_demoted_first_and_the_newest_manager_has_the_say_after
 
 
 def test_a_moved_manager_is_rejoined_at_its_new_address() -> None:
-    moved = info("m3", "quorum_lost", addresses=[{"address": "10.0.9.9"}])
+    moved = info("m3", "quorum_lost", addresses=[{"address": "10.0.9.9", "kind": "permanent"}])
     infos = fleet([*without("m3"), node("m3", manager=LOST, state="down")], m3=moved)
     new = {"m3": {"ansible_host": "10.0.9.9"}}
     answer = rejoin_manager.plan(play(infos, variables=new, host="m3", even_if_healthy=False)).facts
@@ -227,7 +227,7 @@ def after(nodes: list[dict[str, Any]], now: dict[str, Any], **said: dict[str, An
 
 def test_a_host_that_has_joined_is_reported() -> None:
     done = after([*without("m3"), node("new", host="m3")], info("m3", node={"id": "id-new"}))
-    assert rejoin_manager.finish(done).facts == {"host": "m1", "nodes": []}
+    assert rejoin_manager.finish(done).facts == {"host": "m1", "nodes": [], "release": ""}
     answer = rejoin_manager.report(done)
     assert answer.lines == ["m3 is a reachable manager", "3 of 3 managers reachable, 1 may fail"]
 

@@ -39,6 +39,8 @@ def test_a_manager_that_can_be_reached_has_to_leave(name: str) -> None:
         "m3 (id-m3) would be removed from swarm blue by m1: drained, demoted, its host"
     )
     assert decided == {
+        "shared_volumes": [],
+        "engine_is_down": False,
         **{"through": "m1", "host": "m3", "cluster_id": "blue"},
         **{"nodes": [M3], "drain": [M3], "demote": [M3]},
     }

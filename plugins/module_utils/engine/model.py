@@ -201,11 +201,12 @@ class Task:
     cpus: int
     memory: int
     since: str = ""
+    is_job: bool = False
 
     @property
     def position(self) -> tuple[str, int | str]:
         """What a task shares with its replacements: its service, and its slot or, in a global service, its node."""
-        return self.service_id, self.slot or self.node_id
+        return self.service_id, self.slot if self.slot or self.is_job else self.node_id  # a job has a slot 0
 
     @classmethod
     def from_api(cls, task: Json) -> Task:
@@ -224,6 +225,7 @@ class Task:
             force_update=int(spec.get("ForceUpdate") or 0),
             cpus=cpus,
             memory=memory,
+            is_job="JobIteration" in task,
             since=status.get("Timestamp") or "",
         )
 

@@ -32,3 +32,8 @@ def test_a_task_is_back_when_its_successor_runs():
     assert outage.missing([stale], [stale]) == [stale]
     assert outage.missing([stale], [OLD, task("", "10", "10", "pending")]) == [stale]
     assert outage.missing([stale], [OLD, task("w2", "10", "11")]) == []
+
+
+def test_the_first_slot_of_a_job_may_run_again_on_another_node():
+    old, new = (Task.from_api({**api_task("sum", node, slot=0), "JobIteration": {}}) for node in ("w1", "w2"))
+    assert outage.missing([old], [old, new]) == []

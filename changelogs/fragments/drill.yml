@@ -7,3 +7,4 @@ bugfixes:
     has an external CA. The same applies to ``bring_back``, ``replay`` and the rehearsal of an engine upgrade.
   - swarm_backup_info - the engine of the drill no longer sees the host's devices and legacy plugins or writable kernel settings,
     and does not start if a mount of the host stays writable.
+  - report - a finished job is no longer shown as a service below its replicas.

@@ -150,6 +150,10 @@ archives:
           data of cluster volumes). Only at the level V(raft).
       type: list
       elements: str
+    point:
+      description: The point in time that O(at) reaches, see RV(quorate.swarm.swarm_restore#module:point).
+      returned: with O(at)
+      type: dict
     boot:
       description: What came back. Only at the level V(boot).
       type: dict

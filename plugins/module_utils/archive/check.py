@@ -124,6 +124,7 @@ def _told(found: Opened) -> dict[str, t.Any]:
         "unlock_key_is_current": facts.key_is_current,
         "restorable_until": facts.root_ca_expires if contents.cluster.root_ca_key else facts.certificate_expires,
         "warnings": warnings,
+        **({"point": found.point.as_dict()} if found.point else {}),
     }
 
 

@@ -63,7 +63,8 @@ def _head(name: str, worst: str | None) -> Json:
 def _card(swarm: Info, name: str, now: float, history: Answer) -> Json:
     """What is shown of a swarm."""
     quorum, services = swarm["quorum"], swarm["services"]
-    below = [service for service in services if service["running"] < service["desired"]]
+    jobs = [service for service in services if service["mode"].endswith("_job")]  # their tasks are meant to end
+    below = [service for service in services if service not in jobs and service["running"] < service["desired"]]
     autolock = {True: "on", False: "off"}.get(swarm["autolock"], "not known")
     counts = [_count(len(swarm["nodes"]), "node"), _count(len(services), "service")]
     counts += [f"{len(below)} below their replicas"] if below else []
@@ -88,7 +89,7 @@ def _card(swarm: Info, name: str, now: float, history: Answer) -> Json:
     ]
     running = []
     for service in sorted(services, key=lambda service: (service not in below, service["name"])):
-        tasks = f"{service['running']} of {service['desired']}"
+        tasks = str(service["running"]) if service in jobs else f"{service['running']} of {service['desired']}"
         running.append([service["name"], service["mode"].replace("_", " "), _bad(tasks) if service in below else tasks])
     parts = [
         _part("What to do", ("severity", "object", "what", "remedy"), todo),

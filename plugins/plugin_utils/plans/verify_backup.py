@@ -46,6 +46,7 @@ def report(play: Play) -> Plan:
     answer.lines = [f"{good} of {len(archives)} archives good at level {level}"]
     for entry in archives:
         answer.lines.append(_line(entry))
+        answer.lines += (entry.get("point") or {}).get("summary", [])
         answer.lines += [f"Warning: {warning}" for warning in entry.get("warnings") or ()]
     shown = [
         {

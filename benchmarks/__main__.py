@@ -19,27 +19,36 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 sys.path[:0] = [str(Path(__file__).resolve().parents[1] / place) for place in ("tests/scenarios", "tests/lab", "build")]
 
-from common import FIGURES, ROUNDS, Bench, save  # noqa: E402
+from common import FIGURES, ROUNDS, Bench, Trials, save  # noqa: E402
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description="Measure what the collection costs.")
     parser.add_argument("figures", nargs="*", metavar="FIGURE", help=", ".join(FIGURES))
     parser.add_argument(
-        "--rounds", type=int, default=ROUNDS, help="how often everything is measured (default: %(default)s)"
+        "--rounds", type=int, help=f"how often everything is measured (default: {ROUNDS}, or the figure's own)"
     )
     options = parser.parse_args()
     wanted = options.figures
     if unknown := sorted(set(wanted) - set(FIGURES)):
         parser.error(f"there is no figure {', '.join(unknown)}; there are {', '.join(FIGURES)}")
     engine = os.environ.get("QUORATE_ENGINE") or "20.10"
-    with Bench(engine, options.rounds) as bench:
+    missed = []
+    with Bench(engine) as bench:
         for name in [name for name in FIGURES if not wanted or name in wanted]:
             began, load = time.monotonic(), os.getloadavg()[0]
             print(f"{name} (load average {load:.2f})", flush=True)
-            series = importlib.import_module(name).measure(bench)
-            save(name, series, engine=engine, load=load)
+            figure = importlib.import_module(name)
+            bench.count = options.rounds or getattr(figure, "DEFAULT_ROUNDS", ROUNDS)
+            found = figure.measure(bench)
+            save(name, found, engine=engine, load=load)
+            if isinstance(found, Trials):
+                print(found.verdict())
+                if not found.met:
+                    missed.append(name)
             print(f"{name}: {time.monotonic() - began:.0f} s", flush=True)
+    if missed:
+        sys.exit(f"Goal missed: {', '.join(missed)}")
 
 
 if __name__ == "__main__":

@@ -42,6 +42,8 @@ FIGURES = (
     "maintenance",
     "swarm_info",
     "raft_store",
+    "repeated_backups",
+    "repeated_restores",
 )
 MEGABYTE = 1_000_000
 #: Times that all subjects are measured, one right after the other.
@@ -94,6 +96,23 @@ class Series:
         if subject in self.limits:
             return statistics.median(self.values[subject]) <= self.limits[subject]
         return None
+
+
+#: What was observed in one round, by column heading.
+Row = dict[str, Any]
+
+
+@dataclass(frozen=True)
+class Trials:
+    """One operation repeated to test its reliability. Every round counts, and there is no baseline."""
+
+    goal: str
+    met: bool
+    summary: str
+    rows: list[Row]
+
+    def verdict(self) -> str:
+        return f"{self.summary} Goal {'met' if self.met else 'missed'}: {self.goal}."
 
 
 def _brief(value: Any) -> str:
@@ -289,16 +308,19 @@ def machine() -> str:
     return f"{found[1] if found else platform.machine()}, {os.cpu_count()} CPUs"
 
 
-def save(name: str, series: Sequence[Series], *, engine: str, load: float) -> None:
+def save(name: str, found: Sequence[Series] | Trials, *, engine: str, load: float) -> None:
     """Keep the result of a figure."""
-    result = {
+    result: dict[str, Any] = {
         "date": datetime.date.today().isoformat(),
         "engine": engine,
         "machine": machine(),
         "python": platform.python_version(),
         "load": round(load, 2),
-        "series": [_rounded(asdict(each)) for each in series],
     }
+    if isinstance(found, Trials):
+        result["trials"] = _rounded(asdict(found))
+    else:
+        result["series"] = [_rounded(asdict(each)) for each in found]
     RESULTS.mkdir(exist_ok=True)
     (RESULTS / f"{name}.json").write_text(json.dumps(result, indent=1) + "\n")
 

@@ -72,7 +72,7 @@ def prepare(folder: Path) -> None:
     with (collection / "plugins/action/swarm_info.py").open("a") as plugin:
         plugin.write(STAND_IN)
     (folder / "play.yml").write_text(PLAY)
-    variables = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
+    variables = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable, "backup_method": "cold"}
     for count in COUNTS:
         hosts: dict[str, dict[str, str]] = {
             f"swarm{swarm}-{manager}": {} for swarm in range(count) for manager in range(3)

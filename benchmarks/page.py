@@ -17,7 +17,7 @@ from typing import Any
 sys.dont_write_bytecode = True
 sys.path[:0] = [str(Path(__file__).resolve().parents[1] / place) for place in ("tests/scenarios", "tests/lab", "build")]
 
-from common import FIGURES, RESULTS, ROOT, Series  # noqa: E402
+from common import FIGURES, RESULTS, ROOT, Series, Trials  # noqa: E402
 from matplotlib import pyplot  # noqa: E402
 
 PAGE = ROOT / "benchmarks" / "results.md"
@@ -27,7 +27,7 @@ HEAD = """# What it costs
 Measured on real hosts by `make bench`, which also writes this page and its charts. The figures are in
 `benchmarks/results/`.
 
-Every figure is a ratio to a baseline that was measured in the same run on the same lab, one right after the other, in turns
+Every figure with a chart is a ratio to a baseline that was measured in the same run on the same lab, one right after the other, in turns
 from the first to the last and from the last to the first. A ratio is the median of its rounds, with the least and the most
 of them behind it. Seconds are those of the machine of that figure, with its load average (jobs that wait for a
 processor) before the figure began, and say nothing about another machine.
@@ -99,6 +99,27 @@ def section(name: str, result: Mapping[str, Any], all_series: Sequence[Series]) 
     return lines
 
 
+def trials_section(name: str, result: Mapping[str, Any]) -> list[str]:
+    """What the page says of an operation that was repeated: the verdict and every round."""
+    figure, trials = importlib.import_module(name), Trials(**result["trials"])
+    rows = [[str(number), *map(cell, row.values())] for number, row in enumerate(trials.rows, 1)]
+    return [
+        *(f"## {figure.TITLE}", "", figure.ABOUT.strip(), "", trials.verdict(), ""),
+        *table(["round", *trials.rows[0]], rows),
+        "",
+        f"`make bench ARGS={name}`; {result['machine']}; Engine {result['engine']}; {result['date']}.",
+        "",
+    ]
+
+
+def cell(value: object) -> str:
+    if isinstance(value, bool):
+        return "yes" if value else "no"
+    if isinstance(value, float):
+        return short(value)
+    return "" if value is None else str(value)
+
+
 def draw(name: str, all_series: Sequence[Series]) -> None:
     """A chart: of each subject the median, with the least and the most, beside the baseline."""
     absolute = any(series.limits for series in all_series)
@@ -137,8 +158,12 @@ def main() -> None:
     lines = [HEAD]
     for name in FIGURES:
         kept = RESULTS / f"{name}.json"
-        if kept.exists():
-            result = json.loads(kept.read_text())
+        if not kept.exists():
+            continue
+        result = json.loads(kept.read_text())
+        if "trials" in result:
+            lines += trials_section(name, result)
+        else:
             all_series = [Series(**each) for each in result["series"]]
             lines += section(name, result, all_series)
             draw(name, all_series)

@@ -84,6 +84,7 @@ def plan(play: Play) -> Plan:
             if not due["begun"]:
                 continue
         for turn, its in due.items():
+            still_out = [node for node in begun if turn == "begun" or node not in due["begun"]]
             size = _at_a_time(play.options["workers_at_a_time"], nodes) if turn == "workers" else 1
             for number, together in enumerate(_rounds(its, size, members, workloads), 1):
                 answer.lines += impact_of(workloads, [node.id for node in together], Event.MAINTAIN).lines()
@@ -102,7 +103,7 @@ def plan(play: Play) -> Plan:
                         "shared": shared_volumes(workloads, node.id),
                         "through": through,
                         "back_through": host if node.manager else through,
-                        "together": [other.id for other in (*begun, *together)],
+                        "together": [other.id for other in (*still_out, *together)],
                     }
         order = ", ".join(hosts[node.id] for its in due.values() for node in its) or "no node is due"
         rest = f"; in the next run {', '.join(hosts[node.id] for node in later)}" if later else ""

@@ -95,7 +95,7 @@ def test_what_was_begun_comes_first_and_what_is_done_is_not_done_again() -> None
     found["nodes"][4]["labels"] = {"quorate.swarm.maintained": "2026-12-14T08:00:00Z 48 patch.yml"}
     answer = maintain.plan(play(found))
     assert order(answer) == [["m3"], ["m1"], ["w1"], ["w2"]]
-    assert answer.facts["nodes"]["m1"]["together"] == ["id-m3", "id-m1"]
+    assert answer.facts["nodes"]["m1"]["together"] == ["id-m1"], "m3 is back by then, and may take tasks"
     assert answer.facts["fresh"]
 
 

@@ -12,7 +12,7 @@ from conftest import Site
 def test_a_failed_backup_names_the_variable_that_allows_it(site: Site) -> None:
     """The module calls it by another name, which means nothing on the command line."""
     site.world.add_swarm(RED, ["m1"])
-    run = site.play("backup")
+    run = site.play("backup", "backup_method=cold")
     assert run.status != 0
     assert "Set backup_allow_control_plane_outage to accept that" in run.output.partition("Report what became")[2]
-    assert site.play("backup", "backup_allow_control_plane_outage=true").status == 0
+    assert site.play("backup", "backup_method=cold", "backup_allow_control_plane_outage=true").status == 0

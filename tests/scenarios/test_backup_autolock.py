@@ -135,7 +135,7 @@ def test_locked_manager_is_refused(lab: Lab, module: RunModule, playbook: RunPla
     assert "Unlock it with its unlock key" in result["msg"]
     # two of three are left, so no other may be stopped either
     with untouched(*lab.hosts.values()):
-        run = playbook(lab, "backup", check_rc=False)
+        run = playbook(lab, "backup", {"backup_method": "cold"}, check_rc=False)
     assert run.rc != 0
     (line,) = summary(run)
     assert "1 of 3 managers are reachable, 2 are needed" in line

@@ -63,7 +63,7 @@ def test_swarm_that_may_not_be_stopped_fails_and_the_other_is_backed_up(
     large: Lab, small: Lab, inventory: Path, playbook: RunPlaybook
 ) -> None:
     with untouched(small.hosts["m1"], directory=DIRECTORY):
-        run = run_role(playbook, large, inventory, {}, check_rc=False)
+        run = run_role(playbook, large, inventory, {"backup_method": "cold"}, check_rc=False)
     assert run.rc != 0
     lines = {line.split()[1]: line for line in summary(run)}
     assert set(lines) == {cluster_id(large.hosts["m1"]), cluster_id(small.hosts["m1"])}

@@ -214,7 +214,7 @@ def test_replacements_run_before_tasks_stop(lab_factory: LabFactory, module: Run
         for name in ("w1", "w2"):
             lab.hosts[name].run(f"mkdir -p /srv/ready{' && touch /srv/ready/ok' if name == 'w1' else ''}")
         lab.hosts["w3"].run("mkdir -p /srv/ready")
-        mount = "--mount=type=bind,source=/srv/ready,target=/ready"
+        mount = "--mount=type=bind,source=/srv/ready,target=/ready,readonly"
         m1.docker(
             *("service", "create", "--detach", "--no-resolve-image", "--name=slow", "--update-order=start-first"),
             *(*health, mount, "--constraint=node.hostname==w1", "busybox:latest", "sleep", "1000000"),

@@ -71,7 +71,7 @@ def test_no_playbook_shows_a_secret(lab: Lab, playbook: RunPlaybook, tmp_path: P
     run("recover_quorum", fails=True, recover_quorum_lost_managers=lost)
     run("recover_quorum", recover_quorum_lost_managers=lost, recover_quorum_confirmed=True)
 
-    run("backup", fails=True)
+    run("backup", fails=True, backup_method="cold")
     run("backup", backup_allow_control_plane_outage=True, swarm_copies=str(archives))
     (archive,) = archives.iterdir()
     address = lab.hosts["m1"].address

@@ -78,8 +78,10 @@ def test_what_was_done_is_told(lab_factory: LabFactory, module: RunModule, playb
     assert drill["problem"] is None
     came_back = drill["boot"]["inventory"]
     assert [[entry["name"] for entry in came_back[kind]] for kind in ("services", "secrets")] == [["web"], ["password"]]
+    manager.docker("swarm", "join-token", "--rotate", "worker")
     restored = module(lab, "m1", "swarm_restore", replace_state=True, **options)
     assert restored["difference"] == {}
+    assert restored["revoked_join_tokens"] == ["worker"]
     assert manager.docker("service", "ls", "--format", "{{.Name}} {{.Replicas}}") == "web 2/2"
     assert manager.docker("swarm", "unlock-key", "--quiet").strip() == lab.unlock_key
 

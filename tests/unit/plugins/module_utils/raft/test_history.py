@@ -118,3 +118,16 @@ def test_two_swarms_are_compared_by_the_names_of_their_objects() -> None:
         ("remove", "secrets", "password", {}),
         ("update", "services", "web", {"replicas": (2, 3)}),
     ]
+
+
+def test_entries_that_the_manager_missed_are_counted(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The objects then come from the snapshot from which it caught up."""
+    real_states.use_small_segments(monkeypatch)
+    whole = told("28.5-snapshot", tmp_path / "whole")
+    first = next(event.index for event in whole.events if event.kind == "secrets")
+    missed = range(first, module.newest_snapshot(tmp_path / "whole").index + 1)
+    read = module.committed_log
+    monkeypatch.setattr(module, "committed_log", lambda *args: (e for e in read(*args) if e.index not in missed))
+    found = told("28.5-snapshot", tmp_path / "gap")
+    assert (whole.missing, found.missing) == (0, len(missed)) and missed
+    assert found.objects == whole.objects

@@ -118,3 +118,7 @@ def test_a_password_is_hidden_but_its_change_shows(path, field):
 )
 def test_ordinary_labels_are_shown(name, value):
     assert fields_of("services", Region.of(nested("1", (2, pair(name, value)))))[f"labels.{name}"] == value
+
+
+def test_the_first_label_of_a_node_is_one_change():
+    assert changes(nested("1"), nested("1", (2, pair("rack", "a"))), "nodes") == {"labels.rack": (None, "a")}

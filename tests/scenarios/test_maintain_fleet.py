@@ -193,9 +193,7 @@ def test_a_manager_that_does_not_come_back(fleet: Fleet, tmp_path: Path) -> None
     failed = fleet.maintain(maintain_tasks=str(tasks), check_rc=False)
     assert failed.rc != 0
     said = " ".join(failed.stdout.split())
-    assert re.search(
-        rf"{lost} is out of service: [^']+ When it is repaired, run again: it goes on with this node", said
-    )
+    assert re.search(rf"{lost} is out of service: .+? When it is repaired, run again: it goes on with this node", said)
     patched = [name for name, host in hosts.items() if (host.disk / "srv/patched").exists()]
     assert patched == [lost, "m6"], "the other swarm went on"
     other = next(hosts[name] for name in MANAGERS if name != lost)

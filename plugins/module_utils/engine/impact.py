@@ -269,6 +269,8 @@ class _Case:
         others = {other: count for other, count in self.counts.items() if other != self.node_id}
         if held is not None and held.node == self.node_id:
             return ""
+        if held is not None and any(task.id in held.tasks for task in self.all_tasks):
+            return f"another run holds it on {self.workloads.hostname(held.node)}"
         if self.mode.endswith("Job"):
             return "a change to its placement would run the job again"
         if self.update not in _UPDATE_ENDED:

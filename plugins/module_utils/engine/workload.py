@@ -13,6 +13,7 @@ import typing as t
 from pathlib import Path
 
 from .client import Engine
+from .hold_label import Hold, without_hold
 from .model import Json, Node, Task
 from .placement import Place, is_active
 from .storage import (
@@ -67,6 +68,18 @@ class Workloads:
             "Node.Hostname": self.hostname(task.node_id),
         }
         return local_data(service["Spec"], self.policy, values=values, shared=self.shared.get(task.node_id, ()))
+
+    def after_release(self, node_ids: t.Container[str]) -> Workloads:
+        """The workloads once these nodes are back, with their held tasks on them again."""
+        holds = {service["ID"]: Hold.of(service["Spec"].get("Labels")) for service in self.services}
+        homes = {service_id: hold.node for service_id, hold in holds.items() if hold and hold.node in node_ids}
+        services = [
+            {**each, "Spec": without_hold(each["Spec"])} if each["ID"] in homes else each for each in self.services
+        ]
+        tasks = [
+            dataclasses.replace(task, node_id=task.node_id or homes.get(task.service_id, "")) for task in self.tasks
+        ]
+        return dataclasses.replace(self, services=services, tasks=tasks)
 
     def as_facts(self) -> dict[str, t.Any]:
         """Services, tasks and nodes as swarm_info returns them."""

@@ -76,6 +76,7 @@ def plan(play: Play) -> Plan:
         later = _cut(due, play.options["pause_after"])
         infos = [_said(play, "health_info", host) for host in hosts.values()]
         workloads = as_in_service(workloads_of(play, _said(play, "health_info", swarm["host"]), infos))
+        workloads = workloads.after_release([node.id for node in due["begun"]])
         fresh = [node for turn in TURNS[1:] for node in due[turn]]
         problem = _workload_problem(workloads, fresh, play)
         if problem:

@@ -8,7 +8,7 @@ import itertools
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.hold_label import with_hold
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.hold_label import Hold, with_hold
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event, Fate, impact_of, unpinned
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import Policy
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
@@ -84,3 +84,12 @@ def test_what_counts_as_an_interruption():
     assert impact(database(), "w1", "w2").interrupted == ["db"]
     assert impact(database(mount=volume("")), "w1", "w2").interrupted == ["db"]
     assert impact(api_service("web"), "w2", containers={"id-w1": ["vpn"]}).interrupted == ["container vpn"]
+
+
+@pytest.mark.parametrize(("second", "obstacle"), [("w2", "another run holds it on w2"), ("", "waiting for a node")])
+def test_a_service_is_held_for_one_node_at_a_time(second, obstacle):
+    service = database(replicas=2)
+    service["Spec"] = with_hold(service["Spec"], Hold("id-w2", "2026-12-25T07:00:00Z", ("id-db.2@w2",), (2,), (), 1))
+    found = workloads([service], running("db", "w1", second))
+    assert obstacle in impact_of(found, ["id-w1"], Event.MAINTAIN).effects[0].obstacle
+    assert impact_of(found.after_release(["id-w2"]), ["id-w1"], Event.MAINTAIN).effects[0].fate is Fate.KEPT

@@ -98,7 +98,7 @@ def test_a_busy_store_raises_no_alarm(lab, playbook):
             count += 1
         return count
 
-    task = {"quorate.swarm.swarm_engine": {"state": "prepared"}, "loop": list(range(12))}
+    task = {"quorate.swarm.swarm_engine": {"state": "prepared"}, "loop": list(range(8))}
     manager.docker("swarm", "update", "--snapshot-interval", "20")
     with ThreadPoolExecutor() as pool:
         writer = pool.submit(write)

@@ -11,6 +11,7 @@ the engine's data root before a stop. The record survives a reboot and a killed 
 from __future__ import annotations
 
 import dataclasses
+import functools
 import json
 import shlex
 import typing as t
@@ -41,6 +42,7 @@ class Container:
         started_at: When that run began. If it differs later, the container has run again since the stop.
         needs_swarm: Whether it is attached to a network of the swarm.
         auto_remove: Whether it was created with C(--rm), so that the stop deletes it.
+        engine_instance: The Daemon.instance() that ran it. While that still runs, no engine stop has ended the container.
     """
 
     id: str
@@ -48,6 +50,7 @@ class Container:
     started_at: str
     needs_swarm: bool
     auto_remove: bool
+    engine_instance: str
 
 
 @dataclasses.dataclass
@@ -86,7 +89,7 @@ def remember_containers(host: Host) -> list[Container]:
     run has left stopped stay in the record.
     """
     try:
-        running = _running(host.engine)
+        running = _running(host)
         containers = [*stopped_containers(host), *running]
     except (Unreachable, Unsettled) as error:
         if isinstance(error, Unsettled):
@@ -99,7 +102,7 @@ def remember_containers(host: Host) -> list[Container]:
 
 def stopped_containers(host: Host) -> list[Container]:
     """The recorded containers that exist and have not run since they were stopped."""
-    return [each for each in recorded_containers(host) if _is_left_stopped(each, _inspect(host.engine, each.id))]
+    return [each for each in _interrupted(host) if _is_left_stopped(each, _inspect(host.engine, each.id))]
 
 
 def start_containers(host: Host, *, drained: bool = False) -> Outcome:
@@ -112,7 +115,7 @@ def start_containers(host: Host, *, drained: bool = False) -> Outcome:
         drained: The caller knows that the node is drained, which a worker cannot find out, and will call again later.
     """
     outcome, stopped = Outcome(), []
-    for container in sorted(recorded_containers(host), key=lambda each: each.started_at):
+    for container in sorted(_interrupted(host), key=lambda each: each.started_at):
         found = _inspect(host.engine, container.id)
         if _is_left_stopped(container, found):
             stopped.append(container)
@@ -149,6 +152,13 @@ def recorded_containers(host: Host) -> list[Container]:
         raise Refused(f"read {path}", str(error), remedy) from error
 
 
+def _interrupted(host: Host) -> list[Container]:
+    """The recorded containers whose engine has stopped since. Any other has ended by itself, or was stopped by the user."""
+    recorded = recorded_containers(host)
+    instance = host.daemon.instance() if recorded else ""
+    return [container for container in recorded if not instance or container.engine_instance != instance]
+
+
 def _path(host: Host) -> Path:
     return host.state.path.parent / RECORD
 
@@ -164,8 +174,9 @@ def _write(host: Host, containers: t.Sequence[Container]) -> None:
             _path(host).unlink()
 
 
-def _running(engine: Engine) -> list[Container]:
-    containers = []
+def _running(host: Host) -> list[Container]:
+    engine, containers = host.engine, []
+    instance = functools.lru_cache(host.daemon.instance)
     for listed in engine.call("GET", "/containers/json", attempted="list the containers"):
         is_task = "com.docker.swarm.task.id" in (listed.get("Labels") or {})
         found = None if is_task else _inspect(engine, listed["Id"])
@@ -178,6 +189,7 @@ def _running(engine: Engine) -> list[Container]:
                     started_at=found["State"]["StartedAt"],
                     needs_swarm=any(_is_swarm_id(network.get("NetworkID") or "") for network in networks),
                     auto_remove=bool(found["HostConfig"].get("AutoRemove")),
+                    engine_instance=instance(),
                 )
             )
     return containers

@@ -148,6 +148,14 @@ class Daemon:
             return os.fsdecode((self._process() / "cmdline").read_bytes()).split("\0")[:-1]
         return []
 
+    def instance(self) -> str:
+        """A string that differs after every restart: process ID and start time (proc(5)). Empty if it is unknown."""
+        with contextlib.suppress(OSError):
+            process = self._process()
+            boot = Path("/proc/sys/kernel/random/boot_id").read_text(encoding="ascii").strip()
+            return f"{boot}/{process.name}/{(process / 'stat').read_text().rpartition(')')[2].split()[19]}"
+        return ""
+
     def _process(self) -> Path:
         """The directory of the engine's process in /proc, which does not exist when it is down."""
         pid = self._properties("MainPID", self._units[1])[0] if self.systemd else PID_FILE.read_text()

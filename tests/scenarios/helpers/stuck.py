@@ -23,10 +23,9 @@ def status_of(lab: Lab, name: str) -> str:
 
 
 def leave_down(lab: Lab, victim: Host) -> None:
-    """Restart an engine so that its old heartbeat timer fires while the leader commits its new registration.
+    """Restart a worker's engine so that its old heartbeat timer fires while the leader commits its new registration.
 
-    That window is normally a tenth of a second. Freezing the other followers keeps it open, so the leader and the victim
-    must not be a majority: a worker needs two managers, a follower four.
+    That window is normally a tenth of a second. Freezing the followers keeps it open, so the swarm needs two managers.
     """
     manager = lab.hosts["m1"]
     manager.docker("swarm", "update", "--dispatcher-heartbeat", "2s")  # the timer must fire before an election begins
@@ -46,7 +45,7 @@ def leave_down(lab: Lab, victim: Host) -> None:
 
 def _race(lab: Lab, victim: Host) -> None:
     first = lab.hosts[leader(lab.hosts["m1"])]
-    followers = [host for name, host in lab.hosts.items() if name.startswith("m") and host not in (first, victim)]
+    followers = [host for name, host in lab.hosts.items() if name.startswith("m") and host is not first]
     first.run("""mkdir -p /etc/docker; echo '{"debug": true}' >/etc/docker/daemon.json; systemctl reload docker""")
     expired = f"heartbeat expiration for worker {node_id(victim)}"
     journal = f"journalctl --unit docker --output cat --since @{time.time():.0f}"
@@ -54,10 +53,6 @@ def _race(lab: Lab, victim: Host) -> None:
         follower.pause()
     try:
         victim.run("systemctl reset-failed docker.service; systemctl restart --no-block docker.service")
-        if lab.unlock_key and victim.name.startswith("m"):
-            victim.run("systemctl start docker.service")
-            with suppress(OSError):  # it answers once the node has registered
-                victim.api("POST", "/swarm/unlock", {"UnlockKey": lab.unlock_key}, timeout=1)
         with suppress(LabError):
             wait_until(lambda: expired in first.run(journal).stdout, timeout=8, what="the timer", interval=0.2)
     finally:

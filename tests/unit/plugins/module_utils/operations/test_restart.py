@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import os
 import shutil
 
 import pytest
@@ -123,6 +124,15 @@ def test_a_container_that_the_user_has_started_and_stopped_since_stays_stopped(m
     machine.start("tool")
     machine.stop_containers()
     assert (start_containers(machine.seen()), machine.up) == (Outcome(), [])
+
+
+def test_a_container_that_ends_without_an_engine_stop_is_not_run_again(machine):
+    machine.pid = os.getpid()
+    machine.add("migration")
+    remember_containers(machine.seen())
+    machine.stop_containers()
+    assert (start_containers(machine.seen()), machine.up) == (Outcome(), [])
+    assert RECORD not in machine.tree()
 
 
 def test_a_failed_start_is_named_and_tried_again_by_the_next_run(machine):

@@ -24,8 +24,10 @@ action_groups:
     - swarm_rebalance
     - swarm_recover
     - swarm_restore
+    - swarm_storage_info
     - swarm_unlock
     - swarm_unlock_key
+    - swarm_unpark
 
 # One action plugin gives all of them the settings of the site and the keys of the escrow.
 plugin_routing:
@@ -62,7 +64,11 @@ plugin_routing:
       action_plugin: quorate.swarm.swarm_info
     swarm_restore:
       action_plugin: quorate.swarm.swarm_info
+    swarm_storage_info:
+      action_plugin: quorate.swarm.swarm_info
     swarm_unlock:
       action_plugin: quorate.swarm.swarm_info
     swarm_unlock_key:
+      action_plugin: quorate.swarm.swarm_info
+    swarm_unpark:
       action_plugin: quorate.swarm.swarm_info

@@ -8,7 +8,6 @@ from __future__ import annotations
 import calendar
 import re
 import time
-import typing as t
 
 _FORM = "%Y-%m-%dT%H:%M:%SZ"
 #: As people write them: with a zone, or how long ago.
@@ -58,10 +57,3 @@ def moment_given(text: str, now: float | None = None) -> str:
 def has_come(text: str, now: float | None = None) -> bool:
     """Whether a time in this form has come, by default until now. One that has not is of a clock which was ahead."""
     return text <= moment_text((time.time() if now is None else now) + _CLOCKS_DIFFER)
-
-
-def time_spent(steps: t.Iterable[t.Mapping[str, t.Any]], seconds: t.Any) -> str:
-    """How long a run took, and those of its steps that took their time."""
-    spent = [f"{step['step']} {step['seconds']:.0f} s" for step in steps if step["seconds"] >= 0.5]
-    total = f"{float(seconds):.0f} s in all"
-    return f"{total}, of which {', '.join(spent)}" if spent else total

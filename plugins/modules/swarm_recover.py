@@ -25,6 +25,9 @@ extends_documentation_fragment:
   - quorate.swarm.timeouts.settle
   - quorate.swarm.timeouts.wait
   - quorate.swarm.timeouts.dead_man
+  - quorate.swarm.volumes
+  - quorate.swarm.parking
+  - quorate.swarm.parking.keep
   - quorate.swarm.attributes
 requirements:
   - cryptography
@@ -38,10 +41,16 @@ options:
     type: list
     elements: str
     default: []
+  preview:
+    description:
+      - Change nothing, as in check mode, and accept that other managers still run. Use it to get RV(impact) before stopping them.
+    type: bool
+    default: false
   settle_timeout:
     default: 45
 notes:
   - The engine is stopped and started twice, and with it the containers of this host. Those on workers run on.
+    Standalone containers are started again. The module refuses if the daemon configuration would keep the engine from starting.
   - Entries that this manager does not know to be committed are dropped, see RV(dropped). Where several managers have survived,
     take the most advanced one. The role P(quorate.swarm.recover_quorum#role) does, and it proves on the hosts themselves that
     the other engines are stopped.
@@ -73,10 +82,15 @@ outcome:
     - V(recovered) when a new cluster was forced.
     - V(quorum_returned) when the lost managers came back after the engine was stopped.
     - V(has_quorum) when the quorum was not lost, or only for the time of an election.
-    - V(recoverable) in check mode, when a new cluster would be forced.
+    - V(recoverable) in check mode or with O(preview), when a new cluster would be forced.
   returned: success
   type: str
 cluster_id: {description: ID of the swarm., returned: success, type: str}
+impact:
+  description: What the recovery does to services and standalone containers, as sentences.
+  returned: when the quorum was lost
+  type: list
+  elements: str
 inventory:
   description: What the swarm consists of, by kind (nodes, services, networks, secrets, configs), as names and IDs.
   returned: when RV(outcome) is V(recovered)
@@ -113,22 +127,26 @@ import typing as t
 
 from ..module_utils.argspec import DAEMON, DEAD_MAN, DOCKER, ESCROW, UNLOCK_KEYS, WAIT
 from ..module_utils.module import Host, run
+from ..module_utils.operations.force_new_cluster import WORKLOAD_OPTIONS
 from ..module_utils.operations.recover import Recover
 
 ARGUMENTS: dict[str, t.Any] = {
     "down_managers": {"type": "list", "elements": "str", "default": []},
+    "preview": {"type": "bool", "default": False},
     "settle_timeout": {"type": "int", "default": 45},
 }
 
 
 def recover(host: Host) -> dict[str, t.Any]:
+    preview = host.params["preview"]
+    host.check = host.check or preview
     host.daemon.claim()
     operation = Recover(host)
     try:
-        if not operation.prepare():
+        if not operation.prepare(fence=not preview):
             return {"changed": not host.check and operation.tidy(), "outcome": "has_quorum"}
         if host.check:
-            return {"changed": True, "outcome": "recoverable"}
+            return {"changed": not preview, "outcome": "recoverable"}
         found = operation.run()
         return {"changed": True, "outcome": "quorum_returned" if operation.came_back else "recovered", **found}
     finally:
@@ -136,7 +154,7 @@ def recover(host: Host) -> dict[str, t.Any]:
 
 
 def main() -> None:
-    run(recover, {**DOCKER, **DAEMON, **ESCROW, **UNLOCK_KEYS, **WAIT, **DEAD_MAN, **ARGUMENTS})
+    run(recover, {**DOCKER, **DAEMON, **ESCROW, **UNLOCK_KEYS, **WAIT, **DEAD_MAN, **WORKLOAD_OPTIONS, **ARGUMENTS})
 
 
 if __name__ == "__main__":

@@ -25,6 +25,9 @@ extends_documentation_fragment:
   - quorate.swarm.escrow.unlock_keys
   - quorate.swarm.timeouts.wait
   - quorate.swarm.timeouts.dead_man
+  - quorate.swarm.volumes
+  - quorate.swarm.parking
+  - quorate.swarm.parking.keep
   - quorate.swarm.attributes
 requirements:
   - cryptography
@@ -146,6 +149,11 @@ revoked_join_tokens:
   returned: success
   type: list
   elements: str
+impact:
+  description: What the restore does to services and standalone containers, as sentences.
+  returned: success
+  type: list
+  elements: str
 inventory:
   description: What came back, by kind (nodes, services, networks, secrets, configs), as names and IDs.
   returned: success, outside check mode
@@ -192,6 +200,7 @@ import typing as t
 from ..module_utils.argspec import DAEMON, DEAD_MAN, DOCKER, ESCROW, UNLOCK_KEYS, WAIT
 from ..module_utils.host.temporary_address import HOLD, Loan
 from ..module_utils.module import Host, run
+from ..module_utils.operations.force_new_cluster import WORKLOAD_OPTIONS
 from ..module_utils.operations.restore import Restore
 
 ARGUMENTS: dict[str, t.Any] = {
@@ -226,7 +235,7 @@ def restore(host: Host) -> dict[str, t.Any]:
 
 
 def main() -> None:
-    run(restore, {**DOCKER, **DAEMON, **ESCROW, **UNLOCK_KEYS, **WAIT, **DEAD_MAN, **ARGUMENTS})
+    run(restore, {**DOCKER, **DAEMON, **ESCROW, **UNLOCK_KEYS, **WAIT, **DEAD_MAN, **WORKLOAD_OPTIONS, **ARGUMENTS})
 
 
 if __name__ == "__main__":

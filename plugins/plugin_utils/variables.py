@@ -21,20 +21,21 @@ HOST_VARIABLES = frozenset(
     "swarm_listen_address swarm_data_path_address".split()
 )
 #: The modules that stop or move tasks.
-_WITH_VOLUMES = frozenset("backup hold maintenance node rebalance".split())
+_WITH_VOLUMES = frozenset("backup hold maintenance node rebalance recover restore unpark".split())
 #: Options of modules that a site sets once: the variable, and the modules that have the option.
 SITE_OPTIONS: dict[str, tuple[str, frozenset[str]]] = {
     "service_name": (
         "swarm_engine_service",
         frozenset(
             "address backup backup_info bring_back engine history info maintenance member recover restore unlock "
-            "unlock_key".split()
+            "unlock_key storage_info unpark".split()
         ),
     ),
     "wait_timeout": (
         "swarm_wait_timeout",
         frozenset(
-            "backup backup_info bring_back ca hold maintenance member node rebalance recover restore unlock".split()
+            "backup backup_info bring_back ca hold maintenance member node rebalance recover restore unlock "
+            "storage_info unpark".split()
         ),
     ),
     "unlock_keys": (

@@ -20,7 +20,7 @@ from simulated.info import swarm_info, swarm_quorum
 from simulated.keys import swarm_ca, swarm_unlock, swarm_unlock_key
 from simulated.member import swarm_address, swarm_member
 from simulated.nodes import swarm_maintenance, swarm_node, swarm_rebalance
-from simulated.recover import swarm_recover
+from simulated.recover import swarm_recover, swarm_storage_info, swarm_unpark
 from simulated.restore import swarm_restore
 from simulated.system import cron, package, setup, systemd, wait_for
 from simulated.workloads import swarm_hold
@@ -45,7 +45,7 @@ MODULES: dict[str, Callable[[Call], Json]] = {
             swarm_node,
             swarm_quorum,
         ),
-        *(swarm_rebalance, swarm_recover, swarm_restore, swarm_unlock),
+        *(swarm_rebalance, swarm_recover, swarm_restore, swarm_storage_info, swarm_unpark, swarm_unlock),
         *(swarm_unlock_key, setup, systemd, cron, wait_for, package),
     )
 }

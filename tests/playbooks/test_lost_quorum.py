@@ -77,3 +77,15 @@ def test_a_survivor_that_was_stopped_starts_without_the_controller(site: Site, s
     run = site.play("recover_quorum", recover_quorum_confirmed=True)
     assert run.status == 0, run.output
     assert all_up(site, managers=5, nodes=5)
+
+
+def test_a_database_on_a_lost_manager_stays_parked_until_its_data_is_given_up(site: Site) -> None:
+    site.world.add_swarm(RED, ["m1", "m2", "m3"], ["w1"])
+    site.world.swarm("m1")["databases"] = {"db": site.world.hosts["m3"]["node"]}
+    for name in ("m2", "m3"):
+        site.world.lose(name)
+    run = site.play("recover_quorum", "recover_quorum_lost_managers=m2,m3", recover_quorum_confirmed=True)
+    assert "Still parked: db." in run.output
+    run = site.play("bring_nodes_back", "swarm_allow_empty_volumes=true")
+    assert run.status == 0, run.output
+    assert "Released parked services: db" in run.output

@@ -432,6 +432,10 @@ class Engine:
         """Change the spec of a service, whose registry credentials stay. Returns: the service as it was before."""
         return self._update(f"/services/{service_id}", change, attempted=attempted)
 
+    def roll_back_service(self, service_id: str, *, attempted: str) -> None:
+        """Swap the spec of a service with its previous one, exactly as the raft store has it."""
+        self._update(f"/services/{service_id}", lambda spec: spec, attempted=attempted, rollback="previous")
+
     def update_swarm(self, change: Change, *, attempted: str) -> int:
         """Read the swarm's spec, change it, and write it back, likewise.
 

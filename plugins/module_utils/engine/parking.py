@@ -55,7 +55,6 @@ class Parking:
     slots: tuple[Slot, ...]
     blocked: bool  #: whether new tasks are kept from starting, because the service has local data
     platforms: tuple[Json, ...] = ()  #: the service's own platforms
-    has_placement: bool = True  #: whether its spec had a placement at all
 
     @classmethod
     def of(cls, spec: Json) -> Parking | None:
@@ -65,7 +64,7 @@ class Parking:
             if note["version"] != VERSION:
                 return None
             slots = tuple(Slot(**slot) for slot in note["slots"])
-            return cls(slots, note["blocked"], tuple(note["platforms"]), note["has_placement"])
+            return cls(slots, note["blocked"], tuple(note["platforms"]))
         except (KeyError, TypeError, ValueError):
             return None
 
@@ -74,7 +73,10 @@ class Parking:
 
 
 def without_parking(spec: Json) -> dict[str, t.Any]:
-    """The spec of a service as it was before it was parked. What the user has changed since then stays."""
+    """The spec of a service as it was before it was parked. What the user has changed since then stays.
+
+    An empty placement stays too: an update that removes it can crash the leader.
+    """
     free, parking = copy.deepcopy(dict(spec)), Parking.of(spec)
     if parking is None:
         return free
@@ -84,6 +86,4 @@ def without_parking(spec: Json) -> dict[str, t.Any]:
         del placement["Platforms"]
         if parking.platforms:
             placement["Platforms"] = list(parking.platforms)
-    if not placement and not parking.has_placement:
-        free["TaskTemplate"].pop("Placement", None)
     return free

@@ -22,20 +22,37 @@ import shutil
 import typing as t
 from pathlib import Path
 
+from ..argspec import VOLUMES
+from ..engine.host_storage import HOST_STORAGE, HostStorage, read_storage
 from ..engine.model import version_tuple
+from ..engine.standalone import remember_containers, start_containers
+from ..engine.startable import CONFIGURATION, require_startable
+from ..engine.storage import Policy
 from ..engine.survey import DECISIVE
 from ..errors import DaemonFailed, Refused, SwarmError
 from ..host.critical import uninterrupted
 from ..host.data_root import require_of_engine
 from ..host.fence import Peer, probe_all
 from ..module import Host
+from ..raft.cut import append
+from ..raft.seal import RaftKeys
 from ..raft.snapshot import newest_snapshot_index
+from ..raft.workloads import api_service, stored_workloads
 from ..state.directory import utc_stamp
 from ..state.facts import StateFacts
-from ..state.node_keys import unlock_key_text
+from ..state.kept_key import read_key_file
+from ..state.layout import NODE_KEY
+from ..state.node_keys import parse_node_key, raft_keys, unlock_key_text
 from ..wait import wait_for
 from .changed_settings import changed_settings, put_back
+from .hold import hold
 from .lone_manager import LoneManager, other_managers
+from .park import ParkingPlan, bind_paths
+from .restart import heal_down_node
+from .unpark import Unpark
+
+#: The options that concern the applications.
+WORKLOAD_OPTIONS: dict[str, t.Any] = {**VOLUMES, **HOST_STORAGE, "keep_parked": {"type": "bool", "default": False}}
 
 #: Heartbeat period of a swarm, in nanoseconds, whose leader waits three minutes for its workers: a leader takes a node
 #: for down that is silent for six periods from when it begins to lead. Measured: 28 s with the usual 5 s, 122 s with 20
@@ -84,6 +101,7 @@ class ForceNewCluster:
         aside: Where the old state is kept, unless the copy has all that is in it (C(keeps_old)).
         old_key: Unlock key of the old state, with which a roll-back unlocks it again; else empty.
         came_back: Whether the swarm came back by itself, so that no new cluster was forced.
+        parking: What is done to the services of the copy; None if it has no tasks.
     """
 
     what: t.ClassVar[str]
@@ -94,6 +112,8 @@ class ForceNewCluster:
         self.engine, self.daemon, self.state, self.steps = host.engine, host.daemon, host.state, host.steps
         self.aside = host.state.path.with_name(f"{host.state.path.name}.quarantine-{utc_stamp()}")
         self.keeps_old, self.old_key, self.came_back = True, "", False
+        self.parking: ParkingPlan | None = None
+        self._here: HostStorage | None = None
         addresses = {known.address for known in host.addresses}
         self.lone = LoneManager(host.engine, host.state.path, addresses, self.wait_timeout, host.steps)
 
@@ -118,9 +138,24 @@ class ForceNewCluster:
             self.lone.key = key
 
     def require_replaceable(self) -> None:
-        """Refuse a state directory that is not this engine's, or cannot be renamed."""
+        """Refuse a state directory that is not this engine's or cannot be renamed, and an engine that would not start."""
         require_of_engine(self.state.path, self.engine.root_dir())
         self.state.require_renamable()
+        require_startable(self.host, kinds=[CONFIGURATION], attempted=f"stop the engine for the {self.what}")
+
+    def plan_workloads(self, directory: Path, facts: StateFacts) -> None:
+        """Decide which services of a state directory will be parked, and put the consequences into the result."""
+        hosts = [HostStorage.from_facts(entry) for entry in self.params.get("host_storage") or ()]
+        if facts.contents is not None and facts.contents.of_kind("tasks"):
+            stored = stored_workloads(directory, self._raft_keys(directory))
+            if self._here is None:  # while the engine still runs
+                self._here = read_storage(self.host, bind_paths(map(api_service, stored.services.values())))
+            policy = Policy.from_options(self.params)
+            self.parking = ParkingPlan(stored, policy, node_id=facts.node_id or "", here=self._here, hosts=hosts)
+        self.host.known["impact"] = self.parking.lines() if self.parking else []
+
+    def _raft_keys(self, directory: Path) -> RaftKeys:
+        return raft_keys(parse_node_key(read_key_file(directory / NODE_KEY)), self.lone.key)
 
     def peers_of(self, facts: StateFacts) -> list[Peer]:
         """Ask the other managers that a state directory knows whether they are alive."""
@@ -136,6 +171,7 @@ class ForceNewCluster:
             SwarmError: It failed. The old state is back and the engine started, or the text says what is not.
         """
         self.state.remove_leftovers()  # a power cut takes the switch with it, and leaves a copy that may hold an opened key
+        remember_containers(self.host)
         limit = self.params["dead_man_timeout"]
         self.daemon.arm(
             seconds=limit and max(limit, round(2 * self.wait_timeout)),  # it waits often
@@ -168,10 +204,56 @@ class ForceNewCluster:
         keep = had_state and self.keeps_old and not self.came_back
         if not keep:
             shutil.rmtree(self.aside)
-        return {**result, "quarantine": str(self.aside) if keep else None}
+        result["quarantine"] = str(self.aside) if keep else None
+        try:
+            with self.steps.step("start the applications"):
+                self._start_applications()
+        except SwarmError as error:
+            self.host.known.update(result, changed=True)
+            error.attempted += f" after the {self.what}, which succeeded"
+            raise
+        return result
+
+    def _start_applications(self) -> None:
+        try:
+            heal_down_node(self.host)
+        finally:
+            start_containers(self.host)
+        if self.parking is None:
+            return
+        policy = Policy.from_options(self.params)
+        if self.came_back:
+            exposed = [service["Spec"]["Name"] for service, parking in self.parking.parked]
+            if exposed:
+                self.host.warn(
+                    "The quorum returned while this engine was restarting, so Swarm may have moved or dropped its tasks. "
+                    f"Check them with: docker service ps {' '.join(exposed)}"
+                )
+        elif not self.params["keep_parked"]:
+            outcome = Unpark(self.host, policy).run()
+            for slot in (*outcome["started_empty"], *outcome["waiting"]):
+                self.host.warn(slot["message"])
+        elif self.copies_own_state:
+            Unpark(self.host, dataclasses.replace(policy, allow_empty=False)).start_ready_tasks()
+
+    def _park(self, *, is_loaded: bool = False) -> None:
+        """Write the parking into the log of the state directory. No other manager may ever see that log."""
+        entries = self.parking.entries() if self.parking else []
+        if not entries:
+            return
+        with self.steps.step("park services"):
+            if is_loaded:
+                self.daemon.stop()
+            keys = self._raft_keys(self.state.path)
+            append(self.state.path, [keys.seal(entry) for entry in entries])
+        if is_loaded:
+            self._start_inside()
 
     def _bring_up(self, facts: StateFacts) -> dict[str, t.Any]:
-        is_outside = bool(other_managers(facts)) and self._start_outside()
+        has_peers = bool(other_managers(facts))
+        if not has_peers:  # it leads as soon as it starts
+            self._park()
+        is_outside = has_peers and self._start_outside()
         if not is_outside:
             self._start_inside()
         with self.steps.step("look for other managers once more"):
@@ -188,7 +270,11 @@ class ForceNewCluster:
                     self.host.warn(problem)
                 return {"cluster_id": facts.cluster_id, "node_id": facts.node_id}
             fence_decision(peers)
+        if has_peers:
+            self._park(is_loaded=not is_outside)
         result = self.lone.take_over(facts)
+        if self.parking is not None:
+            hold(self.engine, self.parking.global_impact)  # notes the tasks that their restart policy leaves dead
         put_back(self.engine)  # what a run has changed that lost its power
         if any(node.role == "worker" for node in self.engine.nodes()):
             with self.steps.step("give the workers time"):
@@ -276,6 +362,10 @@ class ForceNewCluster:
                 quarantine=str(self.aside),
             ) from error
         self.daemon.release()
+        try:
+            start_containers(self.host)
+        except SwarmError as second:
+            self.host.warn(str(second))
         if isinstance(error, SwarmError):
             error.details["rolled_back"] = True
             remedy = f"{error.remedy.rstrip('.')}. " if error.remedy else ""

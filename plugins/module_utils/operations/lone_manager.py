@@ -101,9 +101,11 @@ class LoneManager:
         self._see(attempted, lambda: self.engine.local_state().control_available, remedy=remedy)
 
     def wait_until_leading(self, node_id: str | None) -> None:
+        """Wait until it leads and has registered as a node. One that is listed as down is left to heal_down_node()."""
+
         def leads() -> bool:
             me = next((node for node in self.engine.nodes() if node.id == node_id), None)
-            return me is not None and me.state == "ready" and me.manager is not None and me.manager.leader
+            return me is not None and me.state in ("ready", "down") and me.manager is not None and me.manager.leader
 
         self._see("see this manager lead its swarm", leads)
 

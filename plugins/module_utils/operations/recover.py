@@ -111,8 +111,10 @@ class Recover(ForceNewCluster):
         super().__init__(host)
         self._key: bytes | None = None
 
-    def prepare(self) -> bool:
+    def prepare(self, *, fence: bool = True) -> bool:
         """Decide whether there is something to recover, and whether it may be. Changes nothing.
+
+        Without C(fence), other managers may still run, and run() must not follow.
 
         Returns: whether run() should follow; False when the swarm has a quorum.
 
@@ -137,8 +139,11 @@ class Recover(ForceNewCluster):
         require_own_state(facts, node_id=found.local.node_id if found.local else "", addresses=addresses)
         self.require_replaceable()
         self.state.require_room()
-        with self.steps.step("fence the other managers"):
-            require_down(facts, self.peers_of(facts), down=self.params["down_managers"])
+        with self.steps.step("inspect the workloads"):
+            self.plan_workloads(self.state.path, facts)
+        if fence:
+            with self.steps.step("fence the other managers"):
+                require_down(facts, self.peers_of(facts), down=self.params["down_managers"])
         return True
 
     def _survey(self) -> Survey:
@@ -175,6 +180,7 @@ class Recover(ForceNewCluster):
         if facts.contents is None:
             raise BadArchive(_ATTEMPTED, "its state directory is that of a worker")
         self.host.known["dropped"] = uncommitted_facts(facts.contents)
+        self.plan_workloads(self.copy, facts)  # the commit index may have advanced
         return facts
 
     def tidy(self) -> bool:

@@ -122,6 +122,7 @@ class Restore(ForceNewCluster):
         address = host_of(facts.address or "")
         with self.steps.step("check this host"):
             found = survey(self.engine)
+            self.plan_workloads(self.copy, facts)
             is_archived = self._is_archived(facts)
             self.keeps_old = not is_archived
             own = {known.address for known in self.host.addresses}
@@ -178,16 +179,17 @@ class Restore(ForceNewCluster):
     def _is_archived(self, facts: state_facts.StateFacts) -> bool:
         """Whether the state of this host is what the archive holds, as a restore leaves it that lost its power.
 
-        Without a quorum an engine may vote, but appends nothing to the log.
+        Without a quorum an engine may vote, but appends nothing to the log. The restore may have parked services there.
         """
         if not self.state.exists:
             return False
         here = state_facts.read_state(self.state.path, live=True)
+        added = len(self.parking.entries()) if self.parking else 0
         return (
             (here.node_id, here.cluster_id) == (facts.node_id, facts.cluster_id)
             and here.raft is not None
             and facts.raft is not None
-            and here.raft.last_index == facts.raft.last_index
+            and here.raft.last_index in (facts.raft.last_index, facts.raft.commit_index + added)
         )
 
     def complete(self) -> state_facts.StateFacts:

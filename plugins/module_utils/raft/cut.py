@@ -14,6 +14,7 @@ import typing as t
 from pathlib import Path
 
 from ..errors import Refused
+from ..host.disk import sync_directory, sync_tree
 from ..state.layout import WAL
 from . import wal
 from .crc32c import crc32c
@@ -71,6 +72,30 @@ def cut(state_dir: Path, index: int | None, *, added: t.Sequence[bytes] = ()) ->
     content.append((HARD_STATE, message((1, term), (2, 0), (3, index + len(added)))))
     # Each file but the last one ends with its last record, so what is new begins another one, whatever room there is.
     _write(segment.path.with_name(f"{segment.sequence + 1:016x}-{index + 1:016x}.wal"), content, place.crc)
+
+
+def append(state_dir: Path, added: t.Sequence[bytes]) -> None:
+    """Write sealed entries behind the last committed one, as if the managers had agreed on them.
+
+    They replace any uncommitted entries. After a power cut the log has all of them or none. No other manager has these
+    entries, so a new cluster must be forced before this log meets one.
+    """
+    found = position(state_dir)
+    last = segments_from(state_dir, None)[-1]
+    end = crc = 0
+    for record in records(last, crc=0, is_last=True):
+        end, crc = record.end, record.crc
+    content = [(METADATA, _metadata(last))]
+    for index, data in enumerate(added, found.commit_index + 1):
+        content.append((ENTRY, message((1, CHANGES), (2, found.term), (3, index), (4, data))))
+    content.append((HARD_STATE, message((1, found.term), (2, 0), (3, found.commit_index + len(added)))))
+    written = last.path.with_name("appended.tmp")
+    written.touch(mode=0o600)
+    _write(written, content, crc)
+    os.truncate(last.path, end)
+    sync_tree(last.path.parent)
+    written.rename(last.path.with_name(f"{last.sequence + 1:016x}-{found.last_index + 1:016x}.wal"))
+    sync_directory(last.path.parent)
 
 
 def forget_others(state_dir: Path, keys: RaftKeys) -> None:

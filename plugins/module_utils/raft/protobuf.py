@@ -146,6 +146,18 @@ class Region:
         """The values of a repeated field of messages or bytes."""
         return (_region(number, value) for found, value in self.fields() if found == number)
 
+    def replaced(self, changes: t.Mapping[int, t.Sequence[int | bytes]]) -> bytes:
+        """The message with other values for some fields, by number. A field without values is left out.
+
+        Not for a message that has fixed-width numbers among its own fields.
+        """
+        kept = [
+            (number, value if isinstance(value, int) else value.octets())
+            for number, value in self.fields()
+            if number not in changes
+        ]
+        return message(*kept, *((number, value) for number, values in changes.items() for value in values))
+
 
 _EMPTY = Region.of(b"")
 

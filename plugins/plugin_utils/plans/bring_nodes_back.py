@@ -13,7 +13,7 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet, joining
+from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet, joining, parking
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Answers, Info, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import SITE_PREFIX, workloads_of
 
@@ -208,6 +208,11 @@ def _joining(play: Play, role: str, through: Info, view: Answer) -> Plan:
     return answer
 
 
+def storage(play: Play) -> Plan:
+    """The phase of roles/swarm/tasks/storage.yml."""
+    return parking.collect_storage(play)
+
+
 def timeline(play: Play) -> list[tuple[str, float]]:
     """The phases that have run, each with the controller's time at which it began."""
     phases = [
@@ -216,6 +221,8 @@ def timeline(play: Play) -> list[tuple[str, float]]:
         ("wait for nodes to reconnect", play.result("workers").get("wait_began")),
         ("join workers", play.result("workers").get("decided_at")),
     ]
+    if play.result("unparked"):
+        phases.append(("start tasks on their data", play.result("hosts").get("decided_at")))
     return [(name, began) for name, began in phases if began is not None]
 
 
@@ -241,6 +248,7 @@ def report(play: Play, *, before: Info | None = None, lost: t.Iterable[str] = ()
     lines, failures = joining.outcome(play)
     answer.lines += lines
     answer.failures += [*failures, *_missing_workers(play)]
+    answer.lines += parking.report_lines(play)
     if missing:
         answer.failures.append(
             f"The swarm works, but not all of its managers are back: {'; '.join(missing)}. Repair these hosts, or set "

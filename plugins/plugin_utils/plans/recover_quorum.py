@@ -9,11 +9,12 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.argspec import DEAD_MAN
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import majority
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.startable import CONFIGURATION
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.moment import time_spent
-from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet
+from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet, parking
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Answers, Info, Json, Plan, Play, part
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import bring_nodes_back
+from ansible_collections.quorate.swarm.plugins.plugin_utils.timeline import Phase, timeline
 
 #: Seconds after which an election has ended that was under way, in most cases.
 _ELECTION = 10
@@ -74,6 +75,11 @@ def _members(infos: Answers) -> dict[str, Answer]:
     return {host: info for host, info in sorted(infos.items()) if info.cluster_id and info.state not in apart}
 
 
+def choose(play: Play) -> Plan:
+    """Name the survivor that plan() will choose, so that its raft store can be read for the plan."""
+    return Plan(facts=part(plan(play).facts, "survivor", "cluster_id"))
+
+
 def plan(play: Play) -> Plan:
     """Choose the survivor that is the most advanced, and see that no other manager can be alive beside it.
 
@@ -83,6 +89,7 @@ def plan(play: Play) -> Plan:
     it knows), C(stop) (hosts whose engines are stopped before), C(restart_after) (the seconds after which these start by
     themselves), C(with_quorum) (hosts that see a quorum), C(through) (the manager through which the others come back,
     empty in check mode), C(lost) (what the operator has named as lost), C(cluster_id), and C(began), when the run did.
+    C(survivor) is C(force_on) also in check mode. C(finish) has the hosts whose restart is completed at the end.
     """
     infos, woken = play.latest("swarm_managers_group"), play.result("wake")
     members = _members(infos)
@@ -92,7 +99,8 @@ def plan(play: Play) -> Plan:
     if len(clusters) > 1:
         raise _refused(f"the hosts are of the swarms {', '.join(clusters)}: recover each with a group of its own")
     facts: Json = {"cluster_id": clusters[0], "through": "", "force_on": "", "with_quorum": [], "stop": [], "lost": []}
-    facts["began"] = woken["began"]
+    interrupted = [host for host, info in members.items() if info.get("stopped_containers")]
+    facts.update(began=woken["began"], survivor="", finish=[] if play.check else interrupted)
     answer = Plan(facts=facts)
     led = [host for host, info in members.items() if info.state == "manager"]
     if led:
@@ -125,17 +133,33 @@ def plan(play: Play) -> Plan:
     )
     if fence["reasons"]:
         raise _refused(". ".join(fence["reasons"]))
+    _require_startable(infos, fence["running"])
     limit = play.options["swarm_dead_man_timeout"]
     # A recovery that is frozen is killed after three times as long (host/daemon.py), and then undone.
     restart_after = 4 * (DEAD_MAN["dead_man_timeout"]["default"] if limit is None else limit)
     facts.update(stop=fence["running"], restart_after=restart_after, fenced=[*known], lost=fence["lost"])
-    facts.update({} if play.check else {"through": host, "force_on": host})
+    facts["survivor"] = host
+    if not play.check:
+        facts.update(through=host, force_on=host, finish=sorted({*interrupted, *fence["running"]}))
     answer.lines += [f"{each} has survived, with raft entries up to {raft[each]['commit_index']}" for each in ranking]
     answer.lines += [f"{stopped}: no manager of this swarm runs there" for stopped in fence["stopped"]]
+    answer.lines += play.result("preview").get("impact", ())
     answer.intent = _intent(facts, host)
     if woken["start"] or woken["unlock"]:
         answer.so_far = "Nothing was changed but engines that were started or unlocked."
     return answer
+
+
+def _require_startable(infos: Answers, hosts: t.Iterable[str]) -> None:
+    """Refuse to fence an engine that would stay down. A damaged state is no obstacle, because the recovery replaces it."""
+    causes = [
+        f"the engine of {host} would not start again: {problem['message']}. {problem['remedy']}"
+        for host in hosts
+        for problem in infos[host].get("start_problems") or ()
+        if problem["kind"] == CONFIGURATION
+    ]
+    if causes:
+        raise _refused("; ".join(causes))
 
 
 def _refused(cause: str) -> Refused:
@@ -174,7 +198,12 @@ def report(play: Play) -> Plan:
     decided = play.result("plan")
     result = next((answer for answer in play.said["result"].values() if "outcome" in answer), Answer())
     answer = bring_nodes_back.report(play, before=result.get("inventory"), lost=play.options["lost_managers"])
-    answer.lines.append(time_spent(result.get("steps") or (), seconds=play.now - decided["began"]))
+    answer.failures += [f"{host}: {ready.cause}." for host, ready in play.said["ready"].items() if ready.get("failed")]
+    phases = [Phase("wait for a quorum and plan", decided["began"])]
+    if result:
+        phases.append(Phase("recover", decided["decided_at"], result.get("steps") or ()))
+    phases += [Phase(title, began) for title, began in bring_nodes_back.timeline(play)]
+    answer.lines += timeline(phases, play.now)
     answer.stats = {"good": not answer.failures, "host": decided["through"], "recovered": bool(result.get("changed"))}
-    answer.stats.update(part(decided, "cluster_id", "lost"))
+    answer.stats.update(part(decided, "cluster_id", "lost"), parked=parking.still_parked(play))
     return answer

@@ -9,7 +9,7 @@ import os
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet
+from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet, parking
 from ansible_collections.quorate.swarm.plugins.plugin_utils.expectation import unmet_expectations
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Info, Plan, Play, part
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import bring_nodes_back
@@ -157,6 +157,7 @@ def plan(play: Play) -> Plan:
     if point:
         made = f"at raft log entry {point['index']} (restore_at: {play.options['at']})"
         answer.lines += point["summary"]
+    answer.lines += checked.get("impact", ())
     answer.facts["trust"] = _trust_lines(play, checked)
     answer.lines += answer.facts["trust"]
     steps = [f"The restore makes {host} the first manager of swarm {cluster} as it was {made}"]
@@ -275,6 +276,7 @@ def report(play: Play) -> Plan:
         )
     answer.stats = {
         "good": not answer.failures,
+        "parked": parking.still_parked(play),
         "restored": bool(result),
         "cluster_id": decided["cluster_id"],
         "host": options["host"],

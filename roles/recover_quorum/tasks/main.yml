@@ -6,12 +6,40 @@
     tasks_from: wake
   vars:
     swarm_operation: recover_quorum
-    swarm_gather: [nodes, disk]
+    swarm_gather: [nodes, disk, start]
+
+- name: Choose the survivor on which a new cluster would be forced
+  quorate.swarm.swarm_plan:
+    operation: recover_quorum
+    phase: choose
+    seen: [__swarm_info, __swarm_later, __swarm_wake] # of the task file wake
+  register: __recover_quorum_chosen
+  run_once: true
+
+- name: Find out where the data of the applications is
+  ansible.builtin.include_role:
+    name: quorate.swarm.swarm
+    tasks_from: storage
+  vars:
+    swarm_answer: "{{ __swarm_info }}"
+  when: __recover_quorum_chosen.survivor | length > 0
+
+- name: Check that survivor, and predict what happens to the applications
+  quorate.swarm.swarm_recover:
+    preview: true
+    escrow_cluster_id: "{{ __recover_quorum_chosen.cluster_id }}"
+    host_storage: "{{ __swarm_hosts.storage }}"
+    settle_timeout: 0
+  check_mode: true
+  register: __recover_quorum_preview
+  delegate_to: "{{ __recover_quorum_chosen.survivor or inventory_hostname }}"
+  run_once: true
+  when: __recover_quorum_chosen.survivor | length > 0
 
 - name: Decide how the swarm gets its quorum back # a new cluster needs recover_quorum_confirmed
   quorate.swarm.swarm_plan:
     operation: recover_quorum
-    seen: [__swarm_info, __swarm_later, __swarm_wake] # of the task file wake
+    seen: [__swarm_info, __swarm_later, __swarm_wake, __recover_quorum_preview]
   register: __recover_quorum_plan
   run_once: true
 
@@ -26,6 +54,7 @@
     - name: Stop the engine of each other survivor
       quorate.swarm.swarm_engine:
         state: stopped
+        allow_unstartable: true # its raft store will be replaced, and the plan has checked its configuration
         dead_man_timeout: "{{ __recover_quorum_plan.restart_after }}" # by then the recovery has finished or was undone
       register: __recover_quorum_stopped
       when: inventory_hostname in __recover_quorum_plan.stop
@@ -42,6 +71,8 @@
       quorate.swarm.swarm_recover:
         escrow_cluster_id: "{{ __recover_quorum_plan.cluster_id }}"
         down_managers: "{{ __recover_quorum_plan.fenced }}"
+        host_storage: "{{ __swarm_hosts.storage }}"
+        keep_parked: true # until the other nodes are back
         settle_timeout: 0 # no election can be running: all others who could vote are stopped or lost
       register: __recover_quorum_result
       delegate_to: "{{ __recover_quorum_plan.force_on or inventory_hostname }}"
@@ -50,9 +81,11 @@
     - name: Start the engine of each other survivor again # fewer than a majority: they follow the recovered one
       quorate.swarm.swarm_engine:
         state: started
+        drained: true # overlay networks are unavailable until it has followed
       loop: "{{ __recover_quorum_plan.stop }}"
       delegate_to: "{{ item }}"
       run_once: true # when a task with run_once has failed, no other host comes here
+      ignore_errors: true # noqa ignore-errors -- one with a damaged state joins again, or is named in the report
 
 - name: Bring the other nodes back
   ansible.builtin.include_role:
@@ -62,12 +95,22 @@
     bring_nodes_back_host: "{{ __recover_quorum_plan.through }}" # noqa var-naming[no-role-prefix]
   when: __recover_quorum_plan.through | length > 0
 
+- name: Start the standalone containers of the other survivors, and heal a node that stays down
+  quorate.swarm.swarm_engine:
+    state: ready
+  register: __recover_quorum_ready
+  throttle: 1
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- the report fails
+  when: inventory_hostname in __recover_quorum_plan.finish
+
 - name: Report how the swarm is now
   quorate.swarm.swarm_plan:
     operation: recover_quorum
     phase: report
     seen: [__swarm_info, __swarm_later, __swarm_managers, __swarm_joined, __swarm_after, __recover_quorum_plan,
-           __recover_quorum_result, __swarm_workers, __swarm_replaced, __swarm_released]
+           __recover_quorum_result, __swarm_workers, __swarm_replaced, __swarm_released, __swarm_wake, __swarm_unparked,
+           __swarm_hosts, __recover_quorum_ready]
   register: __recover_quorum_report
   run_once: true
   when: __recover_quorum_plan.through | length > 0

@@ -31,6 +31,13 @@
         swarm_fetched_for: "{{ __restore_begin.lost_swarms }}"
       when: inventory_hostname == restore_host
 
+    - name: Find out where the data of the applications is
+      ansible.builtin.include_role:
+        name: quorate.swarm.swarm
+        tasks_from: storage
+      vars:
+        swarm_answer: "{{ __restore_info }}"
+
     - name: Verify it, check that no other manager is alive, and restore it
       ansible.builtin.include_tasks: on_host.yml
 
@@ -76,7 +83,7 @@
         operation: restore
         phase: report
         seen: [__swarm_info, __swarm_later, __swarm_managers, __swarm_joined, __swarm_after, __swarm_wake,
-               __swarm_workers, __swarm_replaced, __swarm_released,
+               __swarm_workers, __swarm_replaced, __swarm_released, __swarm_unparked,
                __restore_archive, __restore_plan, __restore_result, __restore_expected]
       register: __restore_report
       run_once: true
@@ -97,7 +104,7 @@
         operation: restore
         phase: times
         seen: [__restore_start, __restore_begin, __restore_compare, __restore_plan, __restore_result, __swarm_wake,
-               __swarm_managers, __swarm_workers, __restore_expecting, __restore_report]
+               __swarm_managers, __swarm_workers, __swarm_hosts, __swarm_unparked, __restore_expecting, __restore_report]
       run_once: true
       when: __restore_plan.through | length > 0
 

@@ -39,6 +39,8 @@
         allow_other_cluster: "{{ restore_allow_other_cluster }}"
         allow_missing_manifest: "{{ restore_allow_missing_manifest }}"
         allow_engine_downgrade: "{{ restore_allow_engine_downgrade }}"
+        host_storage: "{{ __swarm_hosts.storage }}"
+        keep_parked: true # until the other nodes are back
         lend_address: "{{ restore_move_address }}"
         interface: "{{ __restore_begin.interface or omit }}"
         prefix: "{{ __restore_begin.prefix or omit }}"

@@ -88,6 +88,9 @@
   ignore_errors: true # noqa ignore-errors -- the report has what is left
   when: inventory_hostname == __swarm_managers.through.host
 
+- name: Release parked services
+  ansible.builtin.include_tasks: unpark.yml
+
 - name: Look at the swarm as it is now
   quorate.swarm.swarm_info:
     gather: [nodes, services, networks, secrets, configs]

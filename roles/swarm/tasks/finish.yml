@@ -28,6 +28,7 @@
     role: "{{ item.role | default(omit) }}"
     availability: "{{ item.availability | default(omit) }}"
     labels: "{{ item.labels | default(omit) }}"
+    shared_volumes: "{{ item.shared_volumes | default(omit) }}"
   loop: "{{ __swarm_finish.nodes }}"
   loop_control:
     label: "{{ item.name }}"

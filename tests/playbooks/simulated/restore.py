@@ -32,6 +32,7 @@ def swarm_restore(call: Call) -> Json:
     members = {member: entry for member, entry in swarm["nodes"].items() if entry["member"]}
     answer = {
         "changed": True,
+        "impact": [],
         "cluster_id": cluster,
         "node_id": node,
         "address": manifest["node"]["address"],

@@ -58,6 +58,7 @@ def test_recover(host: FakeHost, run_module: RunModule) -> None:
     assert [entry["step"] for entry in result["steps"]] == [
         "see whether the quorum is lost",
         "check the state directory",
+        "inspect the workloads",
         "fence the other managers",
         "see that it has written what is committed",
         "stop",
@@ -69,6 +70,7 @@ def test_recover(host: FakeHost, run_module: RunModule) -> None:
         "wait for the leader",
         "compare",
         "give the workers time",
+        "start the applications",
     ]
     assert "SWM" not in json.dumps(result)
     assert "deprecations" not in result

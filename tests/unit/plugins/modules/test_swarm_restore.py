@@ -83,7 +83,7 @@ def test_restore(world: World, run_module: RunModule) -> None:
     assert [entry["id"] for entry in result["managers"]] == ["id-m1", "id-m2", "id-m3"]
     assert result["peers"][0] == {"address": "192.0.2.1:2377", "state": "silent", "detail": "no answer"}
     assert "files" not in result["manifest"]
-    assert result["steps"][-1]["step"] == "give the workers time"
+    assert result["steps"][-2]["step"] == "give the workers time"
     assert world.host.effects == UP
     assert world.host.condition == "manager"
 
@@ -91,7 +91,7 @@ def test_restore(world: World, run_module: RunModule) -> None:
 def test_what_the_operator_should_know_is_a_warning(world: World, run_module: RunModule) -> None:
     world.host.engine_version, world.host.snapshots = "20.10.24", False
     result = run_module(module.main, archive=world.archive, unlock_key=UNLOCK_KEY, allow_engine_downgrade=True)
-    assert (result["changed"], result["steps"][-1]["step"]) == (True, "shorten the raft log")
+    assert (result["changed"], result["steps"][-2]["step"]) == (True, "shorten the raft log")
     assert "The raft log could not be shortened" in str(result["warnings"])
 
 

@@ -8,6 +8,7 @@ import dataclasses
 import json
 from pathlib import Path
 from typing import Any, Callable
+from unittest.mock import Mock
 
 import pytest
 
@@ -684,3 +685,57 @@ def test_the_host_puts_everything_back_by_itself_when_it_is_killed(autolocked: W
 
 def test_no_secret_is_in_the_result(autolocked: World) -> None:
     assert "SWM" not in json.dumps(autolocked.make(unlock_keys=(UNLOCK_KEY,)))
+
+
+# The applications
+
+
+@pytest.fixture
+def parking(world, monkeypatch):
+    """A store with one service to park. The fake host has no real log, so the write is only noted."""
+    plan = Mock(parked=[({"Spec": {"Name": "db"}}, None)], entries=lambda: [b"entry"], global_impact=Mock(effects=()))
+    monkeypatch.setattr(module.Recover, "plan_workloads", lambda self, *dummy: setattr(self, "parking", plan))
+    monkeypatch.setattr(force_new_cluster, "append", lambda *dummy: world.effects.append("park"))
+    return world
+
+
+@pytest.mark.parametrize(
+    ("can_mount", "effects"), [(True, [*OUTSIDE, "park"]), (False, ["start", "stop", "park", "start"])]
+)
+def test_the_log_is_edited_while_no_engine_has_it_open(parking, can_mount, effects):
+    parking.host.mounts = can_mount
+    parking.make(keep_parked=True)
+    assert parking.effects[len(STOPPED) : parking.effects.index("force new cluster")] == effects
+
+
+def test_a_quorum_that_returns_never_meets_an_edited_log(parking):
+    def come_back():
+        parking.host.peers_alive = True
+        parking.peers = [dataclasses.replace(peer, state="alive") for peer in parking.peers]
+
+    parking.host.state.before["swap"] = come_back
+    parking.make(keep_parked=True)
+    assert parking.came_back
+    assert "park" not in parking.effects
+    assert "docker service ps db" in parking.warnings[-1]
+
+
+def test_an_engine_that_would_not_start_again_is_not_stopped(world):
+    info = world.host.api.answers["/info"]
+    world.host.api.answers["/info"] = lambda request: [200, {**info(request)[1], "LiveRestoreEnabled": True}]
+    with pytest.raises(Refused, match="would not start again: live-restore"):
+        world.make()
+    assert world.effects == []
+
+
+def test_a_manager_that_stays_down_is_restarted_and_not_rolled_back(world):
+    nodes = world.host.api.answers["/nodes"]
+
+    def down_until_the_third_start(request):
+        state = "ready" if world.effects.count("start") == 3 else "down"
+        world.host.change(lambda store: world.host.me(store)["Status"].update(State=state))
+        return nodes(request)
+
+    world.host.api.answers["/nodes"] = down_until_the_third_start
+    world.make()
+    assert world.effects == [*UP, "arm", "stop", "start", "disarm"]

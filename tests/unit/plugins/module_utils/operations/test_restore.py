@@ -278,7 +278,7 @@ def test_a_swarm_is_restored_in_order(world: World, clock: Clock) -> None:
     clock.pauses.clear()
     world.make()
     assert world.prepared is not None
-    assert sum(clock.pauses) < 1
+    assert sum(clock.pauses) < 2
     assert world.effects == DONE
     assert world.host.condition == "manager"
     assert [entry["step"] for entry in world.prepared.steps.taken] == [
@@ -295,6 +295,7 @@ def test_a_swarm_is_restored_in_order(world: World, clock: Clock) -> None:
         "wait for the leader",
         "compare",
         "give the workers time",
+        "start the applications",
     ]
     assert world.names() == ["swarm"]
     assert (world.host.switch, world.host.stale) == (None, 0)
@@ -831,7 +832,7 @@ def no_leader(world: World) -> None:
 
 
 def never_ready(world: World) -> None:
-    world.host.on_force = lambda store: world.host.me(store)["Status"].update(State="down")
+    world.host.on_force = lambda store: world.host.me(store)["Status"].update(State="unknown")
 
 
 def no_service(world: World) -> None:

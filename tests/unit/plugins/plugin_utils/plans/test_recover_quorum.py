@@ -72,6 +72,8 @@ def test_the_only_survivor_is_taken() -> None:
         "through": "m1",
         "with_quorum": [],
         "force_on": "m1",
+        "survivor": "m1",
+        "finish": [],
         "stop": [],
         "restart_after": 1200,
         "fenced": ["id-m1", "id-m2", "id-m3"],
@@ -278,3 +280,23 @@ def test_two_that_could_vote_are_given_the_time_of_an_election() -> None:
     for number in (1, 2):
         five[f"m{number}"] = {**manager(number), "node": {"id": f"id-m{number}", "remote_managers": known}}
     assert module.quorum_outlook(play(five).infos, []) == (True, 10)
+
+
+def with_problem(kind):
+    problem = {"kind": kind, "message": "it is broken", "remedy": "Fix it"}
+    return {"m1": manager(1), "m2": {**manager(2), "start_problems": [problem]}}
+
+
+def test_a_survivor_that_would_not_start_again_is_not_fenced():
+    assert "the engine of m2 would not start again: it is broken. Fix it" in refused(
+        with_problem("configuration"), "id-m3"
+    )
+
+
+def test_a_survivor_with_a_damaged_store_is_fenced():
+    assert plan(with_problem("raft"), "id-m3").facts["stop"] == ["m2"]
+
+
+def test_containers_that_a_killed_run_left_stopped_are_started():
+    infos = {"m1": manager(1), "m2": {**manager(2, "daemon_down"), "stopped_containers": ["console"]}}
+    assert plan(infos, "id-m3").facts["finish"] == ["m2"]

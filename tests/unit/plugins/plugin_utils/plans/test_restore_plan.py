@@ -278,6 +278,7 @@ def test_expectations_that_are_not_met_are_a_failure() -> None:
         "expected)"
     ]
     assert answer.stats == {
+        "parked": [],
         "good": False,
         "host": "m1",
         "archive": "/srv/swarm.tar.gz",

@@ -1,0 +1,174 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide what each slot of a parked service needs before the service can be released. Pure."""
+
+from __future__ import annotations
+
+import collections
+import dataclasses
+import enum
+import functools
+import typing as t
+
+from .hold_label import Hold
+from .host_storage import HostStorage
+from .model import Json, Node, Task
+from .parking import Parking, Slot, without_parking
+from .placement import ENDED, REPLACED, may_run
+from .storage import LocalData
+from .workload import Workloads
+
+
+class State(enum.Enum):
+    """Where a slot stands."""
+
+    SETTLED = "settled"  #: it runs, or may be left to Swarm
+    CHANGING = "changing"  #: it will be in another state soon
+    STARTABLE = "startable"  #: its standby task may start
+    NO_STANDBY = "no standby"  #: its node is ready, but its standby task has failed or was removed by an update
+    WAITING = "waiting"  #: it needs a node or a decision
+
+
+@dataclasses.dataclass(frozen=True)
+class Verdict:
+    """The state of a slot."""
+
+    slot: Slot
+    state: State
+    reason: str = ""  #: why it is not settled
+    nodes: tuple[str, ...] = ()  #: IDs of the nodes on which it runs or may start
+    is_empty: bool = False  #: whether it starts without its data
+
+
+@dataclasses.dataclass(frozen=True)
+class ParkedService:
+    """A parked service at one moment."""
+
+    service: Json
+    parking: Parking
+    workloads: Workloads
+    hosts: t.Mapping[str, HostStorage]  #: by node ID
+    #: IDs of nodes that were not inspected, and may yet connect or report that a task has ended.
+    awaited: t.Container[str] = ()
+
+    @property
+    def name(self) -> str:
+        return str(self.service["Spec"]["Name"])
+
+    @functools.cached_property
+    def tasks(self) -> list[Task]:
+        return [task for task in self.workloads.tasks if task.service_id == self.service["ID"]]
+
+    @functools.cached_property
+    def verdicts(self) -> list[Verdict]:
+        return [self._judge(slot) for slot in self.parking.slots]
+
+    @property
+    def unsettled(self) -> list[Verdict]:
+        return [verdict for verdict in self.verdicts if verdict.state is not State.SETTLED]
+
+    def data(self, slot: Slot) -> tuple[LocalData, ...]:
+        return slot.data(self.service, self.workloads.policy) if self.parking.blocked else ()
+
+    def hold(self) -> Hold | None:
+        """A hold that starts the remaining slots without standby tasks, if all belong on one node and only it has room."""
+        homes = {node for verdict in self.unsettled for node in verdict.nodes}
+        if {verdict.state for verdict in self.unsettled} != {State.NO_STANDBY} or len(homes) != 1:
+            return None
+        if not all(verdict.nodes for verdict in self.verdicts):
+            return None
+        home, slots = homes.pop(), tuple(verdict.slot.number for verdict in self.unsettled)
+        counts = collections.Counter(verdict.nodes[0] for verdict in self.verdicts)
+        if len(counts) == 1:
+            return Hold(home, "", slots=slots, constraints=(f"node.id=={home}",))
+        if counts[home] > min(counts.values()):
+            return None
+        others = tuple(f"node.id!={node}" for node in sorted(self.workloads.nodes) if node not in counts)
+        return Hold(home, "", slots=slots, constraints=others, max_replicas=counts[home])
+
+    def _judge(self, slot: Slot) -> Verdict:
+        wanted = [task for task in self.tasks if task.slot == slot.number and task.desired not in REPLACED]
+        assigned = next((task for task in wanted if task.node_id), None)
+        if assigned is not None:
+            return self._judge_task(slot, assigned)
+        if not wanted or (not self.parking.blocked and any(task.id != slot.standby for task in wanted)):
+            return Verdict(slot, State.SETTLED)  # scaled down, or replaced by Swarm
+        standby = next((task for task in wanted if task.id == slot.standby), None)
+        if not self.data(slot):
+            return self._anywhere(slot, standby)
+        if slot.node in self.awaited:
+            return Verdict(slot, State.CHANGING, f"{slot.hostname} has not reported its tasks yet")
+        if self._has_old_container(slot):
+            return Verdict(slot, State.WAITING, "its previous container is still running")
+        home = self._home(slot)
+        if home is None or home.id not in self._eligible:
+            if self.workloads.policy.allow_empty:
+                return dataclasses.replace(self._anywhere(slot, standby), is_empty=True)
+            if home is None:
+                return Verdict(slot, State.WAITING, "no node has come back with that data")
+            return Verdict(slot, State.WAITING, f"{home.hostname} cannot take it ({home.state}, {home.availability})")
+        if standby is None:
+            return Verdict(
+                slot, State.NO_STANDBY, "its standby task has failed or was removed by an update", (home.id,)
+            )
+        return Verdict(slot, State.STARTABLE, standby.error or "its task has not been scheduled", (home.id,))
+
+    def _judge_task(self, slot: Slot, task: Task) -> Verdict:
+        """Judge a slot whose task has a node. The swarm lists a task as running until that node says otherwise."""
+        node, host = self.workloads.nodes.get(task.node_id), self.hosts.get(task.node_id)
+        name, has_data = self.workloads.hostname(task.node_id), bool(self.data(slot))
+        allow_empty, is_stored = self.workloads.policy.allow_empty, task.id == slot.task
+        if task.state in ENDED or node is None or node.state == "down":
+            return Verdict(slot, State.CHANGING, "its task has just ended")
+        if is_stored and node.id in self.awaited:
+            return Verdict(slot, State.CHANGING, f"{name} has not reported its tasks yet")
+        if node.state != "ready":
+            restart = self.service["Spec"]["TaskTemplate"].get("RestartPolicy") or {}
+            if (has_data and not allow_empty) or restart.get("Condition") == "none":
+                return Verdict(slot, State.WAITING, f"{name} has not reconnected")
+            return Verdict(slot, State.SETTLED, is_empty=has_data)
+        if is_stored and host is not None and not any(each.running and each.task == task.id for each in host.tasks):
+            return Verdict(slot, State.CHANGING, f"{name} has not reported the end of its task yet")
+        if has_data and task.state != "running":
+            return Verdict(slot, State.CHANGING, f"its task on {name} is still {task.state}")
+        if has_data and is_stored and slot.outdated and not allow_empty:
+            reason = f"it runs, but an unfinished update would move it (docker service rollback {self.name} ends that)"
+            return Verdict(slot, State.WAITING, reason)
+        return Verdict(slot, State.SETTLED, nodes=(node.id,))
+
+    def _anywhere(self, slot: Slot, standby: Task | None) -> Verdict:
+        """Let a slot start on any node. If it cannot now, the release gives it an ordinary task."""
+        if standby is None or not self._eligible:
+            return Verdict(slot, State.SETTLED)
+        return Verdict(slot, State.STARTABLE, standby.error or "its task has not been scheduled", self._eligible)
+
+    @functools.cached_property
+    def _eligible(self) -> tuple[str, ...]:
+        template = without_parking(self.service["Spec"])["TaskTemplate"]
+        return tuple(place.node.id for place in self.workloads.places if may_run(place, template))
+
+    def _home(self, slot: Slot) -> Node | None:
+        """The node with the data of a slot. A volume of that name on any other node may be an old copy."""
+        nodes, data = self.workloads.nodes, self.data(slot)
+        with_data = [nodes[key] for key, host in self.hosts.items() if key in nodes and host.has(data)]
+        chosen = [node for node in with_data if node.labels.get(slot.gate(self.service)) == slot.standby]
+        same = nodes.get(slot.node)
+        if len(chosen) == 1:
+            return chosen[0]
+        if same is not None and not slot.replaced:
+            return same
+        successors = [
+            node
+            for node in with_data
+            if (node.id == slot.node or node.hostname == slot.hostname)
+            # A volume that is named after its node would be another one now.
+            and self.data(dataclasses.replace(slot, node=node.id, hostname=node.hostname)) == data
+        ]
+        return successors[0] if len(successors) == 1 else None
+
+    def _has_old_container(self, slot: Slot) -> bool:
+        """Whether a task that the swarm no longer wants may still write to the data."""
+        ended = {task.id for task in self.tasks if task.state in ENDED}
+        found = (each for host in self.hosts.values() for each in host.containers_of(self.service["ID"], slot.number))
+        return any(each.running and each.task not in ended for each in found)

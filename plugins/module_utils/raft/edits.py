@@ -1,0 +1,86 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Build log entries that change services and tasks in ways that the Engine API does not offer. Pure.
+
+Field numbers are those of moby/swarmkit api/raft.proto, api/objects.proto, api/specs.proto and api/types.proto.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from .protobuf import Region, message
+
+Json = t.Mapping[str, t.Any]
+
+_CREATE, _UPDATE, _REMOVE = 1, 2, 3
+_SERVICE, _TASK = 3, 4
+_UPDATE_PAUSED = 2
+_RUNNING, _COMPLETE = 512, 576
+
+
+def changed_spec(service: Region, *, labels: t.Mapping[str, str], placement: Json) -> bytes:
+    """The spec of a service with other labels and another placement."""
+    spec = service.part(3)
+    pairs = [message((1, name.encode()), (2, value.encode())) for name, value in labels.items()]
+    return spec.replaced({1: [spec.part(1).replaced({2: pairs})], 2: [_placed(spec.part(2), placement)]})
+
+
+def pause_service(service: Region, spec: bytes, *, previous: bytes | None, reason: str, now: int) -> bytes:
+    """Give a service a spec without a version, and mark its update as paused.
+
+    Until the next update, Swarm then leaves its tasks alone even if they differ from the spec or share a slot
+    (manager/orchestrator/update/updater.go). C(previous) is what a rollback returns to; None leaves that as it is.
+    """
+    status = message((1, _UPDATE_PAUSED), (2, message((1, now))), (4, reason.encode()))
+    changes = {3: [spec], 5: [status], 10: []}
+    if previous is not None:
+        changes.update({6: [previous], 11: [version.octets() for version in service.parts(10)]})
+    return _entry(_UPDATE, _SERVICE, service.replaced(changes))
+
+
+def create_task(service: Region, cluster: Region, *, task_id: str, slot: int, placement: Json, now: int) -> bytes:
+    """Create a task as manager/orchestrator/task.go does, but with a placement of its own.
+
+    It has no spec version, because the scheduler places all tasks of one version by the rules of one of them.
+    """
+    spec, timestamp = service.part(3), message((1, now))
+    log_driver = spec.part(2).part(6) or cluster.part(3).part(7).part(1)
+    is_job = 12 in service.last
+    task = message(
+        (1, task_id.encode()),
+        (2, service.part(2).replaced({2: [timestamp], 3: [timestamp]})),
+        (3, _placed(spec.part(2), placement)),
+        (4, service.part(1).octets()),
+        (5, slot),
+        (8, spec.part(1).octets()),
+        (9, message((1, timestamp), (3, b"created"))),
+        (10, _COMPLETE if is_job else _RUNNING),
+        (12, message(*((1, endpoint.octets()) for endpoint in spec.parts(8)))),
+    )
+    if is_job:
+        task += message((16, service.part(12).part(1).octets()))  # the current iteration
+    if log_driver:
+        task += message((13, log_driver.octets()))
+    return _entry(_CREATE, _TASK, task)
+
+
+def remove_task(task: Region) -> bytes:
+    return _entry(_REMOVE, _TASK, task.octets())
+
+
+def _placed(task_spec: Region, placement: Json) -> bytes:
+    """A TaskSpec with the constraints, platforms and replica limit of a placement in the form of the Engine API."""
+    platforms = [
+        message((1, each.get("Architecture", "").encode()), (2, each.get("OS", "").encode()))
+        for each in placement.get("Platforms", ())
+    ]
+    constraints = [constraint.encode() for constraint in placement.get("Constraints", ())]
+    changed = task_spec.part(5).replaced({1: constraints, 3: platforms, 4: [placement.get("MaxReplicas", 0)]})
+    return task_spec.replaced({5: [changed]})
+
+
+def _entry(action: int, kind: int, written: bytes) -> bytes:
+    """InternalRaftRequest{id=1, action=2: StoreAction{action=1}}."""
+    return message((1, 1), (2, message((1, action), (kind, written))))

@@ -1,0 +1,176 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read services, tasks and nodes from a raft store, in the form of the Engine API, as far as placement depends on them.
+
+Field numbers are those of moby/swarmkit api/objects.proto, api/specs.proto and api/types.proto.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+from pathlib import Path
+
+from ..moment import moment_text
+from .history import committed_entries
+from .objects import actions_of, messages_of
+from .protobuf import Region
+from .seal import RaftKeys
+from .snapshot import newest_snapshot
+
+Json = t.Dict[str, t.Any]
+
+_MODES = {3: "Replicated", 4: "Global", 10: "ReplicatedJob", 11: "GlobalJob"}
+_MOUNT_TYPES = {0: "bind", 1: "volume", 2: "tmpfs", 3: "npipe", 4: "cluster"}
+_CONDITIONS = {0: "none", 1: "on-failure", 2: "any"}
+_UPDATE_STATES = dict(
+    enumerate("updating paused completed rollback_started rollback_paused rollback_completed".split(), 1)
+)
+_NODE_STATES = {0: "unknown", 1: "down", 2: "ready", 3: "disconnected"}
+_AVAILABILITIES = {0: "active", 1: "pause", 2: "drain"}
+_TASK_STATES = {
+    0: "new",
+    64: "pending",
+    192: "assigned",
+    256: "accepted",
+    320: "preparing",
+    384: "ready",
+    448: "starting",
+    512: "running",
+    576: "complete",
+    640: "shutdown",
+    704: "failed",
+    768: "rejected",
+    800: "remove",
+    832: "orphaned",
+}
+
+
+@dataclasses.dataclass(frozen=True, repr=False)
+class StoredWorkloads:
+    """The whole message of each object, by ID. They include environment variables, logins and keys."""
+
+    services: t.Mapping[str, Region]
+    tasks: t.Mapping[str, Region]
+    nodes: t.Mapping[str, Region]
+    clusters: t.Mapping[str, Region]
+
+
+def stored_workloads(state_dir: Path, keys: RaftKeys) -> StoredWorkloads:
+    """Read a store up to its commit index."""
+    found: dict[str, dict[str, Region]] = {"services": {}, "tasks": {}, "nodes": {}, "clusters": {}}
+
+    def apply(action: str, kind: str, written: Region) -> None:
+        if kind in found and action == "remove":
+            found[kind].pop(written.part(1).text(), None)
+        elif kind in found:
+            found[kind][written.part(1).text()] = Region.of(written.octets())
+
+    snapshot = newest_snapshot(state_dir)
+    if snapshot.index:
+        with open(snapshot.path, "rb") as file:
+            for kind, written in messages_of(keys.open(Region.in_file(file, *snapshot.sealed)).part(3)):
+                apply("create", kind, written)
+    for index, sealed in committed_entries(state_dir):
+        if index > snapshot.index:
+            for change in actions_of(keys.open(sealed)):
+                apply(*change)
+    return StoredWorkloads(**found)
+
+
+def api_service(service: Region) -> Json:
+    spec = service.part(3)
+    task = spec.part(2)
+    template: Json = {"ContainerSpec": {"Mounts": [_mount(mount) for mount in task.part(1).parts(8)]}}
+    if 4 in task.last:
+        restart = task.part(4)
+        template["RestartPolicy"] = {
+            "Condition": _CONDITIONS.get(restart.integer(1)),
+            "MaxAttempts": restart.integer(3),
+        }
+    if 5 in task.last:
+        placement = {
+            "Constraints": [constraint.text() for constraint in task.part(5).parts(1)],
+            "Platforms": [_platform(platform) for platform in task.part(5).parts(3)],
+            "MaxReplicas": task.part(5).integer(4),
+        }
+        template["Placement"] = {name: value for name, value in placement.items() if value}
+    return {
+        "ID": service.part(1).text(),
+        "UpdateStatus": {"State": _UPDATE_STATES.get(service.part(5).integer(1), "")},
+        "Spec": {
+            "Name": spec.part(1).part(1).text(),
+            "Labels": _map(spec.part(1), 2),
+            "Mode": {mode: {} for number, mode in _MODES.items() if number in spec.last},
+            "TaskTemplate": template,
+        },
+    }
+
+
+def api_task(task: Region) -> Json:
+    return {
+        "ID": task.part(1).text(),
+        "CreatedAt": moment_text(task.part(2).part(2).integer(1)),
+        "ServiceID": task.part(4).text(),
+        "Slot": task.integer(5),
+        "NodeID": task.part(6).text(),
+        "Status": {"State": _TASK_STATES.get(task.part(9).integer(2))},
+        "DesiredState": _TASK_STATES.get(task.integer(10)),
+    }
+
+
+def api_node(node: Region) -> Json:
+    spec, description, status = node.part(3), node.part(4), node.part(5)
+    engine = description.part(4)
+    return {
+        "ID": node.part(1).text(),
+        "Spec": {
+            "Labels": _map(spec.part(1), 2),
+            "Role": "manager" if spec.integer(2) else "worker",
+            "Availability": _AVAILABILITIES.get(spec.integer(4)),
+        },
+        "Description": {
+            "Hostname": description.part(1).text(),
+            "Platform": _platform(description.part(2)),
+            "Engine": {
+                "Labels": _map(engine, 2),
+                "Plugins": [{"Name": each.part(2).text()} for each in engine.parts(3)],
+            },
+        },
+        "Status": {"State": _NODE_STATES.get(status.integer(1)), "Addr": status.part(3).text()},
+    }
+
+
+def is_plugin(service: Region) -> bool:
+    return 1 not in service.part(3).part(2).last
+
+
+def has_container(task: Region) -> bool:
+    """Whether a node has reported a container for the task."""
+    return len(task.part(9).part(5).part(1)) > 0
+
+
+def has_other_spec(task: Region, service: Region) -> bool:
+    """Whether a task was made from another version of its service's spec."""
+    return 14 in task.last and task.part(14).integer(1) != service.part(10).integer(1)
+
+
+def _mount(mount: Region) -> Json:
+    driver = mount.part(6).part(3)
+    return {
+        "Type": _MOUNT_TYPES.get(mount.integer(1), "unknown"),
+        "Source": mount.part(2).text(),
+        "Target": mount.part(3).text(),
+        "ReadOnly": bool(mount.integer(4)),
+        "VolumeOptions": {"DriverConfig": {"Name": driver.part(1).text(), "Options": _map(driver, 2)}},
+    }
+
+
+def _platform(platform: Region) -> Json:
+    fields = {"Architecture": platform.part(1).text(), "OS": platform.part(2).text()}
+    return {name: value for name, value in fields.items() if value}
+
+
+def _map(parent: Region, number: int) -> dict[str, str]:
+    return {entry.part(1).text(): entry.part(2).text() for entry in parent.parts(number)}

@@ -1,0 +1,100 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: swarm_storage_info
+short_description: List the volumes and Docker Swarm task containers of this host
+version_added: 0.1.0
+description:
+  - Reports which data this host has and which tasks have run on it. A restore or a quorum recovery uses this to keep each task
+    with its data, because the raft store may be out of date.
+  - It needs no manager. If the engine is stopped, it reads the engine's data root.
+extends_documentation_fragment:
+  - quorate.swarm.docker
+  - quorate.swarm.daemon
+  - quorate.swarm.timeouts.wait
+  - quorate.swarm.attributes
+options:
+  paths:
+    description: Sources of bind mounts to look for.
+    type: list
+    elements: str
+    default: []
+  wanted_tasks:
+    description:
+      - A list of task IDs for each service ID, as M(quorate.swarm.swarm_unpark) returns it.
+      - The module first waits up to O(wait_timeout) until no other task of these services runs on this host.
+    type: dict
+    default: {}
+seealso:
+  - module: quorate.swarm.swarm_unpark
+"""
+
+EXAMPLES = r"""
+- name: Find out whether this host has the uploads
+  quorate.swarm.swarm_storage_info:
+    paths: [/srv/uploads]
+  register: found
+"""
+
+RETURN = r"""
+storage:
+  description: What this host has.
+  returned: success
+  type: dict
+  contains:
+    hostname: {description: The host name by which a swarm knows it., type: str}
+    node_id: {description: "Its node ID. Empty while the engine is down, locked or in no swarm.", type: str}
+    volumes: {description: Names of its volumes., type: list, elements: str}
+    paths: {description: "Those of O(paths) that are files, or directories with content.", type: list, elements: str}
+    shared: {description: Volumes and directories on shared storage., type: list, elements: str}
+    containers: {description: Names of the running standalone containers., type: list, elements: str}
+    tasks:
+      description:
+        - The containers of replicated tasks, with the IDs C(service), C(task) and C(node), and with C(slot), C(running) and
+          C(created) in seconds since 1970.
+      type: list
+      elements: dict
+"""
+
+import dataclasses
+import typing as t
+
+from ..module_utils.argspec import DAEMON, DOCKER, WAIT
+from ..module_utils.engine.host_storage import TaskContainer, read_storage, task_containers
+from ..module_utils.errors import Refused
+from ..module_utils.module import Host, run
+from ..module_utils.wait import watch
+
+ARGUMENTS: dict[str, t.Any] = {
+    "paths": {"type": "list", "elements": "str", "default": []},
+    "wanted_tasks": {"type": "dict", "default": {}},
+}
+
+
+def inspect(host: Host) -> dict[str, t.Any]:
+    wanted = host.params["wanted_tasks"]
+    if not all(isinstance(tasks, list) for tasks in wanted.values()):
+        raise Refused("read wanted_tasks", "a value is not a list", "Give a list of task IDs for each service ID")
+
+    def only_wanted_run(found: t.Sequence[TaskContainer]) -> bool:
+        return all(each.task in wanted[each.service] for each in found if each.running and each.service in wanted)
+
+    storage = read_storage(host, host.params["paths"])
+    if not only_wanted_run(storage.tasks) and not host.check:
+        timeout = host.params["wait_timeout"]
+        tasks = watch(lambda: task_containers(host.engine), only_wanted_run, first=storage.tasks, timeout=timeout)
+        storage = dataclasses.replace(storage, tasks=tasks)
+    return {"changed": False, "storage": dataclasses.asdict(storage)}
+
+
+def main() -> None:
+    run(inspect, {**DOCKER, **DAEMON, **WAIT, **ARGUMENTS})
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,20 @@
+---
+# Collects in __swarm_hosts.storage which volumes and task containers each host has.
+#   swarm_answer    what swarm_info has returned on this host; a host that did not answer is skipped
+#   swarm_look_for  optional: a result of swarm_unpark
+- name: List the volumes and task containers of each host
+  quorate.swarm.swarm_storage_info:
+    paths: "{{ swarm_look_for.paths | default([]) }}"
+    wanted_tasks: "{{ swarm_look_for.wanted_tasks | default({}) }}"
+  register: __swarm_storage
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- tasks wait for data that was not seen
+  when: swarm_answer.state is defined
+
+- name: Collect the lists
+  quorate.swarm.swarm_plan:
+    operation: bring_nodes_back
+    phase: storage
+    seen: [__swarm_storage]
+  register: __swarm_hosts
+  run_once: true

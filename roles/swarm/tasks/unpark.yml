@@ -1,0 +1,24 @@
+---
+# Part of bring_nodes_back.yml. Releases the services that a forced new cluster has parked (docs/parked_services.md).
+- name: Look for parked services
+  quorate.swarm.swarm_unpark:
+  check_mode: true
+  changed_when: false
+  register: __swarm_parked
+  delegate_to: "{{ __swarm_managers.through.host }}"
+  run_once: true
+
+- name: Find their data
+  ansible.builtin.include_tasks: storage.yml
+  vars:
+    swarm_answer: "{{ __swarm_info }}"
+    swarm_look_for: "{{ __swarm_parked }}"
+  when: __swarm_parked.found | default(false)
+
+- name: Start their tasks on the nodes with their data, and release them
+  quorate.swarm.swarm_unpark:
+    host_storage: "{{ __swarm_hosts.storage }}"
+  register: __swarm_unparked
+  delegate_to: "{{ __swarm_managers.through.host }}"
+  run_once: true
+  when: __swarm_parked.found | default(false)

@@ -1,0 +1,34 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.quorate.swarm.plugins.modules import swarm_storage_info
+from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_info, in_turn
+
+
+def container(state, name="shop.db.2.old"):
+    labels = {"task.name": name, "task.id": "old", "service.id": "id-db", "node.id": "id-w1"}
+    return {"State": state, "Created": 7, "Labels": {f"com.docker.swarm.{key}": value for key, value in labels.items()}}
+
+
+@pytest.fixture(autouse=True)
+def engine(api):
+    api.answers = {"/info": [200, api_info()], "/volumes": [200, {"Volumes": None}], "/containers/json": [200, []]}
+
+
+def test_only_paths_with_content_count(run_module, tmp_path):
+    (tmp_path / "disk/lost+found").mkdir(parents=True)
+    (tmp_path / "file").touch()
+    paths = [str(tmp_path / name) for name in ("", "file", "disk", "missing")]
+    assert run_module(swarm_storage_info.main, paths=paths)["storage"]["paths"] == paths[:2]
+
+
+def test_it_waits_for_an_unwanted_task_and_lists_only_started_replicas(run_module, api, clock):
+    later = [container("exited"), container("created"), container("running", "agent.id-w1.task")]
+    api.answers["/containers/json?all=true"] = in_turn([200, [container("running")]], [200, later])
+    tasks = run_module(swarm_storage_info.main, wanted_tasks={"id-db": ["new"]})["storage"]["tasks"]
+    assert tasks == [{"service": "id-db", "slot": 2, "task": "old", "node": "id-w1", "created": 7, "running": False}]

@@ -57,16 +57,19 @@ def test_a_swarm_is_moved(lab_factory: LabFactory, module: RunModule, playbook: 
     done = playbook(new, "replay", given)
     told = done.told("Report what was created")
     assert "secret shop_password: created as it was" in told
-    assert "node w1 gets the former Labels.zone" in told
+    assert "node w1 got the former Labels.zone" in told
     assert running(other) == dict.fromkeys(tasks, 0)
     settings = ask(other, "GET", "/swarm")["Spec"]
     assert (settings["Orchestration"]["TaskHistoryRetentionLimit"], settings["Raft"]["SnapshotInterval"]) == (3, 5000)
 
     started = playbook(new, "replay", {**given, "replay_start": True})
-    assert "service shop_web: is there as it was" in started.told("Report what was created")
+    assert "service shop_web: started as it was" in started.told("Report what was created")
     assert running(other) == tasks
     assert fields(specs(other)) == fields(before)
     again = playbook(new, "replay", {**given, "replay_start": True})
-    assert "All that the archive has is in this swarm" in again.stdout
+    assert "Nothing to do" in again.stdout
+    assert "service once: LEFT OUT" in again.stdout
+    assert "setting AutoLockManagers: LEFT OUT" in again.stdout
+    assert "but differs" not in again.stdout
     assert running(manager).items() >= tasks.items()
     assert [traces(host) for lab in (old, new) for host in lab.hosts.values()] == [[]] * 4

@@ -14,8 +14,8 @@ import typing as t
 Json = t.Dict[str, t.Any]
 Objects = t.Mapping[str, t.Sequence[Json]]
 
-#: An option that a swarm gives each overlay network of its own.
-_OWN_OPTION = "com.docker.network.driver.overlay.vxlanid_list"
+#: An option that the swarm sets on each overlay network, unless its creator has.
+VXLAN_IDS = "com.docker.network.driver.overlay.vxlanid_list"
 #: What a network has in the body that creates it, as it has it in an answer.
 _OF_A_NETWORK = ("Driver", "EnableIPv4", "EnableIPv6", "Internal", "Attachable", "Ingress", "Labels", "ConfigFrom")
 
@@ -29,7 +29,9 @@ def id_of(found: Json) -> str:
     return str(found.get("ID") or found["Id"])
 
 
-def body_of(kind: str, found: Json, *, payload: bytes = b"", has_address_ranges: bool = False) -> Json:
+def body_of(
+    kind: str, found: Json, *, payload: bytes = b"", has_address_ranges: bool = False, has_vxlan_ids: bool = False
+) -> Json:
     """The body that creates an object again.
 
     Args:
@@ -37,9 +39,12 @@ def body_of(kind: str, found: Json, *, payload: bytes = b"", has_address_ranges:
         found: What an engine has answered of it.
         payload: The value of a secret or config.
         has_address_ranges: Whether a network has to have the same addresses. Else the swarm chooses them.
+        has_vxlan_ids: Likewise for its VXLAN IDs.
     """
     if kind == "networks":
-        options = {name: value for name, value in (found.get("Options") or {}).items() if name != _OWN_OPTION}
+        options = {
+            name: value for name, value in (found.get("Options") or {}).items() if has_vxlan_ids or name != VXLAN_IDS
+        }
         ipam = found.get("IPAM") or {}
         ipam = {**ipam, "Config": ipam.get("Config") if has_address_ranges else []}
         known = {name: found[name] for name in _OF_A_NETWORK if name in found}
@@ -66,31 +71,73 @@ def with_ids(body: Json, ids: t.Mapping[str, str]) -> Json:
     return changed
 
 
+def creation_order(kind: str, body: Json) -> tuple[bool, bool, str]:
+    """Sort key within a kind: fixed subnets, VXLAN IDs and ports first, before the swarm can give them to another object."""
+    if kind == "networks":
+        return not list(_subnets(body)), not _vxlan_ids(body), body["Name"]
+    published = [port.get("PublishedPort") for port in (body.get("EndpointSpec") or {}).get("Ports") or ()]
+    return not all(published), bool(published) and not any(published), body["Name"]
+
+
+def with_created(live: Objects, kind: str, body: Json) -> Objects:
+    """The objects of a swarm after one was created or replaced, as far as obstacles() needs them."""
+    created = {"Spec": body, "Endpoint": body.get("EndpointSpec")} if kind == "services" else body
+    return {**live, kind: [*(found for found in live[kind] if name_of(found) != body["Name"]), created]}
+
+
 def obstacles(kind: str, body: Json, live: Objects) -> t.Iterator[str]:
     """Why a swarm with these objects would not take another one, mostly ports and addresses that it has given away."""
-    name = body["Name"]
     if kind == "services":
-        for port in _ports(body.get("EndpointSpec") or {}):
-            for other in (other for other in live["services"] if name_of(other) != name):
-                for taken in _ports(other.get("Endpoint") or {}):
-                    if port[:2] == taken[:2] and "ingress" in (port[2], taken[2]):
-                        yield (
-                            f"service {name} needs the published port {port[0]}/{port[1]}, which service {name_of(other)} has now"
-                        )
+        yield from _service_obstacles(body, live)
     if kind == "networks":
-        if not body.get("Driver"):
-            yield f"network {name} was never ready in the swarm, which does not tell what it should have been"
-        source = (body.get("ConfigFrom") or {}).get("Network")
-        if source and source not in map(name_of, live["config_only"]):
-            yield (
-                f"network {name} takes its settings from the network {source}, which has to be made on each node before "
-                "(docker network create --config-only)"
-            )
+        yield from _network_obstacles(body, live)
+
+
+def _service_obstacles(body: Json, live: Objects) -> t.Iterator[str]:
+    name, endpoint = body["Name"], body.get("EndpointSpec") or {}
+    needs_ingress = any(port.get("PublishMode", "ingress") == "ingress" for port in endpoint.get("Ports") or ())
+    if needs_ingress and not ingress_of(live):
+        yield f"service {name} publishes a port, and the swarm has no ingress network"
+    for other in live["services"]:
+        if name_of(other) == name:
+            if other["Spec"]["Mode"].keys() != body["Mode"].keys():
+                yield f"service {name} has another mode now, which no update can change (docker service rm {name})"
+            continue
+        for port in _ports(endpoint):
+            for taken in _ports(other.get("Endpoint") or {}):
+                if port[:2] == taken[:2] and "ingress" in (port[2], taken[2]):
+                    yield f"service {name} needs the published port {port[0]}/{port[1]}, which service {name_of(other)} has now"
+
+
+def _network_obstacles(body: Json, live: Objects) -> t.Iterator[str]:
+    name = body["Name"]
+    if not body.get("Driver"):
+        yield f"network {name} was never ready in the swarm, which does not tell what it should have been"
+    source = (body.get("ConfigFrom") or {}).get("Network")
+    if source and source not in map(name_of, live["config_only"]):
+        yield (
+            f"network {name} takes its settings from the network {source}, which has to be made on each node before "
+            "(docker network create --config-only)"
+        )
+    ingress = ingress_of(live)
+    if body.get("Ingress") and ingress:
+        yield f"network {name} is an ingress network, and a swarm can have only one (docker network rm {ingress})"
+    for other in live["networks"]:
+        for vxlan_id in sorted(_vxlan_ids(body) & _vxlan_ids(other)):
+            yield f"network {name} needs the VXLAN ID {vxlan_id}, which network {other['Name']} has now"
         for subnet in _subnets(body):
-            for other in live["networks"]:
-                for used in _subnets(other):
-                    if subnet.version == used.version and subnet.overlaps(used):
-                        yield f"network {name} needs the addresses {subnet}, and network {other['Name']} has {used} now"
+            for used in _subnets(other):
+                if subnet.version == used.version and subnet.overlaps(used):
+                    yield f"network {name} needs the addresses {subnet}, and network {other['Name']} has {used} now"
+
+
+def ingress_of(live: Objects) -> str:
+    """The name of a swarm's ingress network; empty when it has none."""
+    return next((name_of(network) for network in live["networks"] if network.get("Ingress")), "")
+
+
+def _vxlan_ids(network: Json) -> set[str]:
+    return set(filter(None, (network.get("Options") or {}).get(VXLAN_IDS, "").split(",")))
 
 
 def _ports(endpoint: Json) -> t.Iterator[tuple[int, str, str]]:
@@ -113,3 +160,17 @@ def differences(wanted: t.Any, found: t.Any, path: str = "") -> t.Iterator[str]:
             yield from differences(wanted.get(name), found.get(name), f"{path}.{name}".lstrip("."))
     elif (wanted or None) != (found or None):
         yield path
+
+
+def replaces_tasks(wanted: Json, now: Json) -> bool:
+    """Whether an update from one service spec to another replaces its tasks, wherever they run (moby/swarmkit, IsTaskDirty)."""
+    return any(
+        path.startswith(("TaskTemplate", "EndpointSpec")) and not path.startswith("TaskTemplate.Placement")
+        for path in differences(wanted, now)
+    )
+
+
+def is_restarted(spec: Json, state: str) -> bool:
+    """Whether the restart policy of a service replaces a task that has ended in this state."""
+    condition = (spec["TaskTemplate"].get("RestartPolicy") or {}).get("Condition") or "any"
+    return condition == "any" or (condition == "on-failure" and state != "complete")

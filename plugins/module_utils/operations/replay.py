@@ -8,18 +8,21 @@ Neither the addresses nor the keys of the former nodes are needed. The former sw
 
 from __future__ import annotations
 
-import dataclasses
+import functools
 import typing as t
 
-from ..engine.client import Engine
-from ..engine.creation import body_of, differences, id_of, name_of, with_ids
+from ..engine.creation import differences, name_of, with_ids
+from ..engine.hold_label import without_hold
+from ..engine.homes import Homes
 from ..module import Host
-from ..raft.history import STACK, means, require_words
-from ..raft.past import KINDS, PastObject
-from ..raft.specs import fields_of
-from .bring_back import PREDEFINED, BringBack, Creation, Json, Objects, read_objects
+from ..raft.past import PastObject
+from .bring_back import BringBack, lasting_spec
+from .former_swarm import Json
 from .membership import changed_spec
 from .move_first import constrained
+from .place import resumed
+from .recreate import Change, Entry, differences_from
+from .selection import Selection, choose_all, is_meant, key_of
 
 #: Label of a service that has no task until it is released.
 HELD = "quorate.swarm.held"
@@ -46,7 +49,7 @@ def held(spec: Json) -> Json:
 
 def node_settings(then: Json, now: Json) -> Json:
     """What a node is to have of one of the former swarm: its labels, beside those that it has, and its availability."""
-    labels = {name: text for name, text in (then["Labels"] or {}).items() if not name.startswith(_OUR_LABELS)}
+    labels = {name: text for name, text in (then.get("Labels") or {}).items() if not name.startswith(_OUR_LABELS)}
     changed = changed_spec(now, availability=then["Availability"], labels=labels)
     return {name: changed[name] for name in ("Labels", "Availability")}
 
@@ -60,10 +63,24 @@ def swarm_settings(then: Json, now: Json) -> Json:
     return wanted
 
 
-def stack_of(found: Json) -> str:
-    """The stack of an object in an answer; empty for none."""
-    labels = found.get("Labels") or (found.get("Spec") or {}).get("Labels") or {}
-    return str(labels.get(STACK, ""))
+def settings_left_out(then: Json, now: Json) -> list[str]:
+    """The fields in which two swarms differ that are fixed by docker swarm init, or that involve keys."""
+
+    def fixed(swarm: Json) -> Json:
+        spec = swarm["Spec"]
+        return {
+            "DefaultAddrPool": swarm.get("DefaultAddrPool") or ["10.0.0.0/8"],
+            "SubnetSize": swarm.get("SubnetSize") or 24,
+            "DataPathPort": swarm.get("DataPathPort") or 4789,
+            "AutoLockManagers": (spec.get("EncryptionConfig") or {}).get("AutoLockManagers"),
+            "ExternalCAs": [each.get("URL") for each in (spec.get("CAConfig") or {}).get("ExternalCAs") or ()],
+        }
+
+    return list(differences(fixed(then), fixed(now)))
+
+
+def _is_held(service: Json) -> bool:
+    return HELD in (service["Spec"].get("Labels") or {})
 
 
 # -- the work ------------------------------------------------------------------------------------------------------
@@ -75,103 +92,113 @@ class Replay(BringBack):
     def __init__(self, host: Host) -> None:
         super().__init__(host)
         self.attempted = f"replay the archive {self.params['archive']}"
-        self._then: Objects = {}
 
-    def run(self) -> Json:
-        """Returns: C(changed), C(objects), C(nodes) and C(settings)."""
-        require_words(self.params["but"], attempted=self.attempted)
-        changed = super().run()["changed"]
-        return {"changed": self._finish() or changed}
+    def _require_source(self, cluster_id: str) -> None:
+        """The archive of any swarm will do."""
 
-    def _finish(self) -> bool:
-        """Compare what was there already, and release services that are held. Returns whether there were any."""
-        live, told = read_objects(self.engine), self.host.known["objects"]
-        now = {(kind, name_of(found)): found for kind in KINDS for found in live[kind]}
-        then = {(kind, name_of(found)): found for kind in KINDS for found in self._then[kind]}
-        self.ids.update({id_of(found): id_of(now[key]) for key, found in then.items() if key in now})
-        done = {(entry["kind"], entry["name"]) for entry in told}
-        released = set()
-        for (kind, name), found in then.items():
-            if (kind, name) in done or (kind, name) not in now or not self._is_wanted(kind, name, stack_of(found)):
+    def _expects_data(self) -> bool:
+        return False
+
+    def _select(self) -> Selection:
+        for word in self.params["but"]:
+            if not any(is_meant([word], found) for found in self.known.values()):
+                self.host.warn(f"{word} is to be left out, but nothing of that name is in the archive.")
+        return choose_all(self.words, self.params["but"], self.known.values(), self.by_name)
+
+    def _read(self) -> None:
+        super()._read()
+        for name in map(name_of, self.then["cluster_volumes"]):
+            if name not in self.cluster_volumes:
+                self.selection.left_out["volumes", name] = "cluster_volume"
+        for name in settings_left_out(self.then["swarm"][0], self.live["swarm"][0]):
+            self.selection.left_out["settings", name] = "setting"
+        for name in sorted(self.params["nodes"].keys() - set(self.source.hostnames.values())):
+            self.host.warn(f"The node {name} is to be renamed, but the archive has no node of that name.")
+
+    def _to_update(self) -> list[PastObject]:
+        """The services that an earlier run has created without tasks, if they start now."""
+        services = [found for found in self.selection.present if found.kind == "services"]
+        return [found for found in services if self.params["start"] and _is_held(self.by_name[key_of(found)])]
+
+    def _plan_update(self, change: Change, past: PastObject) -> None:
+        change.registry_login = ""  # it was created with that one, and may have been given a newer one
+        super()._plan_update(change, past)
+        change.entry.released, change.entry.created = True, None
+        if change.entry.differences:
+            edited = differences(held(with_ids(change.body, self.ids)), lasting_spec(change.now))
+            change.entry.substitutions += [f"the archive's {path} instead of the current value" for path in edited]
+
+    def _plan_tasks(self, change: Change) -> None:
+        """A service that cannot run stays held, so that a later run can still adapt its constraints and place its tasks."""
+        super()._plan_tasks(change)
+        if change.entry.resumed or (self.params["start"] and not change.is_stuck):
+            return
+        change.body, change.homes = held(change.body), Homes()
+        change.entry.held, change.entry.released = True, False
+        change.entry.differences = []
+        change.is_stuck = change.is_stuck and self.params["start"]
+
+    def _unchanged(self, changes: t.Sequence[Change]) -> list[Entry]:
+        """Compare what exists already with the archive."""
+        changed = {(change.entry.kind, change.entry.name) for change in changes}
+        entries = []
+        for past in sorted(self.selection.present, key=key_of):
+            if key_of(past) in changed:
                 continue
-            wanted, has = with_ids(body_of(kind, found), self.ids), body_of(kind, now[kind, name])
-            is_held = kind == "services" and HELD in (has.get("Labels") or {})
-            is_released = is_held and self.params["start"]
-            if is_released:
-                released.add(id_of(now[kind, name]))
-                has = wanted
-                if not self.host.check:
-                    self.set_back(id_of(now[kind, name]), wanted)
-            elif is_held:
-                wanted = held(wanted)
-            entry = {"kind": kind, "name": name, "exists": True, "released": is_released}
-            entry["differences"] = list(differences(wanted, has))
-            told.append({**dict.fromkeys(("time", "was_removed", "asked_for", "created")), **entry})
-        if released and not self.host.check:
-            self._wait(released)
-        return bool(released)
+            entry, now = Entry(past.kind, past.name, exists=True), self.by_name[key_of(past)]
+            wanted = with_ids(self._former_body(past)[0], self.ids)
+            if past.kind == "services":
+                entry.held, entry.cannot_run = (
+                    _is_held(now),
+                    self._why_not_runnable(wanted if _is_held(now) else now["Spec"]),
+                )
+                wanted, now = held(wanted) if entry.held else wanted, {"Spec": lasting_spec(now)}
+            entry.differences = differences_from(past.kind, wanted, now)
+            if self._has_other_value(past):
+                entry.differences.append("RegistryLogin" if past.kind == "services" else "Data")
+            entries.append(entry)
+        return entries
 
-    def _is_wanted(self, kind: str, name: str, stack: str) -> bool:
-        def is_one_of(words: t.Iterable[str]) -> bool:
-            return any(means(word, kind, name, stack) for word in words)
+    @functools.cached_property
+    def _former_specs(self) -> dict[str, Json]:
+        """The spec of its predecessor for each node that has one, by ID. Of several, the newest that was not down counts."""
+        specs = {}
+        for then in sorted(self.then["nodes"], key=lambda node: (node["Status"]["State"] != "down", node["CreatedAt"])):
+            successor = self.successors.of(then["ID"])
+            if successor:
+                specs[successor.id] = resumed(without_hold(then["Spec"]))
+        return specs
 
-        return (not self.words or is_one_of(self.words)) and not is_one_of(self.params["but"])
-
-    def _choose(self, known: t.Collection[PastObject], names: t.Collection[tuple[str, str]]) -> list[PastObject]:
-        """Take what is there in the archive and not in this swarm. A job would run again, so it has to be named."""
-
-        def is_due(found: PastObject) -> bool:
-            is_job = found.kind == "services" and any("job" in path for path in fields_of("services", found.spec))
-            is_own = found.kind == "networks" and found.name in PREDEFINED
-            return not found.removed and not is_own and (not is_job or bool(self.words))
-
-        return [
-            found
-            for found in known
-            if (found.kind, found.name) not in names
-            and self._is_wanted(found.kind, found.name, found.stack)
-            and is_due(found)
-        ]
-
-    def _find(self, live: Objects) -> list[Creation]:
-        found = super()._find(live)
-        return [
-            dataclasses.replace(each, body=held(each.body))
-            if each.past.kind == "services" and not self.params["start"]
-            else each
-            for each in found
-        ]
-
-    def _wait(self, made: t.Container[str]) -> None:
-        if self.params["start"]:
-            super()._wait(made)
-
-    def _look(self, engine: Engine) -> Objects:
-        self._then = {**read_objects(engine), "nodes": engine.node_objects(), "swarm": [engine.swarm()]}
-        return self._then
+    def _nodes(self) -> list[Json]:
+        nodes = super()._nodes()
+        for node in nodes:
+            if node["ID"] in self._former_specs:
+                node["Spec"] = {**node["Spec"], **node_settings(self._former_specs[node["ID"]], node["Spec"])}
+        return nodes
 
     def _prepare(self) -> bool:
         """Give the nodes and the swarm their settings: services may need the labels of nodes."""
-        nodes = {node["Description"]["Hostname"]: node for node in self.engine.node_objects()}
         told: list[Json] = []
-        for then in self._then["nodes"]:
-            was = then["Description"]["Hostname"]
-            name = self.params["nodes"].get(was, was)
-            node = nodes.get(name)
-            changes: list[str] = []
-            if node is not None:
-                wanted = node_settings(then["Spec"], node["Spec"])
-                changes = list(differences(wanted, {field: node["Spec"].get(field) for field in wanted}))
-                if changes and not self.host.check:
-                    self._set_node(node["ID"], wanted)
-            told.append({"name": name, "exists": node is not None, "changes": changes})
-        spec = self.engine.swarm()["Spec"]
-        settings = swarm_settings(self._then["swarm"][0]["Spec"], spec)
+        for now, node in zip(super()._nodes(), self._nodes()):
+            changes = list(differences(node["Spec"], now["Spec"]))
+            if changes and not self.host.check:
+                self._set_node(node["ID"])
+            if node["ID"] in self._former_specs:
+                told.append({"name": node["Description"]["Hostname"], "exists": True, "changes": changes})
+        for then in self.then["nodes"]:
+            if self.successors.of(then["ID"]) is None:
+                was = self.successors.hostname_of(then["ID"])
+                told.append({"name": self.params["nodes"].get(was, was), "exists": False, "changes": []})
+        spec = self.live["swarm"][0]["Spec"]
+        settings = swarm_settings(self.then["swarm"][0]["Spec"], spec)
         changed = list(differences(settings, {name: spec.get(name) for name in settings}))
         if changed and not self.host.check:
             self.engine.update_swarm(lambda spec: {**spec, **settings}, attempted="change the settings of the swarm")
-        self.host.known.update(nodes=told, settings=changed)
+        self.host.known.update(nodes=sorted(told, key=lambda entry: entry["name"]), settings=changed)
         return bool(changed) or any(entry["changes"] for entry in told)
 
-    def _set_node(self, node_id: str, wanted: Json) -> None:
-        self.engine.update_node(node_id, lambda spec: {**spec, **wanted}, attempted=f"change node {node_id}")
+    def _set_node(self, node_id: str) -> None:
+        then = self._former_specs[node_id]
+        self.engine.update_node(
+            node_id, lambda spec: {**spec, **node_settings(then, spec)}, attempted=f"change node {node_id}"
+        )

@@ -6,7 +6,7 @@ argument_specs:
       - Finds what was removed in the raft log of a manager, or in C(swarm_archive), and creates it again as it was,
         with the secrets, configs and networks that it needs and that are missing too.
       - What exists is not changed, but for a service that is named in full. It gets back what it was in the archive.
-      - Run it on the managers of one swarm. Does nothing until O(bring_back_confirmed=true), but says what it would
+      - Run it on all hosts of one swarm. Does nothing until O(bring_back_confirmed=true), but says what it would
         create.
     options:
       bring_back:
@@ -17,6 +17,10 @@ argument_specs:
         type: list
         elements: str
         required: true
+      bring_back_allow_other_swarm:
+        description: Accept an archive of another swarm, and copy its objects and secret values into this one.
+        type: bool
+        default: false
       bring_back_confirmed:
         description: Say yes to it. Without it nothing is created.
         type: bool

@@ -7,3 +7,4 @@
     swarm_operation: bring_back
     swarm_creation:
       objects: "{{ bring_back }}"
+      allow_other_swarm: "{{ bring_back_allow_other_swarm }}"

@@ -7,13 +7,13 @@ argument_specs:
         and the availability of its nodes and its settings. What exists is never changed.
       - The new swarm has another root CA and other addresses, and may have other versions of the engine. The former one
         may go on.
-      - Run it on the managers of the new swarm. Does nothing until O(replay_confirmed=true), but says what it would
+      - Run it on all hosts of the new swarm. Does nothing until O(replay_confirmed=true), but says what it would
         create.
     options:
       replay_only:
         description:
           - Create only these, written as C(KIND/NAME), such as V(stack/shop), with what they need. Several are
-            separated by commas. A job is created only when it is named here, because it runs again.
+            separated by commas. A job is created only when it is named here as C(service/NAME), because it runs again.
         type: list
         elements: str
         default: []

@@ -8,6 +8,7 @@
     swarm_creation:
       objects: "{{ replay_only }}"
       everything: true
+      allow_other_swarm: true
       but: "{{ replay_except }}"
       start: "{{ replay_start }}"
       nodes: "{{ replay_nodes }}"

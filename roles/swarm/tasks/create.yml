@@ -1,9 +1,9 @@
 ---
 # Creates objects in a swarm by way of one of its managers, for the role swarm_operation.
 # swarm_creation has the options of swarm_bring_back that say which objects.
-- name: Find out the state of every manager
+- name: Find out the state and the volumes of every host
   quorate.swarm.swarm_info:
-    gather: [nodes, identity]
+    gather: [nodes, identity, volumes]
   register: __swarm_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- one manager with a quorum is enough
@@ -19,6 +19,8 @@
   block:
     - name: Bring the archive there
       ansible.builtin.include_tasks: fetch.yml
+      vars:
+        swarm_fetched_for: "{{ [] if swarm_creation.allow_other_swarm | bool else [__swarm_plan.cluster_id] }}"
       when:
         - inventory_hostname == __swarm_plan.host
         - swarm_archive | length > 0
@@ -31,6 +33,12 @@
         start: "{{ swarm_creation.start | default(true) }}"
         nodes: "{{ swarm_creation.nodes | default({}) }}"
         archive: "{{ swarm_archive_here.path if swarm_archive | length > 0 else omit }}"
+        archive_name: "{{ __swarm_archive_taken.name | default(swarm_archive) }}"
+        allow_other_swarm: "{{ swarm_creation.allow_other_swarm }}"
+        volumes: "{{ __swarm_plan.volumes }}"
+        disposable_volumes: "{{ swarm_disposable_volumes }}"
+        shared_volumes: "{{ swarm_shared_volumes }}"
+        allow_empty_volumes: "{{ swarm_allow_empty_volumes }}"
         escrow_cluster_id: "{{ __swarm_plan.keys_of }}"
       register: __swarm_found
       check_mode: true
@@ -42,7 +50,7 @@
       quorate.swarm.swarm_plan:
         operation: "{{ swarm_operation }}"
         phase: ask
-        seen: [__swarm_plan, __swarm_found]
+        seen: [__swarm_plan, __swarm_archive_taken, swarm_archive_here, __swarm_found]
       register: __swarm_asked
       run_once: true
 
@@ -60,7 +68,7 @@
       quorate.swarm.swarm_plan:
         operation: "{{ swarm_operation }}"
         phase: report
-        seen: [__swarm_plan, __swarm_made]
+        seen: [__swarm_plan, __swarm_archive_taken, __swarm_made]
       run_once: true
       when:
         - __swarm_asked.missing

@@ -8,22 +8,27 @@ from __future__ import annotations
 from simulated_swarm import Json
 
 from simulated.backup import read_archive
-from simulated.call import Call
+from simulated.call import Call, Failed
 from simulated.facts import FAR
 
 
 def swarm_bring_back(call: Call) -> Json:
     """All that is asked for was removed once."""
     call.require_manager()
+    source = call.host["cluster"]
     if call.options["archive"]:
-        read_archive(call, call.options["archive"])
+        source = read_archive(call, call.options["archive"])["manifest"]["cluster"]["id"]
+    if source != call.host["cluster"] and not (call.options["everything"] or call.options["allow_other_swarm"]):
+        raise Failed(f"Could not bring back: the archive is of swarm {source}. Set allow_other_swarm.")
     there = call.world.swarm(call.name).setdefault("brought_back", [])
     wanted = ["secret/password", "service/web"] if call.options["everything"] else call.options["objects"]
     missing = [word for word in wanted if word not in there]
     facts = {"time": FAR, "was_removed": True, "asked_for": True, "exists": False, "released": False, "differences": []}
-    facts["created"] = not call.check
+    facts |= {"created": not call.check, "held": False, "resumed": False, "cannot_run": ""}
+    facts |= {"substitutions": [], "data": [], "stops_first": False}
     if not call.check:
         there += missing
     split = [word.split("/") for word in missing]
     objects = [{"kind": f"{kind}s", "name": name, **facts} for kind, name in split]
-    return {"changed": bool(missing), "objects": objects, "nodes": [], "settings": []}
+    nothing: Json = {name: [] for name in ("nodes", "settings", "left_out", "replaced", "resumed_nodes")}
+    return {"changed": bool(missing), "objects": objects, "source_cluster_id": source, **nothing}

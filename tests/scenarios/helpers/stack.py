@@ -14,6 +14,10 @@ from helpers.backup import ask
 
 from quorate_lab import Host
 
+#: The tasks of bring_back and replay that print the plan and the report.
+PLAN = "Report what would be created, and check that it was confirmed"
+REPORT = "Report what was created"
+
 STACK: dict[str, Any] = {
     "version": "3.8",
     "services": {
@@ -58,3 +62,9 @@ def specs(manager: Host) -> dict[str, Any]:
 def running(manager: Host) -> dict[str, int]:
     listed = ask(manager, "GET", "/services?status=true")
     return {found["Spec"]["Name"]: found["ServiceStatus"]["RunningTasks"] for found in listed}
+
+
+def create_service(manager: Host, name: str, *options: str, image: str = "busybox") -> None:
+    """Create a service that sleeps, without waiting for it."""
+    fixed = ("--detach", "--no-resolve-image", "--stop-grace-period=1s", f"--name={name}")
+    manager.docker("service", "create", *fixed, *options, image, "sleep", "1d")

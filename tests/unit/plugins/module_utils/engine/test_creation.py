@@ -20,6 +20,7 @@ NETWORK: dict[str, Any] = {
     "Options": {"com.docker.network.driver.overlay.vxlanid_list": "4097", "encrypted": ""},
     "Containers": None,
 }
+INGRESS = {"Name": "ingress", "Ingress": True}
 
 
 def service(name: str, *ports: dict[str, Any]) -> dict[str, Any]:
@@ -65,7 +66,10 @@ def test_references_are_mapped_wherever_they_are() -> None:
     ],
 )
 def test_a_port_that_another_service_has_is_an_obstacle(port: dict[str, Any], is_taken: bool) -> None:
-    live = {"services": [service("api", {"PublishedPort": 80}, {"PublishedPort": 443, "PublishMode": "host"})]}
+    live: Any = {
+        "networks": [INGRESS],
+        "services": [service("api", {"PublishedPort": 80}, {"PublishedPort": 443, "PublishMode": "host"})],
+    }
     found = list(creation.obstacles("services", {"Name": "web", "EndpointSpec": {"Ports": [port]}}, live))
     words = ["service web needs the published port 80/tcp, which service api has now"]
     assert found == (words if is_taken else [])
@@ -91,3 +95,32 @@ def test_what_differs_is_told_by_its_path() -> None:
     before = {"Name": "web", "Mode": {"Replicated": {"Replicas": 3}}, "Labels": {}, "Ports": [80]}
     after = {"Name": "web", "Mode": {"Replicated": {"Replicas": 2}}, "Ports": [81]}
     assert list(creation.differences(before, after)) == ["Mode.Replicated.Replicas", "Ports"]
+
+
+def test_a_chosen_vxlan_id_is_kept_and_has_to_be_free():
+    body = creation.body_of("networks", NETWORK, has_vxlan_ids=True)
+    live = {"networks": [{**NETWORK, "Name": "back"}]}
+    assert list(creation.obstacles("networks", body, live)) == [
+        "network front needs the VXLAN ID 4097, which network back has now"
+    ]
+
+
+def test_fixed_subnets_and_ports_are_created_before_automatic_ones():
+    assert creation.creation_order("networks", NETWORK) < creation.creation_order("networks", {"Name": "app"})
+    fixed = {"Name": "web", "EndpointSpec": {"Ports": [{"PublishedPort": 30000}]}}
+    automatic = {"Name": "app", "EndpointSpec": {"Ports": [{"TargetPort": 80}]}}
+    assert creation.creation_order("services", fixed) < creation.creation_order("services", automatic)
+
+
+def test_a_swarm_needs_exactly_one_ingress_network():
+    (second,) = creation.obstacles("networks", {**NETWORK, "Ingress": True}, {"networks": [INGRESS]})
+    assert "docker network rm ingress" in second
+    web = {"Name": "web", "EndpointSpec": {"Ports": [{"TargetPort": 80}]}}
+    (none,) = creation.obstacles("services", web, {"networks": [], "services": []})
+    assert "no ingress network" in none
+
+
+def test_the_mode_of_a_service_cannot_be_set_back():
+    live = creation.with_created({"services": []}, "services", {"Name": "web", "Mode": {"Global": {}}})
+    (problem,) = creation.obstacles("services", {"Name": "web", "Mode": {"Replicated": {}}}, live)
+    assert "docker service rm web" in problem

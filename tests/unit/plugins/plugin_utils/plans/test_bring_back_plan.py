@@ -4,11 +4,13 @@
 
 from __future__ import annotations
 
+from dataclasses import asdict
 from typing import Any
 
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.recreate import Entry
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import bring_back
 from ansible_collections.quorate.swarm.tests.unit.hosts import UNREACHABLE, fleet, info, node, play
 
@@ -25,19 +27,20 @@ def entry(word: str, **changes: Any) -> dict[str, Any]:
         "created": False,
         "differences": [],
     }
-    return {"kind": f"{kind}s", "name": name, **facts, **changes}
+    return {**asdict(Entry(f"{kind}s", name)), **facts, **changes}
 
 
 def said(name: str, answer: dict[str, Any]) -> Any:
-    return play(fleet(), said={"plan": {"m1": {"host": "m2"}}, name: {"m2": answer}}, **WORDS)
+    return play(fleet(), said={"plan": {"m1": {"host": "m2"}}, name: {"m2": {"resumed_nodes": [], **answer}}}, **WORDS)
 
 
 def test_one_manager_of_one_swarm_does_it() -> None:
-    infos = fleet(m1=UNREACHABLE)
-    assert bring_back.plan(play(infos, **WORDS)).facts == {"host": "m2", "keys_of": "blue"}
+    infos = fleet(m1=UNREACHABLE, m3={**info("m3"), "volumes": ["db"]})
+    known = {"cluster_id": "blue", "volumes": {"id-m3": ["db"]}}
+    assert bring_back.plan(play(infos, **WORDS)).facts == {"host": "m2", "keys_of": "blue", **known}
     for place, host in {"localhost": "m2", "m3": "m3", "m1": "m2"}.items():
         options = {**WORDS, "swarm_archive": "/a", "swarm_archive_on": place}
-        assert bring_back.plan(play(infos, **options)).facts == {"host": host, "keys_of": "any"}
+        assert bring_back.plan(play(infos, **options)).facts == {"host": host, "keys_of": "any", **known}
     with pytest.raises(Refused, match="--limit with one of m1, r1"):
         bring_back.plan(play(fleet(r1=info("r1", of="red", nodes=[node("r1")])), **WORDS))
 
@@ -49,7 +52,7 @@ def test_what_would_be_created_is_told_with_its_time() -> None:
         "secret password: removed at 2026-01-31 02:03:04 UTC or later; a service needs it",
         "service shop_web: as it was at 2026-01-31 02:03:04 UTC, when it changed last",
     ]
-    assert found.intent.startswith("2 objects would be created again as they were: secret password, service shop_web.")
+    assert found.intent.startswith("Will recreate secret password, service shop_web.")
     assert found.facts == {"missing": True}
 
 
@@ -57,9 +60,9 @@ def test_what_a_service_was_is_given_back_to_it() -> None:
     changed = entry("service/web", exists=True, was_removed=False, differences=["TaskTemplate.ContainerSpec.Env"])
     found = bring_back.ask(said("found", {"objects": [changed]}))
     assert found.lines == [
-        "service web: is there, and not as it was at 2026-01-31 02:03:04 UTC in TaskTemplate.ContainerSpec.Env"
+        "service web: differs from its version of 2026-01-31 02:03:04 UTC in TaskTemplate.ContainerSpec.Env"
     ]
-    assert found.intent == "These would be set back to their version in the archive: service web."
+    assert found.intent == "Will set back to the version in the archive: service web."
     done = {**changed, "created": True, "differences": []}
     told = bring_back.report(said("made", {"objects": [done, changed], "failed": True, "msg": "It broke."})).lines
     assert told == ["service web: set back as it was", "service web: NOT SET BACK"]
@@ -81,7 +84,12 @@ def test_what_was_created_is_told_also_after_a_failure() -> None:
     found = bring_back.report(said("made", {"objects": objects, "failed": True, "msg": "It broke."}))
     assert found.lines == [
         "secret a: created as it was",
-        "service b: created as it was, but for Mode",
+        "service b: created but differs in Mode",
         "service c: NOT CREATED",
     ]
-    assert found.failures == ["It broke. A second run does what is missing."]
+    assert found.failures == ["It broke. Run again with bring_back=service/c."]
+
+
+def test_an_archive_that_could_not_be_fetched_is_the_reason_of_the_failure():
+    results = {"plan": {"m1": {"host": "m2"}}, "archive_taken": {"m2": {"failed": True, "msg": "No archive."}}}
+    assert bring_back.ask(play(fleet(), said=results, swarm_archive="latest")).failures == ["No archive."]

@@ -4,19 +4,24 @@
 
 from __future__ import annotations
 
+from dataclasses import asdict
 from typing import Any
 
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.recreate import Entry
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import replay
 from ansible_collections.quorate.swarm.tests.unit.hosts import fleet, play
 
 
 def entry(name: str, **changes: Any) -> dict[str, Any]:
-    facts = {"exists": False, "released": False, "created": False, "differences": []}
-    return {"kind": "services", "name": name, **facts, **changes}
+    return {**asdict(Entry("services", name, asked_for=True, created=False)), **changes}
 
 
 def said(name: str, answer: dict[str, Any], **options: Any) -> Any:
-    return play(fleet(), said={"plan": {"m1": {"host": "m2"}}, name: {"m2": answer}}, **{"start": False, **options})
+    return play(
+        fleet(),
+        said={"plan": {"m1": {"host": "m2"}}, name: {"m2": {"resumed_nodes": [], **answer}}},
+        **{"start": False, "only": [], "swarm_archive": "", **options},
+    )
 
 
 NODES = [
@@ -34,19 +39,20 @@ def test_what_would_be_created_and_changed_is_said_before() -> None:
     }
     asked = replay.ask(said("found", answer))
     assert asked.lines == [
-        "service web would be created",
-        "service api would get its tasks",
-        "node w1 gets the former Labels.zone",
+        "Will create services: web",
+        "Will start services: api",
+        "node w1 will get the former Labels.zone",
         "node w2 is not in this swarm; name the one in its place in replay_nodes",
-        "the swarm gets the former Raft",
+        "the swarm will get the former Raft",
     ]
-    assert "1 object(s) of the archive would be created in this swarm, and no service gets a task" in asked.intent
-    assert "services get their tasks" in replay.ask(said("found", answer, start=True)).intent
+    assert "Will create 1 object(s) of the archive in this swarm. No service will start" in asked.intent
+    assert "Services will start" in replay.ask(said("found", answer, start=True)).intent
 
 
 def test_a_swarm_that_has_it_all() -> None:
     asked = replay.ask(said("found", {"objects": [entry("web", exists=True)], "nodes": [], "settings": []}))
     assert (asked.intent, asked.facts) == ("", {"missing": False})
+    assert asked.lines == ["All that the archive has is in this swarm."]
     failed = replay.ask(said("found", {"failed": True, "msg": "The port is taken."}))
     assert failed.failures == ["The port is taken."]
 
@@ -56,7 +62,18 @@ def test_every_object_is_in_the_report() -> None:
     made = replay.report(said("made", {"objects": objects, "failed": True, "msg": "It broke."}))
     assert made.lines == [
         "service web: created as it was",
-        "service db: is there as it was, but for Labels",
+        "service db: exists but differs in Labels",
         "service api: NOT CREATED",
     ]
     assert made.failures == ["It broke. A second run does what is missing."]
+
+
+def test_a_swarm_that_lacks_something_is_not_called_complete():
+    stuck = entry("db", exists=True, created=None, held=True, cannot_run="the cluster volume pg does not exist")
+    left_out = [{"kind": "volumes", "name": "pg", "reason": "cluster_volume"}]
+    answer = {"objects": [stuck], "left_out": left_out, "nodes": [], "settings": []}
+    asked = replay.ask(said("found", answer))
+    assert asked.lines[1].startswith("volume pg: LEFT OUT")
+    assert (asked.lines[2:], asked.failures) == (["Nothing to do. The differences above remain."], [])
+    (failure,) = replay.ask(said("found", answer, start=True)).failures
+    assert failure.startswith("Could not start service db: the cluster volume pg does not exist.")

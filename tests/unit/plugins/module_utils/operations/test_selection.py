@@ -10,11 +10,11 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.bring_back import (
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.selection import (
     choose,
+    choose_all,
     named,
     needed_by,
-    runs,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.past import PastObject
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.protobuf import message
@@ -26,7 +26,7 @@ def past(word: str, own: str = "", *, stack: str = "", changed: int = 1, removed
 
 
 def chosen(words: list[str], *objects: PastObject, live: tuple[tuple[str, str], ...] = ()) -> list[str]:
-    return [found.id for found in choose(words, objects, live)]
+    return [found.id for found in choose(words, objects, live).missing]
 
 
 def test_the_last_form_of_an_object_counts() -> None:
@@ -52,15 +52,17 @@ def test_a_service_that_is_there_is_changed_only_when_it_is_named_in_full() -> N
 
 
 def test_of_a_stack_the_services_of_its_last_deployment_come_back() -> None:
-    """Not one that was dropped before, and nothing that no service needs."""
+    """With what was removed after them, used or not. What was dropped before is named."""
     stack = [
         past("service/shop_old", stack="shop", removed=5),
         past("service/shop_web", stack="shop", changed=7, removed=9),
         past("service/shop_api", stack="shop", changed=8, removed=10),
         past("config/shop_settings_1", stack="shop", removed=11),
+        past("secret/shop_leaked", stack="shop", removed=6),
         past("service/other", stack="", removed=12),
     ]
-    assert chosen(["stack/shop"], *stack) == ["id-shop_web", "id-shop_api"]
+    assert chosen(["stack/shop"], *stack) == ["id-shop_web", "id-shop_api", "id-shop_settings_1"]
+    assert set(choose(["stack/shop"], stack, ()).left_out) == {("services", "shop_old"), ("secrets", "shop_leaked")}
     assert chosen(["service/shop_old"], *stack) == ["id-shop_old"]
 
 
@@ -83,17 +85,34 @@ def test_what_a_service_refers_to_is_needed() -> None:
     assert needed_by([service, past("config/c", message=b"k2m")], [secret, other, service]) == [secret]
 
 
+def test_a_secret_removed_from_a_running_stack_stays_removed():
+    stack = [past("service/shop_web", stack="shop"), past("secret/shop_leaked", stack="shop", removed=6)]
+    assert chosen(["stack/shop"], *stack, live=(("services", "shop_web"),)) == []
+
+
+LABELLED = message((1, message((2, message((1, b"prometheus-job"), (2, b"web"))))), (3, b""))
+ARCHIVED = [
+    past("service/web", stack="shop", message=message((3, LABELLED))),
+    past("service/migrate", stack="shop", message=message((3, message((10, b""))))),
+    past("service/prune", stack="shop", message=message((3, message((11, b""))))),
+    past("network/host"),
+]
+
+
 @pytest.mark.parametrize(
-    ("mode", "running", "desired", "does"),
+    ("only", "but", "created", "left_out"),
     [
-        ({"Replicated": {"Replicas": 2}}, 2, 2, True),
-        ({"Replicated": {"Replicas": 2}}, 0, 0, False),
-        ({"Replicated": {"Replicas": 0}}, 0, 0, True),
-        ({"Global": {}}, 0, 0, False),
-        ({"Global": {}}, 3, 3, True),
-        ({"ReplicatedJob": {}}, 0, 1, True),
+        ([], [], ["web"], {"migrate": "job", "prune": "job"}),
+        (["stack/shop"], [], ["web"], {"migrate": "job", "prune": "job"}),
+        (["stack/shop", "service/prune"], ["service/web"], ["prune"], {"migrate": "job", "web": "excluded"}),
     ],
 )
-def test_a_service_runs_with_all_its_tasks(mode: dict[str, Any], running: int, desired: int, does: bool) -> None:
-    status = {"RunningTasks": running, "DesiredTasks": desired}
-    assert runs({"Spec": {"Mode": mode}, "ServiceStatus": status}) is does
+def test_replay_leaves_out_only_real_jobs_and_names_them(only, but, created, left_out):
+    selection = choose_all(only, but, ARCHIVED, ())
+    assert [found.name for found in selection.missing] == created
+    assert {name: reason for (dummy, name), reason in selection.left_out.items()} == left_out
+
+
+def test_replay_refuses_a_name_that_the_archive_lacks():
+    with pytest.raises(Refused, match="The nearest names are stack/shop"):
+        choose_all(["stack/shpo"], [], ARCHIVED, ())

@@ -1,0 +1,281 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide on which node each task of a recreated service has to start, to find its local data. Pure.
+
+A task belongs where it last ran. The volumes that the nodes have confirm that, or show where the data was moved.
+"""
+
+from __future__ import annotations
+
+import collections
+import dataclasses
+import typing as t
+
+from ..raft.lookup import PastTask
+from .placement import Place, may_run, most_per_node
+from .storage import LocalData, Policy, local_data
+from .successors import Successors
+
+Json = t.Mapping[str, t.Any]
+
+
+@dataclasses.dataclass(frozen=True)
+class Site:
+    """The nodes of the swarm, and what is known of their storage.
+
+    Attributes:
+        places: By node ID.
+        volumes: The names of each node's volumes, by node ID. A node that was not inspected is missing.
+    """
+
+    places: t.Mapping[str, Place]
+    volumes: t.Mapping[str, t.Collection[str]]
+    successors: Successors
+    policy: Policy
+
+
+@dataclasses.dataclass(frozen=True)
+class Whereabouts:
+    """Where the tasks of a service were.
+
+    Attributes:
+        nodes: For each slot, the ID that the node had on which it last ran.
+        slots: Those that were in use at the end. Scaling down can leave gaps.
+    """
+
+    nodes: t.Mapping[int, str]
+    slots: t.Collection[int]
+
+    @classmethod
+    def of(cls, tasks: t.Iterable[PastTask], service_id: str, removed: int = 0) -> Whereabouts:
+        """Read the tasks of all services of one name. C(removed) is the log index at which the service was removed."""
+        ordered = sorted(tasks, key=lambda task: task.created)
+        nodes = {task.slot: task.node_id for task in ordered if task.has_run}
+        own = [task for task in ordered if task.service_id == service_id]
+        return cls(nodes, {task.slot for task in own if not task.retired or 0 < removed < task.retired})
+
+
+@dataclasses.dataclass
+class Homes:
+    """Where the tasks of a service start.
+
+    Attributes:
+        slots: The ID of a node for each slot; empty when the scheduler can be left to itself.
+        kept: Those of them whose tasks keep running.
+        lines: Which data each task gets, for the plan.
+        problems: Why a task cannot have its data.
+    """
+
+    slots: dict[int, str] = dataclasses.field(default_factory=dict)
+    kept: dict[int, str] = dataclasses.field(default_factory=dict)
+    lines: list[str] = dataclasses.field(default_factory=list)
+    problems: list[str] = dataclasses.field(default_factory=list)
+
+
+def find_homes(
+    spec: Json,
+    site: Site,
+    was: Whereabouts,
+    *,
+    expects_data: bool,
+    service_id: str = "",
+    kept: t.Mapping[int, str] | None = None,
+    must_place: bool = False,
+) -> Homes:
+    """Find the data of each task of a service.
+
+    Args:
+        expects_data: Whether missing data is a problem. On the hosts of a new swarm it is only worth a line.
+        service_id: Of the service, if it exists.
+        kept: The node of each task that keeps running.
+        must_place: Return slots even where the constraints of the service leave the scheduler no choice.
+    """
+    search = _Search(spec, site, expects_data, service_id)
+    if "Replicated" in spec["Mode"]:
+        search.replicated(was, kept or {})
+    elif "ReplicatedJob" in spec["Mode"]:
+        search.job(was)
+    else:
+        search.on_every_node()
+    if len(search.eligible) == 1 and not must_place:
+        search.homes.slots = {}
+    return search.homes
+
+
+def _listed(things: t.Iterable[object]) -> str:
+    return ", ".join(map(str, things))
+
+
+def _filled(slots: t.Collection[int], count: int) -> list[int]:
+    """The lowest C(count) of these slots, and as many of the lowest free ones as are lacking."""
+    free = [slot for slot in range(1, count + 1) if slot not in slots]
+    return sorted([*sorted(slots), *free][:count])
+
+
+class _Search:
+    def __init__(self, spec: Json, site: Site, expects_data: bool, service_id: str) -> None:
+        self._spec, self._site, self._expects_data, self._service_id = spec, site, expects_data, service_id
+        self.eligible = [node_id for node_id, place in site.places.items() if may_run(place, spec["TaskTemplate"])]
+        self.homes = Homes()
+
+    def replicated(self, was: Whereabouts, kept: t.Mapping[int, str]) -> None:
+        replicas = self._spec["Mode"]["Replicated"].get("Replicas") or 0
+        new = [slot for slot in _filled(kept, replicas) if slot not in kept]
+        former = was.nodes if kept else self._without_gaps(was, replicas)
+        located = self._locate(new, former, kept)
+        if not located:
+            return
+        self.homes.kept = dict(kept)
+        self.homes.slots = slots = {**kept, **located}
+        for slot in new:
+            if slot not in slots:
+                slots[slot] = min(self.eligible, key=list(slots.values()).count)
+
+    def job(self, was: Whereabouts) -> None:
+        """Every update runs a job again, so it cannot have a temporary constraint."""
+        mode = self._spec["Mode"]["ReplicatedJob"]
+        located = self._locate(range(mode.get("TotalCompletions") or mode.get("MaxConcurrent") or 1), was.nodes, {})
+        if located and len(self.eligible) > 1:
+            self.homes.lines = []
+            for slot, node_id in located.items():
+                self._problem(
+                    slot,
+                    f"is on {self._names([node_id])}, and a job cannot be steered there while other nodes are active",
+                )
+
+    def on_every_node(self) -> None:
+        for node_id in self.eligible:
+            absent = [data for data in self._data(0, node_id) if self._has(node_id, data) is False]
+            if absent:
+                self.homes.lines.append(f"task on {self._names([node_id])} with EMPTY {_listed(absent)}")
+
+    def _without_gaps(self, was: Whereabouts, replicas: int) -> t.Mapping[int, str]:
+        """The former node for each new slot. New tasks are numbered from 1 without gaps."""
+        old = _filled(was.slots, replicas)
+        if self._data(1) == self._data(2):
+            return {new: was.nodes[slot] for new, slot in enumerate(old, 1) if slot in was.nodes}
+        for slot in old:
+            if slot > replicas and slot in was.nodes:
+                hostname = self._site.successors.hostname_of(was.nodes[slot])
+                self._problem(
+                    slot, f"on {hostname} would be unused, because the new tasks get the slots 1 to {replicas}"
+                )
+        return was.nodes
+
+    def _locate(self, slots: t.Iterable[int], former: t.Mapping[int, str], kept: t.Mapping[int, str]) -> dict[int, str]:
+        """The node of each slot whose data was found, and can be used."""
+        homes, lost = {}, []
+        for slot in filter(self._data, slots):
+            node_id = self._former_home(slot, former.get(slot, ""))
+            if node_id:
+                homes[slot] = node_id
+            else:
+                lost.append(slot)
+        for number, slot in enumerate(lost):
+            taken = [node for other, node in {**kept, **homes}.items() if self._data(other) == self._data(slot)]
+            seekers = sum(self._data(other) == self._data(slot) for other in lost[number:])
+            node_id = self._other_home(slot, former.get(slot, ""), taken, seekers)
+            if node_id:
+                homes[slot] = node_id
+        usable, counts = {}, collections.Counter(kept.values())
+        for slot, node_id in sorted(homes.items()):
+            obstacle = self._obstacle(node_id, counts[node_id])
+            if obstacle:
+                self._problem(slot, f"is on {self._names([node_id])}, which {obstacle}")
+            else:
+                usable[slot] = node_id
+                counts[node_id] += 1
+                self._describe(slot, node_id, former.get(slot, ""))
+        return usable
+
+    def _former_home(self, slot: int, former_id: str) -> str:
+        """The node on which a slot last ran, unless its data is known to be gone from there."""
+        node = self._site.successors.of(former_id)
+        if node is None:
+            return ""
+        has = [self._has(node.id, data) for data in self._data(slot, node.id)]
+        if True in has or (False not in has and node.id == former_id):
+            return node.id
+        return node.id if None in has and not self._holders(slot) else ""
+
+    def _other_home(self, slot: int, former_id: str, taken: t.Container[str], seekers: int) -> str:
+        """The node that has the volumes of a slot instead. C(seekers) slots look for volumes of these names."""
+        holders = [node_id for node_id in self._holders(slot) if node_id not in taken]
+        holders = [node_id for node_id in holders if node_id in self.eligible] or holders
+        if len(holders) > seekers:
+            self._problem(slot, f"exists on {self._names(holders)}, and nothing shows which copy is current")
+            return ""
+        if holders:
+            return holders[0]
+        unseen = [node_id for node_id in self._site.places if node_id not in self._site.volumes]
+        is_verifiable = all(data.kind == "volume" for data in self._data(slot))
+        reason = "was not found on any node" if is_verifiable else "could not be located"
+        if former_id:
+            reason += f" (it was on {self._site.successors.hostname_of(former_id)})"
+        if unseen:
+            reason += f" (not inspected: {self._names(unseen)})"
+        if self._expects_data and (former_id or unseen or (not is_verifiable and len(self.eligible) > 1)):
+            self._problem(slot, reason)
+        else:
+            self.homes.lines.append(f"task {slot} with EMPTY {_listed(self._data(slot))}, which {reason}")
+        return ""
+
+    def _obstacle(self, node_id: str, tasks: int) -> str:
+        node = self._site.places[node_id].node
+        if node.state != "ready":
+            return f"is {node.state}"
+        if node.availability != "active":
+            return f"has the availability {node.availability}"
+        if node_id not in self.eligible:
+            return "does not meet the placement constraints of the service"
+        return "may not run another task of the service" if tasks >= most_per_node(self._spec) else ""
+
+    def _describe(self, slot: int, node_id: str, former_id: str) -> None:
+        hostname, parts = self._names([node_id]), []
+        for data in self._data(slot, node_id):
+            has = self._has(node_id, data)
+            parts.append({True: f"{data}", False: f"EMPTY {data}", None: f"{data} (not verified)"}[has])
+            if has is False:
+                elsewhere = [other for other in self._site.places if self._has(other, data)]
+                if elsewhere or self._expects_data:
+                    where = self._names(elsewhere) or "no node"
+                    self.homes.problems.append(f"{data} of task {slot} is on {where}, and its other data on {hostname}")
+        line = f"task {slot} on {hostname} with {_listed(parts)}"
+        successor = self._site.successors.of(former_id)
+        if former_id and (successor is None or successor.id != node_id):
+            line += f"; it last ran on {self._site.successors.hostname_of(former_id)}, so this copy may be older"
+        self.homes.lines.append(line)
+
+    def _problem(self, slot: int, text: str) -> None:
+        self.homes.problems.append(f"{_listed(self._data(slot))} of task {slot} {text}")
+
+    def _data(self, slot: int, node_id: str = "") -> tuple[LocalData, ...]:
+        """The local data of a task. Without a slot, its node's ID stands for that (moby/swarmkit template/context.go)."""
+        values = {
+            "Service.ID": self._service_id,
+            "Task.Slot": str(slot or node_id),
+            "Node.ID": node_id,
+            "Node.Hostname": node_id and self._names([node_id]),
+        }
+        return local_data(self._spec, self._site.policy, values={name: text for name, text in values.items() if text})
+
+    def _has(self, node_id: str, data: LocalData) -> bool | None:
+        """Whether a node has a volume; None where that is unknown, as for every bind mount."""
+        if ".Service.ID" in data.source:  # of a service that is yet to be created
+            return False
+        if data.kind != "volume" or "{{" in data.source or node_id not in self._site.volumes:
+            return None
+        return data.source in self._site.volumes[node_id]
+
+    def _holders(self, slot: int) -> list[str]:
+        """The nodes that have the most of the volumes of a slot."""
+        counts = {
+            node_id: sum(bool(self._has(node_id, data)) for data in self._data(slot, node_id))
+            for node_id in self._site.places
+        }
+        most = max(counts.values())
+        return [node_id for node_id, count in counts.items() if count == most > 0]
+
+    def _names(self, node_ids: t.Iterable[str]) -> str:
+        return _listed(sorted(self._site.places[node_id].node.hostname for node_id in node_ids))

@@ -114,7 +114,9 @@ def unfinished_rejoin(info: Answer, cluster_id: str) -> Info:
 
 def previous_network(info: Answer, cluster_id: str) -> NetworkSettings:
     """The network settings that a rejoin keeps."""
-    return NetworkSettings(**(unfinished_rejoin(info, cluster_id).get("network") or info.disk.get("network") or {}))
+    on_disk, recorded = info.disk.get("network") or {}, unfinished_rejoin(info, cluster_id).get("network")
+    is_current = info.node_id and any(on_disk.values())
+    return NetworkSettings(**(on_disk if is_current or not recorded else recorded))
 
 
 def inventory_network(play: Play, host: str, address: str) -> NetworkSettings:

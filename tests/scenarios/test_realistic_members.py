@@ -61,11 +61,15 @@ def test_rejoin_manager(swarm, playbook):
         wait_until(
             lambda: [task["Status"]["State"] for task in tasks(m1, "setup")] == ["complete"], timeout=60, what="the job"
         )
+        on_overlay = ["--network=front", "--ip=10.0.1.200", "--network-alias=fixed", "--restart=unless-stopped"]
+        m2.docker("run", "--detach", "--name=tool", *on_overlay, "busybox:latest", "sleep", "1d")
         before = {task["ID"] for name in ("elsewhere", "setup") for task in tasks(m1, name)}
         said = text_of(playbook(swarm.lab, "rejoin_manager", REJOIN_M2))
         assert {task["ID"] for name in ("elsewhere", "setup") for task in tasks(m1, name)} <= before
         placement = ask(m1, "GET", "/services/elsewhere")["Spec"]["TaskTemplate"]["Placement"]
         assert placement["Constraints"] == [f"Node.ID != {node_id(m2)}"]
+    assert "10.0.1.200" in m2.docker("exec", "console", "nslookup", "-type=a", "fixed.")
+    m2.docker("rm", "--force", "tool")
     assert node_id(m2) != old
     assert "held on its data (volume dbdata)" in said
     assert f"will change the constraint node.id=={old} of service ledger" in said
@@ -149,7 +153,7 @@ def test_a_worker_is_added_brought_back_and_removed(swarm, playbook, tmp_path):
     swarm.check()
 
 
-def test_move_manager(swarm, playbook):
+def test_move_manager(swarm, playbook, tmp_path):
     """The old address stays on the host as a deprecated one, as when it is lent, so Swarm has not moved any task yet."""
     m2 = swarm.lab.hosts["m2"]
     old, m2.address = m2.address, swarm.lab.network.addresses()[20]
@@ -159,7 +163,10 @@ def test_move_manager(swarm, playbook):
         f" && ip address add {old}/24 dev eth0 preferred_lft 0 && ip address add {data_path_address(m2)}/32 dev eth0"
     )
     variables = {"move_manager_confirmed": True, "swarm_data_path_address": data_path_address(m2)}
-    assert "held on its data (volume dbdata)" in text_of(playbook(swarm.lab, "move_manager", variables))
+    inventory = tmp_path / "inventory"
+    inventory.write_text(swarm.lab.inventory().replace(f"={old} ", f"={m2.address} "))
+    moved = playbook(swarm.lab, "move_manager", variables, inventory=inventory)
+    assert "held on its data (volume dbdata)" in text_of(moved)
     assert ask(m2, "GET", f"/nodes/{node_id(m2)}")["ManagerStatus"]["Addr"] == f"{m2.address}:2377"
     swarm.check()
 

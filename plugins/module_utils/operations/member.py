@@ -9,8 +9,9 @@ import contextlib
 import typing as t
 from pathlib import Path
 
+from ..engine.client import QUICK
 from ..engine.startable import CONFIGURATION, require_startable
-from ..engine.survey import Survey, survey
+from ..engine.survey import DECISIVE, Survey, survey
 from ..errors import (
     DaemonFailed,
     EngineError,
@@ -26,6 +27,7 @@ from ..host import fence
 from ..host.daemon_config import read_config
 from ..module import Host
 from ..state import certificates, rejoin_record
+from ..state.facts import read_state
 from ..state.layout import NODE_CERTIFICATE
 from ..state.network_settings import NetworkSettings
 from ..wait import wait_for, watch
@@ -49,7 +51,9 @@ def become(host: Host) -> Json:
         remedy = "Run docker swarm join-token on a manager to see why, then run again"
         raise Refused(f"make this host a {wanted}", "join_token is empty", remedy)
     host.daemon.claim()
-    found = survey(host.engine)
+    # A worker that finds no manager stays pending. Only a manager may be in an election that is worth waiting for.
+    is_lost_worker = params["rejoin"] and read_state(directory, with_raft=False).role == "worker"
+    found = survey(host.engine, timeout=QUICK if is_lost_worker else DECISIVE)
     before = after = _facts(found, directory)
     if cluster_id and before["state"] != "absent" and before["cluster_id"] is None:
         host.warn(f"Could not see whether this host is in swarm {cluster_id}: install cryptography.")
@@ -58,7 +62,7 @@ def become(host: Host) -> Json:
     rejoins = params["rejoin"] and found.state != "inactive" and not _is_member(found) and is_meant
     record = rejoin.unfinished(host)
     if rejoins:
-        record = record or rejoin.record_of_node(host, before["node_id"] or "")
+        record = rejoin.record_of_node(host, before["node_id"] or "", record)
     will_enter = wanted != "absent" and (rejoins or found.state == "inactive")
     network = rejoin.network_settings(host, record if will_enter else None)
     if rejoins and record:

@@ -23,9 +23,11 @@ def unfinished(host: Host) -> RejoinRecord | None:
     return record if record and record.cluster_id == cluster_id else None
 
 
-def record_of_node(host: Host, node_id: str) -> RejoinRecord:
-    """What the state directory says of the node that is about to leave."""
+def record_of_node(host: Host, node_id: str, earlier: RejoinRecord | None) -> RejoinRecord:
+    """The record of the node that is about to leave. Its own settings are newer than those of an unfinished rejoin."""
     network = read_network_settings(host.state.path)
+    if earlier:
+        return dataclasses.replace(earlier, network=network) if network and node_id else earlier
     if network is None and node_id:
         host.warn("docker-state.json is unreadable, so the node's listen and data path addresses cannot be kept.")
     return RejoinRecord(host.params["cluster_id"], node_id, network or NetworkSettings())

@@ -536,3 +536,11 @@ def test_an_unreadable_record_is_refused(run_module, host, record, content, word
     record.write_text(content)
     assert words in run_module(swarm_member.main, **AS_WORKER)["msg"]
     assert host.done == []
+
+
+def test_the_settings_of_a_join_by_hand_are_newer_than_a_leftover_record(run_module, host, record):
+    record.write_bytes(STORED.read_bytes())
+    host.info, state, by_hand = WORKER, host.directory / "docker-state.json", {**SETTINGS, "DataPathAddr": ""}
+    state.write_text(json.dumps(by_hand))
+    run_module(swarm_member.main, rejoin=True, **AS_WORKER)
+    assert joined_with(host) == by_hand

@@ -2,8 +2,8 @@
 minor_changes:
   - swarm_engine - add the states ``prepared`` and ``ready``, the options ``allow_unstartable`` and ``drained``, and
     the return values ``containers`` and ``healed``.
-  - health - add the findings ``engine_cannot_start``, ``manager_stays_down``, ``service_unpinned``, ``hold_left`` and
-    ``containers_left_stopped``.
+  - health - add the findings ``engine_cannot_start``, ``manager_stays_down``, ``service_unpinned``, ``hold_left``,
+    ``service_parked`` and ``containers_left_stopped``.
   - health - remedies show their effect on the applications, and keep tasks with local data on their node.
   - The error for an engine that fails to start quotes the journal.
 bugfixes:

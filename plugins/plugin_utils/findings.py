@@ -14,6 +14,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine import quorum
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.hold_label import Hold
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import unpinned
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.parking import PARKED
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.releases import Profile, defects_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import days_since, has_come, moment
@@ -58,6 +59,7 @@ REMEDIES = {
     "root_ca": "Renew it while all nodes are up: quorate.swarm.renew_trust",
     "root_ca_old": "Renew them while all nodes are up: quorate.swarm.renew_trust",
     "root_rotation": "Wait until all nodes have new certificates; a node that is down keeps it from ending",
+    "service_parked": "Run quorate.swarm.bring_nodes_back",
     "single_manager": "Promote two workers, or add managers with quorate.swarm.bootstrap",
     "snapshot_large": "Remove what nobody needs, and lower the history: docker swarm update --task-history-limit",
     "unlock_key_not_in_escrow": "Put it there: quorate.swarm.rotate_unlock_key -e rotate_unlock_key_policy=never",
@@ -372,6 +374,13 @@ def _local_data(scene: Scene) -> Found:
         yield Finding("service_unpinned", "warning", seen, name, remedy)
 
 
+def _parked(scene: Scene) -> Found:
+    for service in scene.workloads.services:
+        if PARKED in (service["Spec"].get("Labels") or {}):
+            seen = "it is parked after a restore or recovery, so Swarm may start no new task of it"
+            yield Finding("service_parked", "warning", seen, service["Spec"]["Name"])
+
+
 def _holds(scene: Scene) -> Found:
     specs = [service["Spec"] for service in scene.workloads.services]
     labelled = [(f"service {spec['Name']}", spec.get("Labels")) for spec in specs]
@@ -489,6 +498,6 @@ def _expectations(scene: Scene) -> Found:
 
 CHECKS: tuple[t.Callable[[Scene], Found], ...] = (
     *(_identities, _engines, _quorum, _managers, _down_managers, _numbers, _addresses, _node_list, _defects),
-    *(_services, _local_data, _holds),
+    *(_services, _local_data, _parked, _holds),
     *(_certificates, _disks, _unlock_key, _ages, _backups, _expectations),
 )

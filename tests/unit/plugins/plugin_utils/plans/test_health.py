@@ -880,6 +880,11 @@ def test_a_hold_is_reported_and_does_not_count_as_pinning() -> None:
     assert named(verdict) == [("service_unpinned", "warning", "db"), ("hold_left", "warning", "m3")]
 
 
+def test_a_parked_service_is_reported() -> None:
+    verdict = judge(with_database(healthy(), labels={"quorate.swarm.parked": "{}"}))
+    assert ("service_parked", "warning", "db") in named(verdict)
+
+
 def test_a_restart_holds_local_data_and_a_replacement_is_refused_for_it() -> None:
     infos = with_database(unreachable("m3", m3=away("m3", "quorum_lost")))
     restart, replace = remedy_for(infos, "restart"), remedy_for(infos, "replace")

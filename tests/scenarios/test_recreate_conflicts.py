@@ -167,3 +167,16 @@ def test_a_plugin_service_is_replayed(lab, module):
     for start in (False, True):
         assert module(lab, "m1", "swarm_bring_back", **options, start=start)["changed"]
     assert ask(host, "GET", "/services/plug")["Spec"] == before
+
+
+def test_a_set_back_that_swarm_rolls_back_is_a_failure(lab, module):
+    host = lab.hosts["m1"]
+    create_service(host, "app", "--entrypoint=/missing", "--update-failure-action=rollback")
+    archive = module(lab, "m1", "swarm_backup", method="hot")["archive"]
+    host.docker("service", "rm", "app")
+    create_service(host, "app")
+    wait_until(lambda: running(host) == {"app": 1}, timeout=60, what="the task of app")
+
+    result = module(lab, "m1", "swarm_bring_back", objects=["service/app"], archive=archive)
+    assert result["error"] == "update_failed"
+    assert "TaskTemplate.ContainerSpec.Command" in result["objects"][0]["differences"]

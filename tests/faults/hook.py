@@ -30,7 +30,7 @@ BETWEEN = {
     "operations/member": {
         "try:\n        engine.join(": "join",
         "role, timeout = host.params": "wait until it has joined",
-        "with contextlib.suppress(Unsettled):": "leave",
+        "engine.leave(": "leave",
         "wait_for(\n        lambda: survey": "wait until it has left",
     },
     "operations/maintenance": {
@@ -39,13 +39,13 @@ BETWEEN = {
         "labels: dict[str, t.Any] = {IN_MAINTENANCE: None}": "put the node back into service",
     },
     "operations/root_ca": {"host.engine.rotate_root_ca()": "rotate the root CA"},
-    "operations/bring_back": {
-        "self._create(each)": "create an object",
-        "self._wait({self.ids": "wait for the tasks",
+    "operations/recreate": {
+        "self._create(change)": "create an object",
+        "self._update(change)": "release a service",
+        "self._attempt(lambda: self._wait(started))": "wait for the tasks",
     },
     "operations/replay": {
         'self._set_node(node["ID"]': "change a node",
-        "self.set_back(id_of": "release a service",
     },
     "state/directory": {"os.rename(aside, self.path)": "put the old state in its place"},
 }

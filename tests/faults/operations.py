@@ -152,8 +152,10 @@ class Restore(Operation):
     unreached: ClassVar[dict[str, str]] = {
         "step: see that no other host has the address": "only of a restore to a host with another address",
         "step: give the workers time": "there is no worker",
+        "step: park services": "no service has local data",
         "step: start": "it is started outside the swarm, because there is nobody else in it",
         "task: Remove the entries of managers that are gone": "nobody has more managers than come back",
+        "task: Compare the running swarm with restore_at": "only of a second run",
         "task: Unlock the manager of an earlier run that was cut off by a power failure": "only of a second run",
         "task: Clean up after an earlier run that was cut off by a power failure": "only of a second run",
     }
@@ -216,6 +218,7 @@ class RecoverQuorum(Operation):
     roles = ("recover_quorum/tasks/main.yml", "swarm/tasks/bring_nodes_back.yml")
     unreached: ClassVar[dict[str, str]] = {
         "step: give the workers time": "there is no worker",
+        "step: park services": "no service has local data",
         "step: start": "it is started outside the swarm, because there is nobody else in it",
         "task: Clean up after a recovery that was cut off by a power failure": "only of a second run",
         "task: Stop the engine of each other survivor": "there is one survivor",
@@ -324,7 +327,8 @@ class Unlock(Operation):
     last = "wait for a quorum"
     roles = ("unlock/tasks/main.yml",)
     unreached: ClassVar[dict[str, str]] = {
-        "task: Restart the engine that the unlock holds up": "only with unlock_restart_if_stuck"
+        "task: Restart the engine that the unlock holds up": "only with unlock_restart_if_stuck",
+        "task: Get these nodes ready, and start these containers": "only for a manager that stays down, or containers that wait",
     }
     keeps_quorum = False
     takes_key = True
@@ -391,6 +395,9 @@ class Maintain(Operation):
     unreached: ClassVar[dict[str, str]] = {
         "task: Upgrade its packages": "no package is upgraded",
         "task: Run the handlers of these tasks": "there are none",
+        "task: Run the handlers that were notified before the failure": "only after a failure",
+        "task: Start its standalone containers": "only after a failure",
+        "task: Check that its engine can still start": "it needs no reboot",
         "task: Reboot it": "it needs no reboot",
         "task: Put it back into service, with nothing done": "only after a failure, as the faults themselves lead to",
     }
@@ -416,6 +423,7 @@ class Maintain(Operation):
             "maintain_pause_after": 1,
             "maintain_confirmed": True,
             "backup_keep": KEPT,
+            "backup_method": "cold",
             "swarm_wait_timeout": 60,
         }
 
@@ -462,8 +470,9 @@ class BringBack(Operation):
     """A service was removed, and the secret that it needs."""
 
     name = "bring_back"
-    modules: Sequence[str] = ("operations/bring_back",)
+    modules: Sequence[str] = ("operations/recreate",)
     roles: Sequence[str] = ("swarm/tasks/create.yml",)
+    unreached: ClassVar[dict[str, str]] = {"step: release a service": "the service is created, not updated"}
     worst = "create an object"
     short = True
     patience = 100
@@ -498,8 +507,9 @@ class Replay(BringBack):
     """A service was created from an archive with no task, and gets its tasks; and a node a label."""
 
     name = "replay"
-    modules = ("operations/replay",)
+    modules = ("operations/replay", "operations/recreate")
     roles = ()
+    unreached: ClassVar[dict[str, str]] = {"step: create an object": "an earlier run has created everything"}
     worst = "release a service"
 
     archive = ""

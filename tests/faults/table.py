@@ -87,6 +87,7 @@ _SHARED = (
     "compare",
     "shorten the raft log",
     "put the settings back",
+    "start the applications",
 )
 #: Steps of changes of nodes and keys at which the network is cut.
 _SPOKEN = ("rotate the unlock key", "change the node", "join", "unlock", "wait until it is drained")
@@ -97,6 +98,7 @@ _BEFORE = (
     "check this host",
     "see whether the quorum is lost",
     "check the state directory",
+    "inspect the workloads",
     "see that it has written what is committed",
     "fence the other managers",
 )

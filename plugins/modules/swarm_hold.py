@@ -113,7 +113,7 @@ def change(host: Host) -> dict[str, t.Any]:
     needed = {task.id for effect in impact.effects if effect.hold or effect.may_stay_dead for task in effect.tasks}
     changed = not needed <= {task.id for task in held.unstopped}
     if changed and not host.check:
-        hold(engine, impact)
+        hold(engine, impact, timeout=params["wait_timeout"])
     services = sorted({*held.names, *(effect.service for effect in impact.with_fate(Fate.KEPT))})
     return {"changed": changed, "services": services, "impact": impact.lines()}
 

@@ -19,6 +19,8 @@ HOLD = "quorate.swarm.hold"
 VERSION = 1
 #: Replaces all dead tasks at once, and never runs a task twice.
 _ALL_AT_ONCE = {"Parallelism": 0, "FailureAction": "continue", "Order": "stop-first"}
+#: If Swarm replaces held tasks, no two slots can swap nodes, and no task runs twice.
+_ONE_BY_ONE = {"Parallelism": 1, "FailureAction": "pause", "Order": "stop-first"}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -73,9 +75,10 @@ def with_hold(spec: Json, hold: Hold) -> dict[str, t.Any]:
     if hold.max_replicas:
         former["MaxReplicas"] = placement.get("MaxReplicas")
         placement["MaxReplicas"] = hold.max_replicas
-    if hold.reviving:
+    update = held.get("UpdateConfig") or _ONE_BY_ONE
+    if hold.reviving or update.get("Order") == "start-first" or update.get("Parallelism") != 1:
         former["UpdateConfig"] = held.get("UpdateConfig")
-        held["UpdateConfig"] = dict(_ALL_AT_ONCE)
+        held["UpdateConfig"] = dict(_ALL_AT_ONCE if hold.reviving else _ONE_BY_ONE)
     held["Labels"] = {**(held.get("Labels") or {}), HOLD: hold.label(former)}
     return held
 
@@ -96,8 +99,8 @@ def without_hold(spec: Json) -> dict[str, t.Any]:
     _set(placement, "Constraints", last_first[::-1])
     if hold.max_replicas and placement.get("MaxReplicas") == hold.max_replicas:
         _set(placement, "MaxReplicas", former.get("MaxReplicas"))
-    if hold.reviving:
-        _set(free, "UpdateConfig", former.get("UpdateConfig"))
+    if "UpdateConfig" in former:
+        _set(free, "UpdateConfig", former["UpdateConfig"])
     return free
 
 

@@ -4,7 +4,8 @@
 """Keep tasks with local data on a node while it is away, and see to it that what ran there runs again.
 
 A change of nothing but the placement replaces only the tasks whose nodes no longer meet it (docs/how_swarm_behaves.md, Tasks).
-So a hold restarts nothing, neither when it is placed nor when it is released.
+So a hold restarts nothing, neither when it is placed nor when it is released. The exception is the first write through another
+engine version, which may add fields to the spec and so replace every task. That always happens under the hold.
 """
 
 from __future__ import annotations
@@ -16,10 +17,10 @@ import typing as t
 
 from ..engine.client import Engine
 from ..engine.hold_label import HOLD, Hold, with_hold, without_hold
-from ..engine.impact import Impact
+from ..engine.impact import Effect, Impact
 from ..engine.model import Json, Task
 from ..engine.parking import PARKED
-from ..engine.placement import REPLACED
+from ..engine.placement import REPLACED, is_active
 from ..errors import QuorumLost, TimedOut, Unsettled
 from ..moment import moment, moment_text
 from ..wait import watch
@@ -33,20 +34,55 @@ _ABANDONED = 3600
 _REPLACED_IN = 20
 #: Seconds in which a global service gets a task on a node that has become active, if its restart policy allows one.
 _GLOBAL_STARTS_IN = 10
+#: Seconds after a write by which the orchestrator has begun the update that it causes.
+_UPDATE_BEGINS_IN = 1.0
 _PASSING = (Unsettled, QuorumLost)
 
 
-def hold(engine: Engine, impact: Impact) -> list[str]:
-    """Hold the tasks that an impact keeps, and note those that Swarm may not restart. Returns the names of held services."""
+def hold(engine: Engine, impact: Impact, *, timeout: float = 120) -> None:
+    """Hold the tasks that an impact keeps, and note those that Swarm may not restart. Raises TimedOut."""
     since = moment_text()
-    for effect in impact.effects:
-        if effect.hold is not None:
-            _write(engine, effect.service_id, effect.service, dataclasses.replace(effect.hold, since=since))
-    fragile = [task for effect in impact.effects if effect.may_stay_dead for task in effect.tasks]
-    for node_id in sorted({task.node_id for task in fragile}):
-        note = Hold(node_id, since, tuple(task.id for task in fragile if task.node_id == node_id))
-        engine.update_node(node_id, functools.partial(_noted, note), attempted=f"note the tasks of node {node_id}")
-    return [effect.service for effect in impact.effects if effect.hold is not None]
+    kept = [(effect, dataclasses.replace(effect.hold, since=since)) for effect in impact.effects if effect.hold]
+    for effect, wanted in kept:
+        _write(engine, effect.service_id, effect.service, wanted)
+    restarted = _wait_for_updates(engine, [effect.service_id for effect, dummy in kept], timeout=timeout)
+
+    def task_ids(effect: Effect) -> tuple[str, ...]:
+        tasks = engine.tasks(service_id=effect.service_id) if effect.service_id in restarted else effect.tasks
+        return tuple(task.id for task in tasks if task.node_id == effect.node_id and is_active(task))
+
+    for effect, wanted in kept:
+        if effect.service_id in restarted:
+            _write(engine, effect.service_id, effect.service, dataclasses.replace(wanted, tasks=task_ids(effect)))
+    fragile = [effect for effect in impact.effects if effect.may_stay_dead]
+    for node_id in sorted({effect.node_id for effect in fragile}):
+        noted = tuple(task for effect in fragile if effect.node_id == node_id for task in task_ids(effect))
+        change = functools.partial(_noted, Hold(node_id, since, noted))
+        engine.update_node(node_id, change, attempted=f"note the tasks of node {node_id}")
+
+
+def _wait_for_updates(engine: Engine, service_ids: t.Collection[str], *, timeout: float) -> set[str]:
+    """Wait for the rolling updates that a write of these held services may have begun, and return their IDs."""
+    if not service_ids:
+        return set()
+    time.sleep(_UPDATE_BEGINS_IN)
+
+    def unfinished() -> dict[str, str]:
+        own = (each for each in engine.services() if each["ID"] in service_ids and each.get("UpdateStatus"))
+        return {each["ID"]: each["Spec"]["Name"] for each in own if each["UpdateStatus"].get("State") != "completed"}
+
+    late = watch(
+        unfinished,
+        lambda names: not names,
+        first={each: each for each in service_ids},
+        timeout=timeout,
+        tolerate=_PASSING,
+    )
+    if late:
+        names = " ".join(sorted(late.values()))
+        cause = f"Swarm began to replace the tasks of {names}, and has not finished after {timeout:g} s. They stay held"
+        raise TimedOut("hold tasks on their node", cause, f"See docker service ps --no-trunc {names}, then run again")
+    return {each["ID"] for each in engine.services() if each["ID"] in service_ids and each.get("UpdateStatus")}
 
 
 def _noted(note: Hold, spec: Json) -> dict[str, t.Any]:
@@ -180,6 +216,10 @@ def release(engine: Engine, node_id: str, *, timeout: float, grace: float = REPO
     held.revive()
     held = wait(lambda seen: not late(seen), timeout)
     failing = {task.service_id: task.error or task.state for task in late(held)}
+    running = sorted(held.holds.keys() - failing.keys())
+    for service_id in running:  # this engine may be of another version than the one that placed the hold
+        engine.update_service(service_id, dict, attempted=f"rewrite service {held.services[service_id]['Name']}")
+    _wait_for_updates(engine, running, timeout=timeout)
     held.lift(but=failing)
     if failing:
         causes = sorted(f"{held.services[service_id]['Name']} ({error})" for service_id, error in failing.items())

@@ -127,7 +127,7 @@ class Maintenance:
         self.absence = dataclasses.replace(before, run=self.params["run"])
         with uninterrupted():
             try:
-                hold(self.engine, load.impact)
+                hold(self.engine, load.impact, timeout=self.timeout)
                 paused = "pause" if node.availability == "active" else None  # no other task comes meanwhile
                 self._change(availability=paused, labels={IN_MAINTENANCE: str(self.absence)})
                 # Somebody else may have begun with another node at the same moment.

@@ -120,7 +120,7 @@ class NodeChange:
             if load is not None and begins:
                 wait_for_jobs(self.engine, load, timeout=self.timeout, go_on=self.params["allow_stranded"])
                 move_first(self.engine, load.leaving, load.first, timeout=self.timeout)
-                hold(self.engine, load.impact)
+                hold(self.engine, load.impact, timeout=self.timeout)
             if changed:
                 change_node(self.engine, node, **change, timeout=self.timeout)
             elif role is not None and (node.manager is not None) != (role == "manager"):
@@ -196,7 +196,7 @@ class NodeChange:
         if self.host.check:
             return
         is_held_already = bool(Held(self.engine, node.id).records)  # by an operation that releases it later
-        hold(self.engine, impact)
+        hold(self.engine, impact, timeout=self.timeout)
         try:
             hand_over(self.engine, node, timeout=self.timeout)
         finally:

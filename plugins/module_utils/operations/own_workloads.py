@@ -40,7 +40,7 @@ class OwnWorkloads:
     def hold(self) -> None:
         """Keep the tasks with local data on this node, and record the standalone containers."""
         remember_containers(self._host)
-        hold(self._host.engine, self.impact)
+        hold(self._host.engine, self.impact, timeout=self._host.params["wait_timeout"])
 
     def note_stop(self) -> None:
         """Note that the outage begins."""

@@ -1,0 +1,34 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Holds that are placed and released through engines of different versions, as during an upgrade."""
+
+from __future__ import annotations
+
+from helpers.backup import ask, node_id
+
+from quorate_lab.process import wait_until
+
+
+def test_tasks_that_another_engine_version_replaces_stay_on_their_data(lab_factory, module):
+    lab = lab_factory(managers=1, workers=0, engine="20.10")
+    old, new = lab.hosts["m1"], lab.add("m2", engine="28.5")
+    old.run(
+        "docker service create -q --no-resolve-image --name db --stop-grace-period 1s --mount src=db,dst=/data "
+        "--health-cmd true --health-interval 1s --update-order start-first busybox:latest sleep 1000000"
+    )
+    join = {"ListenAddr": "0.0.0.0:2377", "AdvertiseAddr": new.address, "RemoteAddrs": [old.address]}
+    ask(new, "POST", "/swarm/join", {**join, "JoinToken": ask(old, "GET", "/swarm")["JoinTokens"]["Manager"]})
+    wait_until(lambda: new.api("GET", "/nodes")[0] == 200, timeout=60, what="the second manager")
+    before = ask(new, "GET", "/services/db")["Spec"]
+
+    assert module(lab, "m1", "swarm_hold", node="m1")["services"] == ["db"]
+    old.docker("node", "demote", "m1")  # an old leader would drop the fields that the new engine adds
+    wait_until(lambda: not ask(old, "GET", "/info")["Swarm"]["ControlAvailable"], timeout=60, what="the demotion")
+    assert module(lab, "m2", "swarm_hold", node="m1", state="absent").get("services") == ["db"]
+
+    tasks = ask(new, "GET", "/tasks")
+    assert sorted(task["Status"]["State"] for task in tasks) == ["running", "shutdown"]
+    assert {task["NodeID"] for task in tasks} == {node_id(old)}
+    assert new.api("GET", "/volumes/db")[0] == 404
+    assert ask(new, "GET", "/services/db")["Spec"] == before

@@ -21,7 +21,7 @@ HOST_VARIABLES = frozenset(
     "swarm_listen_address swarm_data_path_address".split()
 )
 #: The modules that stop or move tasks.
-_WITH_VOLUMES = frozenset("backup hold maintenance node rebalance recover restore unpark".split())
+_WITH_VOLUMES = frozenset("backup bring_back hold maintenance node rebalance recover restore unpark".split())
 #: Options of modules that a site sets once: the variable, and the modules that have the option.
 SITE_OPTIONS: dict[str, tuple[str, frozenset[str]]] = {
     "service_name": (

@@ -180,8 +180,9 @@ class ParkingPlan:
         free = edits.changed_spec(stored, labels=service["Spec"]["Labels"], placement=own)
         is_updating = any(slot.outdated for slot in parking.slots)  # the user may still want to roll that back
         yield edits.pause_service(stored, parked, previous=None if is_updating else free, reason=_REASON, now=now)
-        for task in self._tasks[service["ID"]]:
-            if task.desired not in REPLACED and task.state not in ("running", *ENDED):  # it could start anywhere
+        homes = {slot.number: slot.node for slot in parking.slots}
+        for task in self._workloads.active_tasks[service["ID"]]:
+            if task.state != "running" or task.node_id != homes[task.slot]:  # it could start anywhere, or has moved
                 yield edits.remove_task(self._stored.tasks[task.id])
         for slot in parking.slots:
             yield self._task(service, slot, f"node.labels.{slot.gate(service)}=={slot.standby}")

@@ -183,7 +183,7 @@ def _joining(play: Play, role: str, through: Info, view: Answer) -> Plan:
             answer.lines.append(f"{host}: {info.why}")
         if info.is_silent or info.cluster_id not in ("", through["cluster_id"]):
             continue
-        node, former = by_id.get(info.node_id), fleet.former_nodes(info, nodes)
+        node, former = by_id.get(info.node_id), fleet.former_nodes(info, nodes) or _wiped_workers(info, nodes)
         is_settled = node is not None and (node.manager is not None or node.state == "ready")
         is_unfinished = former or joining.unfinished_rejoin(info, through["cluster_id"])
         if is_settled and not (is_unfinished and info.state == role):
@@ -206,6 +206,15 @@ def _joining(play: Play, role: str, through: Info, view: Answer) -> Plan:
         )
         answer.lines += join.lines
     return answer
+
+
+def _wiped_workers(info: Answer, nodes: t.Iterable[Node]) -> list[Node]:
+    """The absent workers with the name and address of a host that has lost its swarm state, and with it its node ID."""
+    if info.node_id:
+        return []
+    names = {info.node["hostname"]} if info.node.get("hostname") else info.words  # a stopped engine reports none
+    absent = [node for node in nodes if node.role == "worker" and node.state != "ready" and not node.manager]
+    return [node for node in absent if node.hostname in names and node.address in info.words]
 
 
 def storage(play: Play) -> Plan:

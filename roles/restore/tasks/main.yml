@@ -104,7 +104,8 @@
         operation: restore
         phase: times
         seen: [__restore_start, __restore_begin, __restore_compare, __restore_plan, __restore_result, __swarm_wake,
-               __swarm_managers, __swarm_workers, __swarm_hosts, __swarm_unparked, __restore_expecting, __restore_report]
+               __swarm_managers, __swarm_workers, __swarm_hosts, __swarm_unparked, __restore_expecting,
+               __restore_report]
       run_once: true
       when: __restore_plan.through | length > 0
 

@@ -100,7 +100,10 @@ def test_a_fresh_host_does_not_inherit_the_data_with_the_node_id(store):
 def test_only_a_newer_container_overrules_the_store(store, seconds, hostname):
     container = TaskContainer(store.service_id, 1, "other", "id-w1", int(store.state.recorded) + seconds, False)
     store.write(store.plan(hosts=[HostStorage("w1", "id-w1", tasks=[container])]).entries())
-    assert store.parking().slots[0].hostname == hostname
+    (slot,) = store.parking().slots
+    assert slot.hostname == hostname
+    listed = [api_task(task) for task in store.read().tasks.values()]
+    assert any(task["Status"]["State"] == "running" for task in listed) == (hostname == "m1")
 
 
 def test_parking_again_keeps_what_was_known_and_one_standby_task(store):

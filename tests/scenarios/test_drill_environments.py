@@ -151,3 +151,12 @@ def test_a_plugin_service_and_a_cluster_volume(
     pack(with_manifest(members, lambda manifest: manifest["inventory"]["volumes"].append(lost)), tmp_path / "other")
     result = module(lab, "m1", "swarm_backup_info", archive=give(tmp_path / "other", manager), level="raft")
     assert "the cluster volume media (lost1) is not in it" in result["archives"][0]["problem"]
+
+
+def test_an_engine_that_is_unpacked_into_the_folder(lab_factory: LabFactory, module: RunModule) -> None:
+    lab = lab_factory(1, 0, engine="26.1")
+    lab.host("m1").run("apt-get update")
+    options = {"archive": back_up(lab, module), "level": "boot", "engine_packages": ["docker.io"]}
+    (found,) = module(lab, "m1", "swarm_backup_info", **options)["archives"]
+    assert found["problem"] is None
+    assert found["boot"]["engine_version"].startswith("28.5")

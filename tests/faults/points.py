@@ -20,7 +20,7 @@ ROOT = Path(__file__).resolve().parents[2]
 #: Actions that change nothing anywhere. A death of the controller before one is the same as before the next task.
 _THOUGHTS = re.compile(
     r"ansible\.builtin\.(assert|debug|fail|include_role|include_tasks|set_fact|set_stats|wait_for)"
-    r"|quorate\.swarm\.swarm_(backup_info|info|plan|quorum)"
+    r"|quorate\.swarm\.swarm_(backup_info|info|plan|quorum|storage_info)"
 )
 
 

@@ -102,6 +102,7 @@
 - name: Start the standalone containers that waited for the swarm
   quorate.swarm.swarm_engine:
     state: ready
+  throttle: 1 # it may restart a manager
   ignore_unreachable: true
   when:
     - inventory_hostname in __swarm_wake.start

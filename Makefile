@@ -43,7 +43,7 @@ faults: lab-ready ## hit every operation with faults at its steps, for an hour, 
 docs: checks-ready ## build the documentation site
 	@$(CHECKS) docs
 
-bench: lab-ready ## measure what it costs beside doing it by hand, for an hour; ARGS="downtime fleet" measures some of it
+bench: lab-ready ## measure what it costs beside doing it by hand, for 90 minutes; ARGS="downtime fleet" measures some of it
 	@$(ROOT) $(PYTHON) benchmarks $(ARGS)
 	@$(PYTHON) benchmarks/page.py
 

@@ -22,9 +22,10 @@
 # A manager finds that out by itself.
 - name: Complete the start, with another restart if the swarm still lists the node as down
   quorate.swarm.swarm_engine:
-    state: "{{ 'restarted' if __maintain_node.id in __maintain_down else 'ready' }}"
+    state: "{{ 'restarted' if 'down' in __maintain_states else 'ready' }}"
     drained: true
   register: __maintain_woken
   vars:
-    __maintain_down: >-
-      {{ __maintain_seen.nodes | default([], true) | selectattr('state', 'eq', 'down') | map(attribute='id') | list }}
+    __maintain_states: >-
+      {{ __maintain_seen.nodes | default([], true) | selectattr('id', 'eq', __maintain_node.id)
+         | map(attribute='state') | list }}

@@ -11,6 +11,7 @@ import re
 
 import pytest
 from helpers.backup import ask, wait_until_healthy
+from helpers.interruption import interruption
 from helpers.realistic import realistic_swarm
 from helpers.realistic_workloads import DATA_FILE
 
@@ -57,6 +58,23 @@ def test_all_managers_are_lost_and_restored(lab_factory, playbook, tmp_path):
         swarm.check()
         assert "w2: db.1 will stay with its data (volume dbdata)" in run.stdout
         assert undisturbed <= containers(lab.host("w1"))
+
+
+def test_a_restore_that_is_killed_while_services_are_parked_continues(lab_factory, playbook, tmp_path):
+    swarm = realistic_swarm(lab_factory, managers=1, workers=1, on="w1", place={"shard": ["w1", "w1"]})
+    with swarm.lab as lab:
+        restore = back_up(playbook, lab, tmp_path, "m1")
+        replace(swarm, "m1")
+        lab.host("w1").run("docker kill $(docker ps -q --filter label=com.docker.swarm.task.id)")
+        inventory = swarm.write_inventory(tmp_path / "inventory")
+        typed = ["-e", " ".join(f"{name}={value}" for name, value in restore.items())]
+
+        killed = interruption("kill_before", QUORATE_KILL_BEFORE="Look for parked services")
+        playbook(lab, "restore", args=typed, inventory=inventory, env=killed, check_rc=False)
+        assert "quorate.swarm.parked" in ask(lab.host("m1"), "GET", "/services/db")["Spec"]["Labels"]
+        playbook(lab, "restore", args=typed, inventory=inventory)
+
+        swarm.check()
 
 
 def test_tasks_whose_data_is_lost_stay_pending(lab_factory, playbook, tmp_path):

@@ -30,7 +30,7 @@ def database(*constraints, source="data", kind="volume", **more):
     )
 
 
-def swarm(service, task, nodes=NODES, **hosts):
+def swarm(service, task, nodes=tuple(NODES), **hosts):
     places = []
     for entry in nodes:
         facts = {

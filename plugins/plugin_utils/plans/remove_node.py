@@ -28,7 +28,7 @@ def plan(play: Play) -> Plan:
     host = next((host for host in able if node_id and infos[host].node_id == node_id), "")
     if not node and not host:
         # Ansible wants to know the host of a task also when that is skipped.
-        facts = {"cluster_id": "", "through": play.hosts[0]}
+        facts = {"cluster_id": "", "host": "", "through": play.hosts[0]}
         return Plan(lines=[f"No swarm of this play has a node {wanted}"], facts=facts)
     name, cluster = node.name if node else wanted, cluster or infos[host].cluster_id
     others = {other: info for other, info in infos.items() if other != host}

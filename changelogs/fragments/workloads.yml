@@ -10,3 +10,4 @@ bugfixes:
   - backup, maintain - restart standalone containers and tasks with ``restart-condition none``, and report the whole
     outage of each service.
   - maintain - run the notified handlers when a later task fails, and name that task.
+  - swarm_info - leave no ssh client behind on the controller after giving up on a frozen host.

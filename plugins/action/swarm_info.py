@@ -12,6 +12,8 @@ from __future__ import annotations
 import gc
 import re
 import signal
+import subprocess
+import traceback
 import typing as t
 
 from ansible.errors import AnsibleConnectionFailure
@@ -137,7 +139,8 @@ class ActionModule(ActionBase):
             signal.alarm(seconds)
             try:
                 answer = self._execute_module(**run)
-            except _NoAnswer:
+            except _NoAnswer as interruption:
+                _end_clients(interruption)
                 self._connection._shell.tmpdir = None  # to remove it there would hang again
                 self._connection.reset()  # a new connection has a time-out
                 host = self._task.delegate_to or task_vars.get("inventory_hostname")
@@ -170,6 +173,15 @@ def with_keys(name: str, options: Json, entries: t.Sequence[Entry]) -> Json:
         given = given.split(",") if isinstance(given, str) else list(given)
         return {**options, "unlock_keys": given + [entry.key for entry in entries]}
     return options
+
+
+def _end_clients(interruption: _NoAnswer) -> None:
+    """End the ssh client that the connection plugin was waiting for. Only its interrupted frames still refer to it."""
+    for frame, dummy in traceback.walk_tb(interruption.__traceback__):
+        for value in list(frame.f_locals.values()):
+            if isinstance(value, subprocess.Popen):
+                value.kill()
+                value.wait()
 
 
 def _give_up(*dummy: t.Any) -> None:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import signal
+import subprocess
 import time
 from pathlib import Path
 from types import SimpleNamespace
@@ -84,6 +85,13 @@ def test_a_frozen_host_is_unreachable() -> None:
         plugin.run(task_vars={"inventory_hostname": "m2"})
     assert plugin.resets == ["reset"]
     assert plugin._connection._shell.tmpdir is None
+
+
+def test_the_client_that_waits_for_a_frozen_host_is_ended():
+    with subprocess.Popen(["sleep", "10"]) as client:
+        with pytest.raises(AnsibleConnectionFailure):
+            Runner("swarm_info", {"settle_timeout": 0}, lambda options: client.wait()).run(task_vars={})
+        assert client.poll() == -signal.SIGKILL
 
 
 def test_a_host_that_answers_is_not_touched() -> None:

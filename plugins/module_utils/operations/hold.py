@@ -21,6 +21,7 @@ from ..engine.impact import Effect, Impact
 from ..engine.model import Json, Task
 from ..engine.parking import PARKED
 from ..engine.placement import REPLACED, is_active
+from ..engine.previous_spec import forget_previous_spec
 from ..errors import QuorumLost, TimedOut, Unsettled
 from ..moment import moment, moment_text
 from ..wait import watch
@@ -93,10 +94,11 @@ def _noted(note: Hold, spec: Json) -> dict[str, t.Any]:
 
 
 def _write(engine: Engine, service_id: str, name: str, wanted: Hold | None) -> None:
-    """Give a service a hold, or none. It is written twice, so that a rollback of the service does not undo that."""
+    """Give a service a hold, or none."""
     change = without_hold if wanted is None else functools.partial(with_hold, hold=wanted)
-    for dummy in range(2):
-        engine.update_service(service_id, change, attempted=f"change the placement of service {name}")
+    attempted = f"change the placement of service {name}"
+    engine.update_service(service_id, change, attempted=attempted)
+    forget_previous_spec(engine, service_id, attempted=attempted)
 
 
 class Held:

@@ -14,6 +14,7 @@ import typing as t
 from ..engine.client import Engine
 from ..engine.model import Task
 from ..engine.placement import Json, is_active
+from ..engine.previous_spec import forget_previous_spec
 from ..errors import QuorumLost, TimedOut, Unsettled
 from ..wait import watch
 
@@ -99,7 +100,7 @@ def move_first(engine: Engine, leaving: t.Collection[str], service_ids: t.Collec
         _keep_the_old(engine, service_id)
     for service_id in names:
         _write(engine, service_id, anywhere_again)
-        _write(engine, service_id, dict)  # so that docker service rollback does not bring the constraint back
+        forget_previous_spec(engine, service_id, attempted=f"move tasks of service {names[service_id]}")
     if late:
         errors = sorted({task.error for task in engine.tasks() if task.service_id in late and task.error})
         words = f" ({'; '.join(errors)})" if errors else ""

@@ -120,9 +120,8 @@ def carry_over(
             _wait_until_given_up(engine, held, old_ids, timeout=timeout)
         for service in changing:
             attempted = f"move the constraints of service {service['Spec']['Name']} to {node.name}"
-            # The second write replaces the previous spec, so that a rollback does not return to the former ID.
-            for dummy in range(2):
-                engine.update_service(service["ID"], replaced, attempted=attempted)
+            # Only once: the new node may still be paused, and a second write would strand its task (previous_spec.py).
+            engine.update_service(service["ID"], replaced, attempted=attempted)
     return bool(changing), [constraint.outcome(node.id) for constraint in constraints]
 
 

@@ -19,6 +19,7 @@ from ..engine.model import Json, Node
 from ..engine.parked_service import ParkedService, State, Verdict
 from ..engine.parking import GATE, Parking, without_parking
 from ..engine.placement import REPLACED
+from ..engine.previous_spec import forget_previous_spec
 from ..engine.storage import Policy
 from ..engine.workload import read_workloads
 from ..errors import QuorumLost, Unsettled
@@ -142,8 +143,9 @@ class Unpark:
         if service.get("PreviousSpec") == change(service["Spec"]):
             self._engine.roll_back_service(service["ID"], attempted=attempted)
             return
-        for dummy in range(2):  # the second update keeps the parking out of the previous spec
-            self._engine.update_service(service["ID"], change, attempted=attempted)
+        self._engine.update_service(service["ID"], change, attempted=attempted)
+        if hold is None:  # else the release of the hold does it
+            forget_previous_spec(self._engine, service["ID"], attempted=attempted)
 
     def _may_leave(self, service: ParkedService, verdict: Verdict) -> bool:
         """Whether a slot that has not started is left to Swarm. In check mode nothing has been started."""

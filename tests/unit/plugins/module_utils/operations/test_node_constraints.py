@@ -54,7 +54,8 @@ def test_every_spelling_is_carried_over_once(api, before, after):
     assert carry(api, service, check=True)[0]
     assert api.asked("POST") == []
     assert carry(api, service)[0]
-    assert constraints(service["Spec"]) == constraints(service["PreviousSpec"]) == [after, *others]
+    assert constraints(service["Spec"]) == [after, *others]
+    assert len(api.asked("POST")) == 1, "a second write would leave a pending task unscheduled"
     assert carry(api, service) == (False, [])
 
 

@@ -31,7 +31,7 @@ from quorate_lab import Host, Lab
 #: Each run proves that these do not show: they begin as helpers.watch.SECRET has it.
 PASSWORD = "kept-from-everybody"
 CREDENTIAL = f"{PASSWORD}-too"
-ALONE = {"backup_allow_control_plane_outage": True}
+ALONE = {"backup_method": "cold", "backup_allow_control_plane_outage": True}
 
 
 @dataclass(frozen=True)

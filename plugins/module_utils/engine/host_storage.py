@@ -19,7 +19,7 @@ from ..moment import moment
 from .client import PATIENT, Engine
 from .model import Json
 from .storage import LocalData
-from .workload import shared_storage
+from .workload import shared_storage, volumes_of
 
 #: The option by which a module learns what other hosts have.
 HOST_STORAGE: dict[str, t.Any] = {"host_storage": {"type": "list", "elements": "dict", "default": []}}
@@ -75,7 +75,7 @@ def read_storage(host: Host, paths: t.Iterable[str] = ()) -> HostStorage:
         root = host.state.path.parent
         volumes = sorted(path.parent.name for path in root.glob("volumes/*/_data"))
         return HostStorage(socket.gethostname(), volumes=volumes, paths=filled, tasks=list(_stored_containers(root)))
-    listed = engine.call("GET", "/volumes", attempted="read the volumes").get("Volumes") or ()
+    listed = volumes_of(engine)
     return HostStorage(
         hostname=local.hostname,
         node_id=local.node_id,

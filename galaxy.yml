@@ -5,7 +5,7 @@
 
 namespace: quorate
 name: swarm
-version: 0.1.0
+version: 1.0.0
 readme: README.md
 authors:
   - the quorate.swarm contributors
@@ -52,10 +52,11 @@ build_ignore:
   - tests/demo
   - tests/environments.py
   - tests/faults
-  - tests/integration
+  - tests/interface
   - tests/lab
   - tests/output
   - tests/packages.txt
+  - tests/plans
   - tests/playbooks
   - tests/requirements
   - tests/run_checks.py

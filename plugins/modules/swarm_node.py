@@ -164,6 +164,14 @@ drained:
           node is not the manager that was asked, since only its own engine knows them; see M(quorate.swarm.swarm_info).
       type: list
       elements: str
+error:
+  description: Kind of the error, such as V(refused), V(timed_out), V(quorum_lost), V(locked) or V(not_a_manager).
+  returned: failure
+  type: str
+error_details:
+  description: Facts about the error.
+  returned: failure
+  type: dict
 """
 
 import typing as t

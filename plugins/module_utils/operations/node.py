@@ -112,13 +112,11 @@ class NodeChange:
         load = self._load(node) if self.params["availability"] == "drain" else None
         begins = before["Availability"] != "drain"
         if load is not None and begins:
-            load.impact.require_data_stays(f"drain {node.name}")
-            if not self.params["allow_stranded"]:
-                drain.require_room(load)
+            self._require_drainable(load)
         changed = before != after
         if not self.host.check:
             if load is not None and begins:
-                wait_for_jobs(self.engine, load, timeout=self.timeout, go_on=self.params["allow_stranded"])
+                load = self._load_after_jobs(load)
                 move_first(self.engine, load.leaving, load.first, timeout=self.timeout)
                 hold(self.engine, load.impact, timeout=self.timeout)
             if changed:
@@ -132,6 +130,21 @@ class NodeChange:
                 Held(self.engine, node.id).forget_note()
                 self.host.known["drained"].update(load.as_dict())
         return changed, _shown(node, before), _shown(node, after)
+
+    def _require_drainable(self, load: drain.Load) -> None:
+        load.impact.require_data_stays(f"drain {load.node.name}")
+        if not self.params["allow_stranded"]:
+            drain.require_room(load)
+
+    def _load_after_jobs(self, load: drain.Load) -> drain.Load:
+        """Wait for the jobs on the node, and check it again: it may have received new tasks meanwhile."""
+        if not any(effect.is_job for effect in load.impact.effects):
+            return load
+        wait_for_jobs(self.engine, load, timeout=self.timeout, go_on=self.params["allow_stranded"])
+        del self._workloads
+        current = self._load(load.node)
+        self._require_drainable(current)
+        return current
 
     def _replace(self, node: Node) -> Change:
         """Give a new node what its host had before, and remove the former nodes after that: what is cut off loses nothing."""

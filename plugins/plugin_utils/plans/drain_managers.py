@@ -31,7 +31,7 @@ def plan(play: Play) -> Plan:
                 rest = "its other containers are not known" if containers is None else "no other container runs there"
                 if containers:
                     rest = f"these containers are not tasks of a swarm, and stay: {', '.join(containers)}"
-                was = "is drained already" if node.availability == "drain" else "is to be drained"
+                was = "is drained already" if node.availability == "drain" else "will be drained"
                 answer.lines.append(f"{node.name} {was}; {rest}")
         if targets:
             workloads = workloads_of(play, swarm.view, swarm.infos.values())

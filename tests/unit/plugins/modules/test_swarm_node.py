@@ -286,6 +286,18 @@ def test_a_stranded_service_is_stopped_when_that_is_said(api: FakeApi, run_modul
     assert done["drained"]["stranded"] == ["db"]
 
 
+def test_a_drain_is_refused_when_a_task_with_local_data_arrives_while_a_job_ends(api, run_module, busy, clock):
+    job = api_task("migrate", "m3", desired="complete")
+    volume = {"Mounts": [{"Type": "volume", "Source": "data", "Target": "/data"}]}
+    busy.services += [api_service("migrate", mode={"ReplicatedJob": {}}), api_service("store", container=volume)]
+    earlier = [*busy.tasks, job]
+    later = [*busy.tasks, {**job, "Status": {"State": "complete"}}, api_task("store", "m3")]
+    api.answers["/tasks"] = lambda request: [200, later if clock.pauses else earlier]
+    result = run_module(swarm_node.main, node="m3", availability="drain")
+    assert (result.get("error"), writes(api)) == ("refused", [])
+    assert "store" in result["msg"]
+
+
 def test_a_drain_that_does_not_come_true_is_undone(api: FakeApi, run_module: RunModule, busy: FakeSwarm) -> None:
     busy.obedient = False
     busy.nodes["id-m3"]["Spec"]["Availability"] = "pause"

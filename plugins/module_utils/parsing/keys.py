@@ -1,0 +1,65 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Find the unlock keys in what a user has typed or pasted. No error repeats the input."""
+
+from __future__ import annotations
+
+import re
+
+from ..errors import WrongKey
+from .text import trimmed
+
+PREFIX = "SWMKEY-1-"
+#: Stricter than Docker, which accepts appended characters. A key has no checksum, so only its form reveals a typing error.
+_KEY = re.compile(r"(?i:SWMKEY-1-)?([A-Za-z0-9+/]{43})=?", re.ASCII)
+_SEPARATORS = re.compile(r"""(?:\\[nrt]|[\s,;'"`\[\]])+""")
+#: Parts of the sentences that the docker command prints before and after a key.
+_DOCKER_TEXT = re.compile(r"swarm\s+unlock|following\s+key|store\s+this\s+key")
+#: Masking anything shorter would garble ordinary output.
+_KEY_MATERIAL = re.compile(r"(?i:SWMKEY-1-)?([A-Za-z0-9+/]{16,})")
+
+
+def parse_unlock_keys(value: object) -> list[str]:
+    """Return the keys in a string or a list of strings as C(SWMKEY-1-...), in their order, each once.
+
+    Raises:
+        WrongKey: Something in it is neither a key nor Docker's text around one.
+    """
+    candidates = [word for text in _texts(value) for word in _candidates(text)]
+    keys = []
+    for place, candidate in enumerate(candidates, 1):
+        match = _KEY.fullmatch(candidate)
+        if match is None:
+            remedy = "Give the key as docker swarm unlock-key printed it"
+            raise WrongKey(f"read unlock key {place} of {len(candidates)}", _defect(candidate), remedy, place=place)
+        keys.append(PREFIX + match[1])
+    return list(dict.fromkeys(keys))
+
+
+def secret_parts(value: object) -> list[str]:
+    """Return what must be masked of this input: every key, even a damaged one, with and without its prefix. Never raises."""
+    bodies = [body for text in _texts(value) for body in _KEY_MATERIAL.findall(_SEPARATORS.sub(" ", text))]
+    return list(dict.fromkeys(part for body in bodies for part in (PREFIX + body, body)))
+
+
+def _texts(value: object) -> list[str]:
+    if isinstance(value, (list, tuple)):
+        return [text for item in value for text in _texts(item)]
+    return [trimmed(value)]
+
+
+def _candidates(text: str) -> list[str]:
+    """The words that have to be keys."""
+    words = [word for word in _SEPARATORS.split(text) if word]
+    if _DOCKER_TEXT.search(text):
+        return [word for word in words if "SWMKEY" in word.upper()] or [text]
+    return words
+
+
+def _defect(candidate: str) -> str:
+    if candidate.startswith("SWMTKN-"):
+        return "it is a join token, not an unlock key"
+    if candidate.startswith("$ANSIBLE_VAULT"):
+        return "it is still encrypted with Ansible Vault, because the value lacks the !vault tag"
+    return "it is not what docker swarm unlock-key -q prints, 52 characters in all"

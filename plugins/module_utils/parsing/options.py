@@ -1,0 +1,77 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Apply the parsers to the options of a module, before Ansible validates, logs and masks them."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..errors import SwarmError, failure
+from .keys import parse_unlock_keys
+from .lists import parse_list
+from .text import unquoted
+
+_KEYS = ("unlock_keys", "known_keys")
+#: Lists whose items never contain a blank.
+_NAMES = (
+    "avoid",
+    "await_nodes",
+    "cluster_ids",
+    "down_managers",
+    "remote_addresses",
+    "replaces",
+    "services",
+    "show_env",
+    "stopping",
+    "together",
+)
+#: Lists in whose items even a final blank counts: passwords, and the sources of bind mounts.
+_VERBATIM = ("environment", "paths")
+
+
+def parse_option(name: str, argument: t.Mapping[str, t.Any], value: t.Any) -> t.Any:
+    """Return the clean form of an option's value. C(argument) is its entry in the argument spec."""
+    if name in _KEYS:
+        return parse_unlock_keys(value)
+    if name in _VERBATIM and isinstance(value, list):
+        return value
+    if argument["type"] == "list" and argument["elements"] == "str":
+        items = parse_list(value, names=name in _NAMES or "choices" in argument)
+        return [_choice(item, argument) for item in items]
+    if argument["type"] == "path" and isinstance(value, str):
+        return unquoted(value)  # Ansible expands ~
+    return _choice(value, argument)
+
+
+def _choice(value: t.Any, argument: t.Mapping[str, t.Any]) -> t.Any:
+    if isinstance(value, str) and unquoted(value).lower() in argument.get("choices", ()):
+        return unquoted(value).lower()
+    return value
+
+
+class ParsingModule(AnsibleModule):
+    """An AnsibleModule that sees only the clean form of its options.
+
+    Parsing afterwards would be too late: Ansible masks the string C(KEY1,KEY2), splits it, and then prints the parts.
+    """
+
+    def __init__(self, **arguments: t.Any) -> None:
+        self._input_errors: list[SwarmError] = []
+        super().__init__(**arguments)
+        if self._input_errors:
+            self.fail_json(**failure(self._input_errors[0]))
+
+    def _load_params(self) -> None:
+        super()._load_params()
+        for name, argument in self.argument_spec.items():
+            for spelling in (name, *argument.get("aliases", ())):
+                if self.params.get(spelling) is None:
+                    continue
+                try:
+                    self.params[spelling] = parse_option(name, argument, self.params[spelling])
+                except SwarmError as error:
+                    self.params[spelling] = []  # a damaged key is still a secret
+                    self._input_errors.append(error)

@@ -1,0 +1,22 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Remove what editors, terminals and the clipboard add around a value."""
+
+from __future__ import annotations
+
+#: The byte order mark and the zero-width space, which str.strip() keeps.
+_INVISIBLE = dict.fromkeys((0xFEFF, 0x200B))
+
+
+def trimmed(value: object) -> str:
+    """The value as a string, without surrounding white space and invisible characters. None is the empty string."""
+    return "" if value is None else str(value).translate(_INVISIBLE).strip()
+
+
+def unquoted(value: object) -> str:
+    """The same, also without one pair of surrounding quotes."""
+    text = trimmed(value)
+    if len(text) > 1 and text[0] in "'\"" and text.find(text[0], 1) == len(text) - 1:
+        return text[1:-1].strip()
+    return text

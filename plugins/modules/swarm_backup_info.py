@@ -13,8 +13,10 @@ description:
   - Lists the archives in a directory, newest first, with what their manifests say, and verifies them as far as O(level)
     says.
   - It needs no running swarm. No value of a secret or config is read.
+  - The connection options have no effect. They are accepted so that C(module_defaults) can set them for the whole action group.
 extends_documentation_fragment:
   - quorate.swarm.daemon
+  - quorate.swarm.docker
   - quorate.swarm.escrow
   - quorate.swarm.escrow.unlock_keys
   - quorate.swarm.timeouts.wait
@@ -98,6 +100,10 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+directory:
+  description: The directory that was listed, or null when O(archive) was given.
+  returned: success
+  type: str
 archives:
   description:
     - The archives, newest first. One that cannot be read is listed with its problem.
@@ -179,7 +185,7 @@ from pathlib import Path
 
 from ..module_utils.archive import check
 from ..module_utils.archive.file import describe, list_archives
-from ..module_utils.argspec import DAEMON, ESCROW, UNLOCK_KEYS, WAIT
+from ..module_utils.argspec import DAEMON, DOCKER, ESCROW, UNLOCK_KEYS, WAIT
 from ..module_utils.engine.private import require_programs
 from ..module_utils.host.data_root import state_directory
 from ..module_utils.host.packages import package_manager
@@ -212,11 +218,11 @@ def look(host: Host) -> dict[str, t.Any]:
         verify = functools.partial(check.contents_of, **how, level=params["level"], folder=folder)
     listed = [describe(Path(archive))] if archive else list_archives(Path(params["directory"]))[: params["newest"]]
     entries = [check.entry_of(entry, verify, allow_foreign=bool(archive)) for entry in listed]
-    return {"changed": False, "archives": entries}
+    return {"changed": False, "archives": entries, "directory": None if archive else params["directory"]}
 
 
 def main() -> None:
-    run(look, {**DAEMON, **ESCROW, **UNLOCK_KEYS, **WAIT, **ARGUMENTS})
+    run(look, {**DAEMON, **DOCKER, **ESCROW, **UNLOCK_KEYS, **WAIT, **ARGUMENTS})
 
 
 if __name__ == "__main__":

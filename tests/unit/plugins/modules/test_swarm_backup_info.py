@@ -249,3 +249,13 @@ def test_host_that_cannot_drill_makes_no_archive_bad(
     monkeypatch.setattr(module, "require_programs", refuse)
     result = run_module(module.main, archive=str(archives[0]), level="boot")
     assert (result["failed"], result["error"]) == (True, "refused")
+
+
+def test_the_listed_directory_is_returned(archives: list[Path], run_module: RunModule, tmp_path: Path) -> None:
+    assert run_module(module.main, directory=str(tmp_path))["directory"] == str(tmp_path)
+    assert run_module(module.main, archive=str(archives[0]))["directory"] is None
+
+
+def test_connection_options_of_the_action_group(archives: list[Path], run_module: RunModule, tmp_path: Path) -> None:
+    defaults = {"docker_host": f"unix://{tmp_path}/no.sock", "api_version": "1.41", "tls": False}
+    assert run_module(module.main, archive=str(archives[0]), **defaults)["archives"][0]["good"]

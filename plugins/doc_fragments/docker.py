@@ -40,10 +40,16 @@ options:
     type: str
     default: auto
     aliases: [docker_api_version]
+  timeout:
+    description:
+      - Seconds to wait for the engine's answer to one request.
+      - Requests that need another limit have their own, such as state probes, joining a swarm and forcing a new cluster.
+    type: int
+    default: 60
 notes:
   - Connection options that are not given are taken from the environment variables that the C(docker) command uses, which are
-    E(DOCKER_HOST), E(DOCKER_TLS), E(DOCKER_TLS_VERIFY), E(DOCKER_API_VERSION) and E(DOCKER_CERT_PATH), the folder of C(ca.pem),
-    C(cert.pem) and C(key.pem).
+    E(DOCKER_HOST), E(DOCKER_TLS), E(DOCKER_TLS_VERIFY), E(DOCKER_API_VERSION), E(DOCKER_TIMEOUT) and E(DOCKER_CERT_PATH),
+    the folder of C(ca.pem), C(cert.pem) and C(key.pem).
 attributes:
   action_group:
     description: Use C(group/quorate.swarm.swarm) in C(module_defaults) to set these options once for all modules.

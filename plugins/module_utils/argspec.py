@@ -69,6 +69,7 @@ DOCKER: dict[str, t.Any] = {
         "fallback": (env_fallback, ["DOCKER_API_VERSION"]),
         "aliases": ["docker_api_version"],
     },
+    "timeout": {"type": "int", "default": 60, "fallback": (env_fallback, ["DOCKER_TIMEOUT"])},
 }
 
 #: Where the engine of this host is.
@@ -106,6 +107,8 @@ def checked_arguments(module: AnsibleModule) -> dict[str, t.Any]:
         texts = [text for text in (value if isinstance(value, list) else [value]) if isinstance(text, str)]
         if isinstance(value, (int, float)) and not 0 <= value <= _MOST:
             problem = f"is {value}; give a number from 0 to {_MOST}"
+        elif name == "timeout" and value == 0 and "docker_host" in module.params:
+            problem = "is 0; give the engine at least 1 second to answer"
         elif any(re.search(r"[\x00-\x1f\x7f]", text) for text in texts):
             problem = "has a line break or another control character in it; leave that out"
         elif argument["type"] == "path" and texts and not os.path.isabs(value):

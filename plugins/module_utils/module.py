@@ -10,8 +10,6 @@ import functools
 import gc
 import typing as t
 
-from ansible.module_utils.basic import AnsibleModule
-
 from .argspec import checked_arguments, register_secret
 from .engine.client import Engine
 from .engine.survey import DECISIVE
@@ -20,6 +18,7 @@ from .host.addresses import HostAddress, host_addresses
 from .host.critical import Steps
 from .host.daemon import Daemon, Runner
 from .host.data_root import state_directory
+from .parsing.options import ParsingModule
 from .state.directory import StateDir
 from .wait import wait_for
 
@@ -117,7 +116,7 @@ def run(work: t.Callable[[Host], dict[str, t.Any]], arguments: dict[str, t.Any],
     atexit.register(gc.freeze)  # to collect garbage at the exit would take a tenth of the time of a short module
     if "client_cert" in arguments:
         rules["required_together"] = [["client_cert", "client_key"]]
-    module = AnsibleModule(argument_spec=arguments, supports_check_mode=True, **rules)
+    module = ParsingModule(argument_spec=arguments, supports_check_mode=True, **rules)
 
     def hide(secret: str) -> None:
         """Let nothing show a secret that was found. Those of the options are masked already.

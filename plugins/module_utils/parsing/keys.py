@@ -12,7 +12,7 @@ from .text import trimmed
 
 PREFIX = "SWMKEY-1-"
 #: Stricter than Docker, which accepts appended characters. A key has no checksum, so only its form reveals a typing error.
-_KEY = re.compile(r"(?i:SWMKEY-1-)?([A-Za-z0-9+/]{43})=?", re.ASCII)
+_KEY = re.compile(r"(?:SWMKEY-1-)?([A-Za-z0-9+/]{43})")
 _SEPARATORS = re.compile(r"""(?:\\[nrt]|[\s,;'"`\[\]])+""")
 #: Parts of the sentences that the docker command prints before and after a key.
 _DOCKER_TEXT = re.compile(r"swarm\s+unlock|following\s+key|store\s+this\s+key")
@@ -26,15 +26,18 @@ def parse_unlock_keys(value: object) -> list[str]:
     Raises:
         WrongKey: Something in it is neither a key nor Docker's text around one.
     """
-    candidates = [word for text in _texts(value) for word in _candidates(text)]
-    keys = []
+    candidates = split_unlock_keys(value)
     for place, candidate in enumerate(candidates, 1):
-        match = _KEY.fullmatch(candidate)
-        if match is None:
+        if not _KEY.fullmatch(candidate):
             remedy = "Give the key as docker swarm unlock-key printed it"
             raise WrongKey(f"read unlock key {place} of {len(candidates)}", _defect(candidate), remedy, place=place)
-        keys.append(PREFIX + match[1])
-    return list(dict.fromkeys(keys))
+    return list(dict.fromkeys(candidates))
+
+
+def split_unlock_keys(value: object) -> list[str]:
+    """Return each key in its clean form, and each malformed one as it is. Never raises."""
+    words = [word for text in _texts(value) for word in _candidates(text)]
+    return [PREFIX + word if _KEY.fullmatch(word) and not word.startswith(PREFIX) else word for word in words]
 
 
 def secret_parts(value: object) -> list[str]:
@@ -53,7 +56,7 @@ def _candidates(text: str) -> list[str]:
     """The words that have to be keys."""
     words = [word for word in _SEPARATORS.split(text) if word]
     if _DOCKER_TEXT.search(text):
-        return [word for word in words if "SWMKEY" in word.upper()] or [text]
+        return [word for word in words if "SWMKEY" in word.upper()] or [" ".join(words)]
     return words
 
 

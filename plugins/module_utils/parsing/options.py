@@ -9,8 +9,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..errors import SwarmError, failure
-from .keys import parse_unlock_keys
+from .keys import split_unlock_keys
 from .lists import parse_list
 from .text import unquoted
 
@@ -35,7 +34,7 @@ _VERBATIM = ("environment", "paths")
 def parse_option(name: str, argument: t.Mapping[str, t.Any], value: t.Any) -> t.Any:
     """Return the clean form of an option's value. C(argument) is its entry in the argument spec."""
     if name in _KEYS:
-        return parse_unlock_keys(value)
+        return split_unlock_keys(value)  # the module refuses a malformed one, which is masked too
     if name in _VERBATIM and isinstance(value, list):
         return value
     if argument["type"] == "list" and argument["elements"] == "str":
@@ -58,20 +57,9 @@ class ParsingModule(AnsibleModule):
     Parsing afterwards would be too late: Ansible masks the string C(KEY1,KEY2), splits it, and then prints the parts.
     """
 
-    def __init__(self, **arguments: t.Any) -> None:
-        self._input_errors: list[SwarmError] = []
-        super().__init__(**arguments)
-        if self._input_errors:
-            self.fail_json(**failure(self._input_errors[0]))
-
     def _load_params(self) -> None:
         super()._load_params()
         for name, argument in self.argument_spec.items():
             for spelling in (name, *argument.get("aliases", ())):
-                if self.params.get(spelling) is None:
-                    continue
-                try:
+                if self.params.get(spelling) is not None:
                     self.params[spelling] = parse_option(name, argument, self.params[spelling])
-                except SwarmError as error:
-                    self.params[spelling] = []  # a damaged key is still a secret
-                    self._input_errors.append(error)

@@ -21,6 +21,7 @@ import re
 import typing as t
 
 from ..errors import BadArchive, WrongKey
+from ..parsing import keys as key_texts
 from ..raft.protobuf import Region
 from ..raft.seal import DoesNotOpen, RaftKeys
 from .certificates import require_cryptography
@@ -33,7 +34,6 @@ except ImportError:
 
 _OPEN = "open swarm-node.key"
 _DAMAGED = "The file is damaged; use another backup, or copy it again"
-_UNLOCK_KEY = re.compile(r"SWMKEY-1-([A-Za-z0-9+/]{43})")
 _PEM = re.compile(
     r"-----BEGIN (?P<sealed>ENCRYPTED |)PRIVATE KEY-----\n(?P<headers>(?:[\w-]+: .*\n)*)\n?(?P<body>[A-Za-z0-9+/=\n]+)"
     r"-----END (?P=sealed)PRIVATE KEY-----\s*"
@@ -70,34 +70,27 @@ class NodeKey:
 
 
 def parse_unlock_key(text: str) -> bytes:
-    """Read an unlock key as C(docker swarm unlock-key) prints it, white space around it ignored.
-
-    Stricter than Docker, which accepts a key with characters appended or no characters at all: the key has no checksum,
-    so the form is the only thing that tells a slip of the pen from a wrong key. Several spellings decode to the same
-    bytes, so keys are compared as bytes. The text is never repeated in an error.
-    """
-    match = _UNLOCK_KEY.fullmatch(text.strip())
-    if match is None:
-        cause = "it is not what docker swarm unlock-key -q prints, 52 characters in all"
-        raise WrongKey("read the unlock key", cause, "Give the key as docker swarm unlock-key printed it")
-    return base64.b64decode(match.group(1) + "=")
+    """Decode exactly one unlock key. The text is never repeated in an error."""
+    attempted = "read the unlock key"
+    try:
+        keys = parse_unlock_keys([text])
+    except WrongKey as error:
+        raise WrongKey(attempted, error.cause, error.remedy) from None
+    if len(keys) != 1:
+        remedy = "Give one key, as docker swarm unlock-key printed it"
+        raise WrongKey(attempted, f"the value contains {len(keys)} keys", remedy)
+    return keys[0]
 
 
 def parse_unlock_keys(texts: t.Sequence[str]) -> list[bytes]:
-    """Read the unlock keys that were given, in their order; one that is given twice counts once."""
-    keys = []
-    for place, text in enumerate(texts, 1):
-        try:
-            keys.append(parse_unlock_key(text))
-        except WrongKey as error:
-            attempted = f"read unlock key {place} of {len(texts)}"
-            raise WrongKey(attempted, error.cause, error.remedy, place=place) from None
-    return list(dict.fromkeys(keys))
+    """Decode unlock keys, in their order, each once. Several spellings decode to the same bytes, so compare these."""
+    bodies = (text[len(key_texts.PREFIX) :] for text in key_texts.parse_unlock_keys(texts))
+    return list(dict.fromkeys(base64.b64decode(body + "=") for body in bodies))
 
 
 def unlock_key_text(key: bytes) -> str:
     """An unlock key as C(docker swarm unlock-key) prints it. A secret."""
-    return "SWMKEY-1-" + base64.b64encode(key).decode("ascii").rstrip("=")
+    return key_texts.PREFIX + base64.b64encode(key).decode("ascii").rstrip("=")
 
 
 def fingerprint(key: bytes) -> str:

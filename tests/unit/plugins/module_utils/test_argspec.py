@@ -46,6 +46,7 @@ def test_the_environment_is_a_fall_back(run_module: RunModule, monkeypatch: pyte
         module.exit_json(params={name: module.params[name] for name in argspec.DOCKER})
 
     assert run_module(main)["params"] == {
+        "timeout": 60,
         "docker_host": "tcp://m1:2376",
         "tls": False,
         "validate_certs": True,

@@ -18,7 +18,6 @@ import typing as t
 
 from ..errors import (
     EngineError,
-    MissingLibrary,
     OutOfSequence,
     PermissionDenied,
     SwarmError,
@@ -26,6 +25,7 @@ from ..errors import (
     Unsettled,
     error_from_answer,
 )
+from ..host.requirements import missing_requirement
 from .model import Cluster, LocalState, Node, Task, inventory_of
 
 try:
@@ -33,7 +33,7 @@ try:
     import docker.errors
     import docker.tls
     import requests.exceptions
-except ImportError:
+except Exception:  # a broken library can raise anything
     HAS_DOCKER = False
 else:
     HAS_DOCKER = True
@@ -103,6 +103,7 @@ class Engine:
         base_url: Address of the engine, such as C(unix:///var/run/docker.sock).
         tls: Options for the SDK's TLSConfig, or None for a plain connection.
         api_version: API version, or C(auto).
+        timeout: Seconds for requests that have no limit of their own.
     """
 
     def __init__(
@@ -111,8 +112,10 @@ class Engine:
         *,
         tls: t.Mapping[str, t.Any] | None = None,
         api_version: str = "auto",
+        timeout: float = PATIENT,
     ) -> None:
         self.base_url, self._tls, self._api_version = base_url, tls, api_version
+        self._timeout = timeout
         self._client: t.Any = None
 
     @classmethod
@@ -125,7 +128,8 @@ class Engine:
                 tls["client_cert"] = (params["client_cert"], params["client_key"])
             if params.get("ca_path"):
                 tls["ca_cert"] = params["ca_path"]
-        return cls(params["docker_host"], tls=tls, api_version=params["api_version"])
+        timeout = params.get("timeout") or PATIENT
+        return cls(params["docker_host"], tls=tls, api_version=params["api_version"], timeout=timeout)
 
     def close(self) -> None:
         """Drop the connection. The next call makes a new one; needed after the engine was restarted."""
@@ -136,8 +140,7 @@ class Engine:
 
     def _connect(self, attempted: str, timeout: float) -> t.Any:
         if not HAS_DOCKER:
-            cause = "the Docker SDK for Python is not installed on this host for this Python interpreter"
-            raise MissingLibrary(attempted, cause, "Install the package python3-docker, or docker with pip")
+            raise missing_requirement(attempted, "docker")
         if self._client is None:
             try:
                 if self._tls is not None and self._tls["verify"] is not True:
@@ -174,11 +177,8 @@ class Engine:
     def _client_error(self, attempted: str, error: Exception) -> SwarmError:
         """Explain a failure that says nothing about whether the engine runs."""
         if "http+docker" in str(error) or any(isinstance(cause, _INCOMPATIBLE) for cause in _causes(error)):
-            return MissingLibrary(
-                attempted,
-                f"the Docker SDK for Python cannot use {self.base_url} with the installed requests and urllib3 ({error})",
-                "Upgrade the package python3-docker, or run: pip install 'docker>=7.1'",
-            )
+            problem = f"cannot use {self.base_url} with the installed requests and urllib3 ({error})"
+            return missing_requirement(attempted, "docker", problem)
         cause = f"the Docker SDK for Python cannot use {self.base_url} ({error})"
         return EngineError(attempted, cause, "Check docker_host, api_version and the TLS options")
 
@@ -191,7 +191,7 @@ class Engine:
         params: t.Mapping[str, t.Any] | None = None,
         body: t.Any = None,
         headers: t.Mapping[str, str] | None = None,
-        timeout: float = PATIENT,
+        timeout: float | None = None,
         keep: t.Callable[[t.Iterable[bytes]], bytes] = b"".join,
     ) -> t.Any:
         """Make one request and return the decoded answer, or None when it is empty.
@@ -203,9 +203,10 @@ class Engine:
             params: Query.
             body: Sent as JSON.
             headers: Sent besides those that every request has.
-            timeout: Seconds for each step.
+            timeout: Seconds for each step; by default the engine's timeout.
             keep: Takes a good answer in chunks as it comes in, and returns as much of it as is to be decoded.
         """
+        timeout = self._timeout if timeout is None else timeout
         client = self._connect(attempted, timeout)
         url = f"{client.base_url}/v{client.api_version}{path}"
         try:
@@ -254,11 +255,11 @@ class Engine:
         except (Unreachable, Unsettled):
             return None
 
-    def node_objects(self, *, timeout: float = PATIENT) -> list[Json]:
+    def node_objects(self, *, timeout: float | None = None) -> list[Json]:
         """GET /nodes, with all that the managers know of each node."""
         return self._read("/nodes", "the node list of the swarm", timeout=timeout)
 
-    def nodes(self, *, timeout: float = PATIENT) -> list[Node]:
+    def nodes(self, *, timeout: float | None = None) -> list[Node]:
         return [Node.from_api(node) for node in self.node_objects(timeout=timeout)]
 
     def swarm(self) -> Json:

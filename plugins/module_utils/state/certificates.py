@@ -18,7 +18,8 @@ import hashlib
 import re
 import typing as t
 
-from ..errors import BadArchive, MissingLibrary
+from ..errors import BadArchive
+from ..host.requirements import missing_requirement
 
 try:
     from cryptography import x509
@@ -28,7 +29,7 @@ try:
     from cryptography.x509.oid import NameOID
 
     HAS_CRYPTOGRAPHY = True
-except ImportError:
+except Exception:  # a broken library can raise anything
     HAS_CRYPTOGRAPHY = False
 
 _PEM = re.compile(rb"-----BEGIN CERTIFICATE-----\s(.*?)-----END CERTIFICATE-----\n?", re.DOTALL)
@@ -57,8 +58,7 @@ class Certificate:
 def require_cryptography(attempted: str) -> None:
     """Insist on the library that reads certificates and keys. Raises MissingLibrary."""
     if not HAS_CRYPTOGRAPHY:
-        remedy = "Install python3-cryptography (Debian, Ubuntu, RHEL)"
-        raise MissingLibrary(attempted, "cryptography is not installed", remedy)
+        raise missing_requirement(attempted, "cryptography")
 
 
 def describe(pem: bytes) -> Certificate:

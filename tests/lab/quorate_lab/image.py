@@ -13,7 +13,7 @@ import os
 import sys
 import tarfile
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
@@ -142,6 +142,18 @@ def build(home: Path, engine: str) -> Path:
     return tree
 
 
+def plain_tree(home: Path, name: str, suite: str, packages: tuple[str, ...]) -> Path:
+    """Return a Debian tree with these packages and no engine, for use with chroot. It is built once. Raises LabError."""
+    digest = hashlib.sha256(repr((suite, packages)).encode()).hexdigest()[:8]
+    tree = home / "images" / f"{name}-{digest}"
+    tree.parent.mkdir(parents=True, exist_ok=True)
+    with _exclusive(tree.parent / f"{name}.lock"):
+        if not tree.is_dir():
+            _remove_unused(tree.parent, name)
+            _build(Recipe(suite, packages), tree, common=())
+    return tree
+
+
 def remove_unfinished(home: Path) -> None:
     """Remove what interrupted builds left below *home*; builds that are going on are not touched."""
     for unfinished in (home / "images").glob("*.unfinished"):
@@ -195,7 +207,7 @@ def _remove_unused(images: Path, engine: str) -> None:
             mounts.remove_tree(tree)
 
 
-def _build(recipe: Recipe, tree: Path) -> None:
+def _build(recipe: Recipe, tree: Path, common: Sequence[str] = PACKAGES) -> None:
     mirror = sources.debian_mirror()
     work = Path(tempfile.mkdtemp(prefix=f"{tree.name}.", suffix=".unfinished", dir=tree.parent))
     try:
@@ -205,7 +217,7 @@ def _build(recipe: Recipe, tree: Path) -> None:
             # the build and its mounts end with this process, whatever ends it
             *("setpriv", "--pdeathsig=KILL", "unshare", "--mount", "--pid", "--fork", "--kill-child"),
             *("mmdebstrap", "--mode=root", "--format=directory", "--variant=minbase", "--skip=check/empty"),
-            f"--include={','.join((*PACKAGES, *recipe.packages))}",
+            f"--include={','.join((*common, *recipe.packages))}",
             "--dpkgopt=force-unsafe-io",
             *(f"--dpkgopt=path-exclude=/usr/share/{name}/*" for name in ("doc", "info", "locale", "man")),
             '--aptopt=Acquire::Languages "none"',
@@ -255,6 +267,11 @@ def _set_apt_source(root: Path) -> None:
     for leftover in [*apt.glob("sources.list.d/*"), *apt.glob("preferences.d/*")]:
         leftover.unlink()
     (apt / "sources.list").write_text(f"deb [trusted=yes] file:{NEXT_PACKAGES} ./\n" if packages.exists() else "")
+    write_apt_index(packages)
+
+
+def write_apt_index(packages: Path) -> None:
+    """Turn a directory of Debian packages into an apt source."""
     index = [
         f"{execute(['dpkg-deb', '--field', str(package)]).stdout.strip()}\nFilename: ./{package.name}\n"
         f"Size: {package.stat().st_size}\nSHA256: {hashlib.sha256(package.read_bytes()).hexdigest()}\n"

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import os
+import sys
 from typing import Any, Callable
 
 import pytest
@@ -80,7 +81,7 @@ def test_closing_what_was_never_open_does_nothing() -> None:
 
 def test_missing_library_is_told_by_name(api: FakeApi, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(client, "HAS_DOCKER", False)
-    with pytest.raises(MissingLibrary, match="Install the package python3-docker"):
+    with pytest.raises(MissingLibrary, match="Install python3-docker"):
         Engine().info()
 
 
@@ -412,3 +413,21 @@ def test_containers_and_their_events_are_all_that_there_are(api: FakeApi) -> Non
     assert (Engine().containers(), Engine().container_events()) == ([{"Id": "a"}], [{"Action": "die"}])
     assert api.requests[-1].params["filters"] == '{"type":["container"]}'
     assert api.requests[-1].params["since"] == "0"
+
+
+@pytest.mark.parametrize("seconds", [7, 300])
+def test_the_timeout_option_limits_requests_without_a_limit_of_their_own(api: FakeApi, seconds: int) -> None:
+    api.answers.update({"/info": [200, {}], "/nodes": [200, []], "/secrets": [200, []]})
+    engine = Engine.from_params({**PARAMS, "timeout": seconds})
+    engine.nodes()
+    engine.secrets()
+    engine.info()
+    assert [request.timeout for request in api.requests] == [seconds, seconds, QUICK]
+
+
+def test_all_missing_libraries_are_reported_at_once(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(client, "HAS_DOCKER", False)
+    for name in ("docker", "cryptography", "nacl"):
+        monkeypatch.setitem(sys.modules, name, None)
+    with pytest.raises(MissingLibrary, match=r"Docker SDK.*cryptography.*PyNaCl.*quorate\.swarm\.prepare"):
+        Engine().info()

@@ -1,0 +1,87 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The libraries and programs that a host needs, and one error that names all that it lacks.
+
+Import this file before docker, cryptography or nacl: it activates the private environment that may contain them.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import os
+import shutil
+import typing as t
+
+from ..errors import MissingLibrary
+from . import private_environment
+from .library_probe import MISSING, library_problems
+
+private_environment.activate()
+
+
+@dataclasses.dataclass(frozen=True)
+class Requirement:
+    """A library or program, with its package for each installer."""
+
+    title: str
+    apt: str
+    dnf: str
+    pip: str = ""
+
+    @property
+    def package(self) -> str:
+        """Its package in this host's distribution."""
+        return self.apt if shutil.which("apt-get") else self.dnf
+
+
+LIBRARIES = {
+    "docker": Requirement("the Docker SDK for Python", "python3-docker", "python3-docker", "docker>=7.1,<8"),
+    "cryptography": Requirement("cryptography", "python3-cryptography", "python3-cryptography", "cryptography>=38,<51"),
+    "nacl": Requirement("PyNaCl", "python3-nacl", "python3-pynacl", "pynacl>=1.5,<2"),
+}
+PROGRAMS = {
+    "flock": Requirement("flock", "util-linux", "util-linux"),
+    "ionice": Requirement("ionice", "util-linux", "util-linux"),
+    "ip": Requirement("ip", "iproute2", "iproute"),
+    "mount": Requirement("mount", "mount", "util-linux"),
+    "sed": Requirement("sed", "sed", "sed"),
+    "timeout": Requirement("timeout", "coreutils", "coreutils"),
+    "unshare": Requirement("unshare", "util-linux", "util-linux"),
+}
+OPTIONAL_PROGRAMS = {name: Requirement(name, name, name) for name in ("age", "restic", "zstd")}
+REQUIREMENTS = {**LIBRARIES, **PROGRAMS, **OPTIONAL_PROGRAMS}
+
+
+def find_program(name: str) -> str | None:
+    """The path of a program, also where PATH lacks the administrator's directories."""
+    directories = (os.environ.get("PATH", os.defpath), "/usr/local/sbin", "/usr/sbin", "/sbin")
+    return shutil.which(name, path=os.pathsep.join(directories))
+
+
+def program_problems(optional: t.Iterable[str] = ()) -> dict[str, str]:
+    """What is wrong with the required programs, and with these optional ones."""
+    problems = {}
+    for name in (*PROGRAMS, *optional):
+        path = find_program(name)
+        if path is None:
+            problems[name] = MISSING
+        elif os.path.basename(os.path.realpath(path)) == "busybox":
+            problems[name] = "is the BusyBox version, which is not supported"
+    return problems
+
+
+def described(problems: t.Mapping[str, str]) -> list[str]:
+    """One phrase for each problem, such as C(PyNaCl is not installed)."""
+    return [f"{REQUIREMENTS[name].title} {problem}" for name, problem in problems.items()]
+
+
+def missing_requirement(attempted: str, name: str, problem: str = MISSING) -> MissingLibrary:
+    """The error for one of REQUIREMENTS that has just failed. It also names everything else that this host lacks."""
+    problems = {name: problem, **library_problems(), **program_problems()}
+    packages = ", ".join(dict.fromkeys(REQUIREMENTS[each].package for each in problems))
+    verb = "Install" if set(problems.values()) == {MISSING} else "Install working versions of"
+    remedy = f"{verb} {packages} by running the playbook quorate.swarm.prepare"
+    if name in OPTIONAL_PROGRAMS:
+        remedy += f" with -e prepare_programs={name}"
+    return MissingLibrary(attempted, "; ".join(described(problems)), remedy, requirements=list(problems))

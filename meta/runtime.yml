@@ -11,6 +11,7 @@ action_groups:
   swarm:
     - swarm_address
     - swarm_backup
+    - swarm_backup_info
     - swarm_bring_back
     - swarm_ca
     - swarm_engine
@@ -23,6 +24,8 @@ action_groups:
     - swarm_quorum
     - swarm_rebalance
     - swarm_recover
+    - swarm_restic_archive
+    - swarm_restic_fetch
     - swarm_restore
     - swarm_storage_info
     - swarm_unlock

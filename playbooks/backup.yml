@@ -1,6 +1,6 @@
 ---
 - name: Back up one manager of every swarm (quorate.swarm.backup)
-  hosts: "{{ swarm_managers_group | default('swarm_managers') }}"
+  hosts: "{{ lookup('quorate.swarm.play_hosts', 'backup') }}"
   gather_facts: false
   become: true
   roles:

@@ -1,6 +1,6 @@
 ---
 - name: Make the hosts of an inventory one swarm (quorate.swarm.bootstrap)
-  hosts: "{{ swarm_managers_group | default('swarm_managers') }}:{{ swarm_workers_group | default('swarm_workers') }}"
+  hosts: "{{ lookup('quorate.swarm.play_hosts', 'bootstrap', workers=true) }}"
   gather_facts: false
   become: true
   roles:

@@ -1,7 +1,6 @@
 ---
 - name: Create again what was removed from a swarm (quorate.swarm.bring_back)
-  hosts: >-
-    {{ swarm_managers_group | default('swarm_managers') }}:{{ swarm_workers_group | default('swarm_workers') }}
+  hosts: "{{ lookup('quorate.swarm.play_hosts', 'bring_back', workers=true) }}"
   gather_facts: false
   become: true
   roles:

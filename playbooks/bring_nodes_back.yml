@@ -1,6 +1,6 @@
 ---
 - name: Bring the managers and workers of the inventory back into their swarm (quorate.swarm.bring_nodes_back)
-  hosts: "{{ swarm_managers_group | default('swarm_managers') }}:{{ swarm_workers_group | default('swarm_workers') }}"
+  hosts: "{{ lookup('quorate.swarm.play_hosts', 'bring_nodes_back', workers=true) }}"
   gather_facts: false
   become: true
   roles:

@@ -1,6 +1,6 @@
 ---
 - name: Copy the newest archive of a host to other places (quorate.swarm.copy_archive)
-  hosts: "{{ copy_archive_host | default('set_copy_archive_host_to_the_host_with_the_archive') }}"
+  hosts: "{{ lookup('quorate.swarm.play_hosts', 'copy_archive', named_by='copy_archive_host') }}"
   gather_facts: false
   become: true
   roles:

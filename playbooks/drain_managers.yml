@@ -1,6 +1,6 @@
 ---
 - name: Drain the managers of swarms, so that they only manage (quorate.swarm.drain_managers)
-  hosts: "{{ swarm_managers_group | default('swarm_managers') }}"
+  hosts: "{{ lookup('quorate.swarm.play_hosts', 'drain_managers') }}"
   gather_facts: false
   become: true
   roles:

@@ -1,7 +1,6 @@
 ---
 - name: Judge the health of every swarm (quorate.swarm.health)
-  hosts: >-
-    {{ swarm_managers_group | default('swarm_managers') }}:{{ swarm_workers_group | default('swarm_workers') }}
+  hosts: "{{ lookup('quorate.swarm.play_hosts', 'health', workers=true) }}"
   gather_facts: false
   become: true
   roles:

@@ -1,6 +1,6 @@
 ---
 - name: Tell what was created, changed and removed in every swarm (quorate.swarm.history)
-  hosts: "{{ swarm_managers_group | default('swarm_managers') }}"
+  hosts: "{{ lookup('quorate.swarm.play_hosts', 'history') }}"
   gather_facts: false
   become: true
   roles:

@@ -1,6 +1,6 @@
 ---
 - name: Take all nodes of every swarm through maintenance (quorate.swarm.maintain)
-  hosts: "{{ swarm_managers_group | default('swarm_managers') }}:{{ swarm_workers_group | default('swarm_workers') }}"
+  hosts: "{{ lookup('quorate.swarm.play_hosts', 'maintain', workers=true) }}"
   gather_facts: false
   become: true
   roles:

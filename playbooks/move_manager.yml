@@ -1,6 +1,6 @@
 ---
 - name: Give managers raft addresses of their hosts, one at a time (quorate.swarm.move_manager)
-  hosts: "{{ swarm_managers_group | default('swarm_managers') }}:{{ swarm_workers_group | default('swarm_workers') }}"
+  hosts: "{{ lookup('quorate.swarm.play_hosts', 'move_manager', workers=true) }}"
   gather_facts: false
   become: true
   roles:

@@ -1,6 +1,6 @@
 ---
 - name: Spread the tasks of uneven services of every swarm anew (quorate.swarm.rebalance)
-  hosts: "{{ swarm_managers_group | default('swarm_managers') }}"
+  hosts: "{{ lookup('quorate.swarm.play_hosts', 'rebalance') }}"
   gather_facts: false
   become: true
   roles:

@@ -1,6 +1,6 @@
 ---
 - name: Recover a swarm that has lost its quorum (quorate.swarm.recover_quorum)
-  hosts: "{{ swarm_managers_group | default('swarm_managers') }}:{{ swarm_workers_group | default('swarm_workers') }}"
+  hosts: "{{ lookup('quorate.swarm.play_hosts', 'recover_quorum', workers=true) }}"
   gather_facts: false
   become: true
   roles:

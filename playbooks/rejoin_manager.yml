@@ -1,6 +1,6 @@
 ---
 - name: Make a broken manager a manager again, with fresh state (quorate.swarm.rejoin_manager)
-  hosts: "{{ swarm_managers_group | default('swarm_managers') }}"
+  hosts: "{{ lookup('quorate.swarm.play_hosts', 'rejoin_manager') }}"
   gather_facts: false
   become: true
   roles:

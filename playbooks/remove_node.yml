@@ -1,6 +1,6 @@
 ---
 - name: Remove a node from its swarm, whether its host is there or gone (quorate.swarm.remove_node)
-  hosts: "{{ swarm_managers_group | default('swarm_managers') }}:{{ swarm_workers_group | default('swarm_workers') }}"
+  hosts: "{{ lookup('quorate.swarm.play_hosts', 'remove_node', workers=true) }}"
   gather_facts: false
   become: true
   roles:

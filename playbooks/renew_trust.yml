@@ -1,6 +1,6 @@
 ---
 - name: Renew the root CA, the join tokens and the unlock key of every swarm (quorate.swarm.renew_trust)
-  hosts: "{{ swarm_managers_group | default('swarm_managers') }}:{{ swarm_workers_group | default('swarm_workers') }}"
+  hosts: "{{ lookup('quorate.swarm.play_hosts', 'renew_trust', workers=true) }}"
   gather_facts: false
   become: true
   roles:

@@ -1,7 +1,6 @@
 ---
 - name: Create all that an archive has in another swarm (quorate.swarm.replay)
-  hosts: >-
-    {{ swarm_managers_group | default('swarm_managers') }}:{{ swarm_workers_group | default('swarm_workers') }}
+  hosts: "{{ lookup('quorate.swarm.play_hosts', 'replay', workers=true) }}"
   gather_facts: false
   become: true
   roles:

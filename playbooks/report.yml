@@ -1,7 +1,6 @@
 ---
 - name: Write a report on every swarm (quorate.swarm.report)
-  hosts: >-
-    {{ swarm_managers_group | default('swarm_managers') }}:{{ swarm_workers_group | default('swarm_workers') }}
+  hosts: "{{ lookup('quorate.swarm.play_hosts', 'report', workers=true) }}"
   gather_facts: false
   become: true
   roles:

@@ -1,6 +1,6 @@
 ---
 - name: Restore a lost swarm from an archive (quorate.swarm.restore)
-  hosts: "{{ swarm_managers_group | default('swarm_managers') }}:{{ swarm_workers_group | default('swarm_workers') }}"
+  hosts: "{{ lookup('quorate.swarm.play_hosts', 'restore', workers=true) }}"
   gather_facts: false
   become: true
   roles:

@@ -1,6 +1,6 @@
 ---
 - name: Rotate the unlock key of every swarm (quorate.swarm.rotate_unlock_key)
-  hosts: "{{ swarm_managers_group | default('swarm_managers') }}"
+  hosts: "{{ lookup('quorate.swarm.play_hosts', 'rotate_unlock_key') }}"
   gather_facts: false
   become: true
   roles:

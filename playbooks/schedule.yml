@@ -1,6 +1,6 @@
 ---
 - name: Run the backup playbook by a timer of a control host (quorate.swarm.schedule)
-  hosts: "{{ schedule_host | default('localhost') }}"
+  hosts: "{{ lookup('quorate.swarm.play_hosts', 'schedule', named_by='schedule_host', default='localhost') }}"
   gather_facts: false
   become: true
   roles:

@@ -1,6 +1,6 @@
 ---
 - name: Unlock all locked managers of every swarm (quorate.swarm.unlock)
-  hosts: "{{ swarm_managers_group | default('swarm_managers') }}"
+  hosts: "{{ lookup('quorate.swarm.play_hosts', 'unlock') }}"
   gather_facts: false
   become: true
   roles:

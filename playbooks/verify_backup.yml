@@ -1,6 +1,6 @@
 ---
 - name: Verify archives of Docker Swarm state (quorate.swarm.verify_backup)
-  hosts: "{{ verify_backup_host | default('set_verify_backup_host_to_the_host_that_shall_do_it') }}"
+  hosts: "{{ lookup('quorate.swarm.play_hosts', 'verify_backup', named_by='verify_backup_host') }}"
   gather_facts: false
   become: true
   roles:

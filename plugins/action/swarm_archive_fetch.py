@@ -16,10 +16,10 @@ from ansible.module_utils.common.validation import check_type_list
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.swarm.plugins.action.swarm_info import stay_user
-from ansible_collections.quorate.swarm.plugins.action.swarm_plan import printable
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import ENCRYPTED, cluster_of_name
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.places import PLACE_ARGUMENTS
 from ansible_collections.quorate.swarm.plugins.plugin_utils.copies import PLACES, place_options, stage
+from ansible_collections.quorate.swarm.plugins.plugin_utils.presentation import printable
 
 Json = t.Dict[str, t.Any]
 

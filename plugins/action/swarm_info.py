@@ -22,8 +22,17 @@ from ansible.utils.vars import merge_hash
 
 from ansible_collections.quorate.swarm.plugins.module_utils.argspec import register_secret
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, failure
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
+from ansible_collections.quorate.swarm.plugins.plugin_utils.archive_sources import with_archive_sources
 from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow import Entry, Escrow, escrow_of_task, without_keys
-from ansible_collections.quorate.swarm.plugins.plugin_utils.variables import SITE, SITE_OPTIONS, as_typed
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import (
+    KEY_OPTIONS,
+    SITE_OPTIONS,
+    as_typed,
+    module_options,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import SITE
 
 Json = t.Dict[str, t.Any]
 
@@ -46,12 +55,11 @@ class ActionModule(ActionBase):
         result: Json = super().run(tmp, task_vars)
         stay_user(self, task_vars)
         name = self._task.action.rpartition(".")[2].removeprefix("swarm_")
-        options = dict(self._task.args)
-        for option, (variable, modules) in SITE_OPTIONS.items():
-            if name in modules and task_vars.get(variable) not in (None, "", []):
-                options.setdefault(option, self._templar.template(task_vars[variable]))
+        options = module_options(name, self._task.args, Settings.of(self, task_vars))
         cluster = options.pop("escrow_cluster_id", "")
         try:
+            if self._task.delegate_to == "localhost" and options.get("directory"):
+                options["directory"] = parse_path(options["directory"])
             escrow = escrow_of_task(self, task_vars) if cluster else None
             if cluster and name == "unlock_key":
                 answer = self._keep_key(escrow, cluster, options, task_vars)
@@ -60,8 +68,9 @@ class ActionModule(ActionBase):
                 answer = self._answer(name, with_keys(name, options, held) if escrow else options, task_vars)
         except SwarmError as error:
             answer = failure(error)
-        if cluster or "unlock_keys" in options:
+        if cluster or options.keys() & KEY_OPTIONS:
             answer.pop("invocation", None)  # since ansible-core 2.22 it has the keys
+        answer = with_archive_sources(answer, self._task, task_vars)
         role = getattr(self._task, "_role", None)
         if answer.get("failed") and answer.get("msg") and role and role._role_collection == "quorate.swarm":
             name = role._role_name if role._role_name != SITE else task_vars.get("swarm_operation", SITE)
@@ -100,12 +109,7 @@ class ActionModule(ActionBase):
             return self._answer("unlock_key", options, task_vars)
         held = escrow.entries(cluster)
         options = {**with_keys("unlock_key", options, held), "return_key": True, "escrow_cluster_id": cluster}
-        shown = self._connection._play_context
-        no_log, shown.no_log = shown.no_log, True  # ssh shows all that a module says with -vvv
-        try:
-            answer = self._answer("unlock_key", options, task_vars)
-        finally:
-            shown.no_log = no_log
+        answer = self._answer("unlock_key", options, task_vars)
         key = answer.pop("unlock_key", "")
         # Ansible shows the whole of an answer that was cut off.
         answer = {name: without_keys(text) if isinstance(text, str) else text for name, text in answer.items()}
@@ -122,6 +126,16 @@ class ActionModule(ActionBase):
         return {**answer, "escrow": [entry.shown() for entry in held]}
 
     def _answer(self, name: str, options: Json, task_vars: t.Any) -> Json:
+        """Run the module. Its raw output, which ssh prints with -vvv, is hidden if it may contain a key."""
+        context = self._connection._play_context
+        no_log = context.no_log
+        context.no_log = no_log or any(options.get(option) for option in (*KEY_OPTIONS, "return_key"))
+        try:
+            return self._run_module(name, options, task_vars)
+        finally:
+            context.no_log = no_log
+
+    def _run_module(self, name: str, options: Json, task_vars: t.Any) -> Json:
         """Run the module. A look that takes too long ends as if the host was unreachable.
 
         An open ssh connection (ControlPersist) to a frozen host has no time-out: without this, a playbook that looks at all
@@ -135,6 +149,8 @@ class ActionModule(ActionBase):
             wanted = str(options.get("settle_timeout", 30))
             # What makes no sense as a number, the module refuses at once.
             seconds = (int(wanted) if re.fullmatch(r"\d{1,9}", wanted) else 0) + _SPARE
+            # The role health sets its own limit, health_ask_timeout.
+            seconds = int(self._templar.template(task_vars.get("__swarm_answer_timeout", 0))) or seconds
             before = signal.signal(signal.SIGALRM, _give_up)
             signal.alarm(seconds)
             try:
@@ -170,7 +186,6 @@ def with_keys(name: str, options: Json, entries: t.Sequence[Entry]) -> Json:
         return {**options, "escrowed_fingerprints": [entry.fingerprint for entry in entries]}
     if name in SITE_OPTIONS["unlock_keys"][1]:
         given = options.get("unlock_keys") or []
-        given = given.split(",") if isinstance(given, str) else list(given)
         return {**options, "unlock_keys": given + [entry.key for entry in entries]}
     return options
 

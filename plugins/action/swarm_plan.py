@@ -5,19 +5,25 @@
 
 from __future__ import annotations
 
+import dataclasses
 import importlib
-import re
 import time
 import typing as t
 
-from ansible.errors import AnsibleActionFail
+from ansible.errors import AnsibleActionFail, AnsibleLookupError
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.plugins.action import ActionBase
 from ansible.template import Templar
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import NO_ANSWER, Json, Plan, Play, confirm
-from ansible_collections.quorate.swarm.plugins.plugin_utils.variables import HOST_VARIABLES, SITE, options_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.presentation import present
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import HOST_VARIABLES, SITE, options_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.spelling import (
+    check_extra_vars,
+    warn_of_misspellings,
+)
 
 ARGUMENTS: Json = {
     "operation": {"type": "str", "required": True},
@@ -37,79 +43,72 @@ class ActionModule(ActionBase):
         dummy, args = self.validate_argument_spec(argument_spec=ARGUMENTS)
         operation = args["operation"]
         plans = importlib.import_module(f"{PLANS}.{operation}")
-        play = self._play(operation, args["seen"], getattr(plans, "SETTINGS", ()), task_vars)
+        settings = Settings.of(self, task_vars)
+        try:
+            check_extra_vars(settings)
+        except AnsibleLookupError as error:
+            return {**result, "failed": True, "msg": str(error)}
+        settings.warn_of_old_names()
         decide = confirm if args["phase"] == "confirm" else getattr(plans, args["phase"])
         try:
+            options = _options(operation, getattr(plans, "SETTINGS", ()), settings)
+            play = self._play(args, options, settings)
             plan: Plan = decide(play)
         except SwarmError as error:
             return {**result, **failure(error)}
-        lines, failures = list(map(printable, plan.lines)), list(map(printable, plan.failures))
-        intent = printable(plan.intent)
-        for line in [*lines, *([intent] if intent and play.check else [])]:
-            self._display.display(f"  {line}")
-        result.update(plan.facts, changed=play.check and bool(intent), lines=lines, steps=plan.steps, failures=failures)
-        result["decided_at"] = play.now
-        if plan.stats is not None:
-            stats = {f"quorate_{operation}": plan.stats}
-            result["ansible_stats"] = {"data": stats, "per_host": False, "aggregate": False}
-        elif failures:
-            return {"failed": True, "msg": "\n".join(failures)}
-        if intent and not play.check and not play.options.get("confirmed", True):
-            how = f"Set {operation}_confirmed to true to do it."
-            return {"failed": True, "msg": f"{plan.so_far} {intent} {how}"}
-        return result
+        shown = present(operation, plan, play, no_log=bool(self._task.no_log))
+        for line in shown.lines:
+            self._display.display(line)
+        return {**result, **shown.result}
 
-    def _play(self, operation: str, seen: list[str], settings: t.Sequence[str], task_vars: t.Any) -> Play:
-        hosts = task_vars["ansible_play_hosts_all"]
-        if not self._task.run_once or len(task_vars["ansible_play_batch"]) < len(task_vars["ansible_play_hosts"]):
+    def _play(self, args: Json, options: Json, settings: Settings) -> Play:
+        operation, task_vars = args["operation"], settings.variables
+        hosts = described = task_vars["ansible_play_hosts_all"]
+        if args["phase"].startswith("delegated_"):  # one host acts for its swarm, and reaches the others by delegation
+            hosts = [task_vars["inventory_hostname"]]
+            described = [*hosts, *task_vars["groups"].get(options["swarm_managers_group"], ())]
+        elif not self._task.run_once or len(task_vars["ansible_play_batch"]) < len(task_vars["ansible_play_hosts"]):
             raise AnsibleActionFail(
                 f"Could not plan {operation}: a plan is made for all hosts of a play at once. Remove serial from this play; "
                 "a task of your own needs run_once."
             )
         # As they are: what a host has said is data, and never a template.
-        variables = {host: task_vars["hostvars"].raw_get(host) for host in hosts}
+        variables = {host: task_vars["hostvars"].raw_get(host) for host in described}
+        warn_of_misspellings(settings, set(task_vars).union(*variables.values()))
         said = {}
-        for name in seen:
+        for name in args["seen"]:
             answers = {host: variables[host].get(name, NO_ANSWER) for host in hosts}
             short = name.removeprefix("__").removeprefix(f"{operation}_").removeprefix(f"{SITE}_")
             said[short] = {host: answer for host, answer in answers.items() if not answer.get("skipped")}
         return Play(
             hosts=hosts,
             groups=task_vars["groups"],
-            options=self._options(operation, settings, task_vars),
+            options=options,
             said=said,
-            variables={host: self._of_inventory(known) for host, known in variables.items()},
+            variables={host: self._of_inventory(known, settings) for host, known in variables.items()},
             check=bool(self._task.check_mode),
             now=time.time(),
         )
 
-    def _of_inventory(self, known: Json) -> Json:
+    def _of_inventory(self, known: Json, settings: Settings) -> Json:
         """What the inventory says of a host."""
         templar = Templar(loader=self._loader, variables=known)
-        return {name: templar.template(known[name]) for name in HOST_VARIABLES if name in known}
-
-    def _options(self, operation: str, settings: t.Sequence[str], task_vars: t.Any) -> Json:
-        """The variables of the operation and of the site, with the types that their documentation gives them.
-
-        Some of the site are read for those operations only that need them, because they may be in a vault. Keys are never read.
-        """
-        options: Json = {}
-        for role, entry_points in ((SITE, ("main", *settings)), (operation, ("main",))):
-            known = {
-                name: option
-                for entry in entry_points
-                for name, option in options_of(role, entry).items()
-                if not option.get("no_log")
-            }
-            given = {name: self._templar.template(task_vars[name]) for name in known if name in task_vars}
-            checked = ArgumentSpecValidator(known).validate(given)
-            if checked.error_messages:
-                raise AnsibleActionFail(f"Could not plan {operation}: {'; '.join(checked.error_messages)}.")
-            prefix = "" if role == SITE else f"{role}_"
-            options.update((name.removeprefix(prefix), value) for name, value in checked.validated_parameters.items())
-        return options
+        of_host = dataclasses.replace(settings, variables=known, template=templar.template)
+        return {name: of_host.get(name) for name in HOST_VARIABLES if of_host.is_given(name)}
 
 
-def printable(text: str) -> str:
-    """Replace what a host could use to write over the terminal: line breaks and other control characters."""
-    return re.sub(r"[\x00-\x1f\x7f-\x9f]+", " ", text)
+def _options(operation: str, site_entry_points: t.Sequence[str], settings: Settings) -> Json:
+    """The variables of the operation and of the site, with the types that their documentation gives them.
+
+    Some of the site are read for those operations only that need them, because they may be in a vault. Keys are never read.
+    """
+    options: Json = {}
+    for role, entry_points in ((SITE, ("main", *site_entry_points)), (operation, ("main",))):
+        known = {name: option for name, option in options_of(role, *entry_points).items() if not option.get("no_log")}
+        given = {name: value for name in known if (value := settings.get(name)) is not None}
+        checked = ArgumentSpecValidator(known).validate(given)
+        if checked.error_messages:
+            raise AnsibleActionFail(f"Could not plan {operation}: {'; '.join(checked.error_messages)}.")
+        prefix = "" if role == SITE else f"{role}_"
+        options.update((name.removeprefix(prefix), value) for name, value in checked.validated_parameters.items())
+    return options

@@ -63,6 +63,10 @@ steps:
   description: What each host does next, by its name in the inventory.
   returned: when a decision was made
   type: dict
+confirmation_required:
+  description: All checks passed, and the task failed only because the operation is not confirmed.
+  returned: when the operation is not confirmed
+  type: bool
 decided_at:
   description: When the decision was made, in seconds since 1970 by the clock of the controller.
   returned: when a decision was made

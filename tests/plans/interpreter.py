@@ -23,8 +23,9 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.plugins.action import ActionBase
 from ansible.plugins.filter.core import FilterModule as CoreFilters
 from ansible.plugins.filter.mathstuff import FilterModule as SetFilters
-from jinja2 import Template, Undefined
+from jinja2 import Template, Undefined, pass_context
 from jinja2.nativetypes import NativeEnvironment
+from jinja2.runtime import Context
 from simulated.call import Call, Failed, path_on
 from simulated.system import PROGRAMS
 from simulated_modules import MODULES
@@ -33,7 +34,8 @@ from simulated_swarm import Json, World
 from ansible_collections.quorate.swarm.plugins.action import swarm_escrow, swarm_info, swarm_plan
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
 from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow import Escrow
-from ansible_collections.quorate.swarm.plugins.plugin_utils.variables import SITE_OPTIONS
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import module_options
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 COLLECTION = Path(__file__).parent.parent.parent
 #: Modules that change nothing.
@@ -71,6 +73,18 @@ def compiled(text: str) -> Template:
     return environment().from_string(text)
 
 
+def settings_of(variables: Json) -> Settings:
+    """The real resolver, for variables that are already templated."""
+    return Settings.of(SimpleNamespace(_templar=SimpleNamespace(template=lambda value: value), _loader=None), variables)
+
+
+@pass_context
+def lookup(context: Context, plugin: str, name: str, default: Any = None) -> Any:
+    if plugin != "quorate.swarm.setting":
+        raise NotImplementedError(f"the lookup {plugin}")
+    return settings_of(context.get_all()).get(name, default)
+
+
 @functools.cache
 def environment() -> NativeEnvironment:
     """Ansible's filters and tests, as far as the roles use them."""
@@ -83,6 +97,7 @@ def environment() -> NativeEnvironment:
         "skipped": lambda result: bool(result.get("skipped")),
         "changed": lambda result: bool(result.get("changed")),
     }
+    made.globals["lookup"] = lookup
     made.tests.update(status)
     made.tests["success"] = lambda result: not result.get("failed")
     return made
@@ -234,7 +249,7 @@ class Run:
     def _role(self, role: str, tasks: str, more: Json) -> None:
         defaults = role_defaults(role)
         own = COLLECTION / f"roles/{role}/vars/main.yml"
-        scope = {**more, "__defaults": {**more.get("__defaults", {}), **defaults}, "__role": role}
+        scope = {**more, "__defaults": {**more.get("__defaults", {}), **defaults}, "__role": role, "__parents": []}
         if own.exists():
             raise NotImplementedError(f"{own}: a role has no programs in variables")
         self._tasks(tasks_of(COLLECTION / f"roles/{role}/tasks/{tasks}.yml"), scope, self.hosts)
@@ -315,12 +330,15 @@ class Run:
         role = what["name"].rpartition(".")[2]
         defaults = role_defaults(role)
         inner = {**scope, "__role": role, "__defaults": {**scope["__defaults"], **defaults}}
+        inner["__parents"] = [f"quorate.swarm.{scope['__role']}", *scope["__parents"]]
         file = what.get("tasks_from", "main").removesuffix(".yml")
         self._tasks(tasks_of(COLLECTION / f"roles/{role}/tasks/{file}.yml"), inner, hosts)
 
     def _scoped(self, host: str, scope: Json, **more: Any) -> Json:
         """The variables of a host, those of tasks and includes around it included, which may use one another."""
         variables = self.variables(host, {"__defaults": scope["__defaults"]}) | more
+        variables["ansible_role_name"] = f"quorate.swarm.{scope['__role']}"
+        variables["ansible_parent_role_names"] = scope["__parents"]
         given: Json = scope.get("__vars", {})
         for dummy in range(2):
             for name, value in given.items():
@@ -376,6 +394,8 @@ class Run:
                 return {"rc": status, "stdout": output.strip(), "changed": True}
             if acts:
                 self.on_step(target, name)
+            if name.startswith("swarm_"):
+                options = module_options(name.removeprefix("swarm_"), options, settings_of(variables))
             answer = self._module(name, options, target, check)
         except Failed as error:
             answer = {"failed": True, **error.answer}
@@ -384,10 +404,7 @@ class Run:
         return answer
 
     def _module(self, name: str, options: Json, host: str, check: bool) -> Json:
-        """A module of the collection, with what its action plugin gives it: options of the site, and keys of the escrow."""
-        for option, (variable, modules) in SITE_OPTIONS.items():
-            if name.removeprefix("swarm_") in modules and variable in self.options:
-                options.setdefault(option, self.options[variable])
+        """A module of the collection, with the keys of the escrow, as its action plugin runs it."""
         if name in ("swarm_archive_fetch", "swarm_archive_copy"):
             return {"path": options["archive"], "remote_src": True}  # all hosts see the files of the test
         cluster = options.pop("escrow_cluster_id", None)
@@ -395,7 +412,6 @@ class Run:
             return self._answer(name, options, host, check)
         plugin: Any = swarm_info.ActionModule.__new__(swarm_info.ActionModule)
         plugin._task = SimpleNamespace(check_mode=check, async_val=0)
-        plugin._connection = SimpleNamespace(_play_context=SimpleNamespace(no_log=False))
         plugin._answer = lambda module, options, dummy: self._answer(f"swarm_{module}", options, host, check)
         if name == "swarm_unlock_key":
             return dict(plugin._keep_key(self.escrow, cluster, options, {}))
@@ -430,7 +446,7 @@ class Run:
     def _plan(self, options: Json, variables: Json) -> Json:
         """The real action plugin."""
         plugin = swarm_plan.ActionModule.__new__(swarm_plan.ActionModule)
-        plugin._task = SimpleNamespace(args=options, run_once=True, check_mode=self.check)
+        plugin._task = SimpleNamespace(args=options, run_once=True, no_log=False, check_mode=self.check)
         plugin._templar = SimpleNamespace(template=lambda value: value)
         plugin._display = SimpleNamespace(display=self.lines.append)
         plugin._loader = None

@@ -8,7 +8,7 @@ from __future__ import annotations
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.fleet import outcome_of, swarms_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.variables import as_typed
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import as_typed
 
 
 def plan(play: Play) -> Plan:

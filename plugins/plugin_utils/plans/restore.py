@@ -14,8 +14,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.expectation import u
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Info, Plan, Play, part
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import bring_nodes_back
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans.move_manager import place_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import as_typed
 from ansible_collections.quorate.swarm.plugins.plugin_utils.timeline import Phase, timeline
-from ansible_collections.quorate.swarm.plugins.plugin_utils.variables import as_typed
 
 #: Stands for the ID of a swarm where all keys of the escrow are tried.
 ANY = "any"

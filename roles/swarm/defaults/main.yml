@@ -17,6 +17,7 @@ swarm_allow_empty_volumes: false
 swarm_accepted_findings: []
 swarm_metrics_directory: ""
 swarm_metrics_host: localhost
+swarm_unrelated_variables: []
 swarm_copies: []
 swarm_archive_restic: {}
 swarm_archive_age_identity: ""

@@ -8,8 +8,9 @@ argument_specs:
     options:
       swarm_managers_group:
         description:
-          - Inventory group of the managers of all swarms. The playbooks take it with C(-e) only, because they choose
-            their hosts by it.
+          - Inventory group of the managers of all swarms.
+          - The playbooks take it from C(-e) or the C(vars) of C(import_playbook). They look for it in the inventory
+            only if the default group has no hosts.
         type: str
         default: swarm_managers
       swarm_workers_group:
@@ -138,6 +139,11 @@ argument_specs:
         description: The inventory host with that directory. On the controller the user of the run writes there.
         type: str
         default: localhost
+      swarm_unrelated_variables:
+        description: Names of your own variables that resemble one of this collection, but are not misspelt.
+        type: list
+        elements: str
+        default: []
   copy:
     short_description: Copy an archive from this host to all places of the site
     description:

@@ -20,7 +20,7 @@ from ansible.errors import AnsibleConnectionFailure
 from ansible_collections.quorate.swarm.plugins.action import swarm_info
 from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
 from ansible_collections.quorate.swarm.plugins.plugin_utils import escrow as escrows
-from ansible_collections.quorate.swarm.plugins.plugin_utils.variables import SITE_OPTIONS
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import SITE_OPTIONS
 from ansible_collections.quorate.swarm.tests.unit.documented import MODULES, options_of
 
 COLLECTION = Path(__file__).resolve().parents[4]
@@ -237,3 +237,17 @@ def test_an_escrow_that_fails_is_named_without_a_key(site: dict[str, Any]) -> No
     answer = Runner("swarm_unlock", {"escrow_cluster_id": CLUSTER}, dict).run(task_vars=site)
     assert (answer["failed"], answer["error"]) == (True, "bad_escrow")
     assert "exit status 3: no (an unlock key) here" in answer["msg"]
+
+
+@pytest.mark.parametrize("form", ["{},{}", "{}, {}", "{} {}", "[{}, {}]", "{}\n{}\n", '["{}", "{}"]'])
+@pytest.mark.parametrize("name", ["unlock_key", "unlock_keys", "swarm_unlock_keys", "verify_backup_unlock_keys"])
+def test_keys_reach_the_module_as_a_list_and_its_raw_output_is_hidden(name, form):
+    def module(options):
+        assert options == {"unlock_keys": KEYS}
+        assert plugin._connection._play_context.no_log
+        return {"invocation": options}
+
+    typed = {name: form.format(*KEYS)}
+    plugin = Runner("swarm_backup_info", typed if name.startswith("unlock") else {}, module)
+    assert plugin.run(task_vars={"ansible_role_name": "quorate.swarm.verify_backup", **typed}) == {}
+    assert not plugin._connection._play_context.no_log

@@ -1,25 +1,20 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The variables that an operator sets: those of a role, and those of the site, which all operations share."""
+"""Completes the options of a module from the settings of the site, and names them as variables in its errors."""
 
 from __future__ import annotations
 
-import functools
 import re
 import typing as t
-from pathlib import Path
 
-from ansible.module_utils.common.yaml import yaml_load
+from ansible_collections.quorate.swarm.plugins.module_utils.argspec import register_secret
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.keys import secret_parts, split_unlock_keys
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings, is_set
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import SITE, options_of
 
-ROLES = Path(__file__).parents[2] / "roles"
-#: The role with the settings of a site.
-SITE = "swarm"
-#: Variables of a host that say how its swarm knows it, or what it should be there.
-HOST_VARIABLES = frozenset(
-    "ansible_host health_reboot_command swarm_advertise_address swarm_availability swarm_labels swarm_zone "
-    "swarm_listen_address swarm_data_path_address".split()
-)
+#: The options that hold unlock keys.
+KEY_OPTIONS = ("unlock_keys", "known_keys")
 #: The modules that stop or move tasks.
 _WITH_VOLUMES = frozenset("backup bring_back hold maintenance node rebalance recover restore unpark".split())
 #: Options of modules that a site sets once: the variable, and the modules that have the option.
@@ -50,11 +45,23 @@ SITE_OPTIONS: dict[str, tuple[str, frozenset[str]]] = {
 }
 
 
-@functools.cache
-def options_of(role: str, entry_point: str = "main") -> dict[str, t.Any]:
-    """Return the variables of a role, as its argument specification has them."""
-    specification = yaml_load((ROLES / role / "meta/argument_specs.yml").read_text(encoding="utf-8"))
-    options: dict[str, t.Any] = specification["argument_specs"][entry_point]["options"]
+def module_options(module: str, arguments: t.Mapping[str, t.Any], settings: Settings) -> dict[str, t.Any]:
+    """Return the arguments of a task for the module swarm_MODULE, with the site's settings where the task has none.
+
+    Unlock keys become a list with one key per item, because Ansible masks only whole values as the module got them.
+    """
+    options = dict(arguments)
+    if "unlock_key" in options:
+        options["unlock_keys"] = [options.pop("unlock_key"), options.get("unlock_keys")]
+    for option, (variable, modules) in SITE_OPTIONS.items():
+        if module in modules and option not in options and settings.is_given(variable):
+            value = settings.get(variable)
+            if is_set(value):
+                options[option] = value
+    for option in options.keys() & KEY_OPTIONS:
+        for secret in secret_parts(options[option]):
+            register_secret(secret)
+        options[option] = split_unlock_keys(options[option])
     return options
 
 

@@ -1,0 +1,94 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reports misspelt variables, which Ansible would ignore: an error for extra variables, a warning for others."""
+
+from __future__ import annotations
+
+import functools
+import re
+import typing as t
+
+from ansible.errors import AnsibleLookupError
+
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.near_miss import is_near_miss
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.old_names import OLD_NAMES
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import (
+    HOST_VARIABLES,
+    ROLES,
+    SITE,
+    options_of,
+    spec_of,
+)
+
+#: Roles whose playbook, not the role itself, reads ROLE_host.
+_HOST_OF_PLAYBOOK = ("copy_archive", "schedule", "verify_backup")
+
+
+def check_extra_vars(settings: Settings) -> None:
+    """Raise AnsibleLookupError if a variable given with -e is misspelt, or was cut off at a space."""
+    if "_raw_params" in settings.extra_vars:
+        # The words are not shown: they may be an unlock key or a password.
+        raise AnsibleLookupError(
+            "An -e argument contains words that belong to no variable, because Ansible ends a value at the first space. "
+            "Quote the value inside the argument: -e \"NAME='first, second'\"."
+        )
+    problems = _misspellings(settings, settings.extra_vars)
+    if problems:
+        raise AnsibleLookupError(" ".join(problems))
+
+
+def warn_of_misspellings(settings: Settings, names: t.Iterable[str]) -> None:
+    """Warn about the misspelt ones among variables from the inventory or the play."""
+    for problem in _misspellings(settings, names):
+        settings.warn(problem)
+
+
+def _misspellings(settings: Settings, names: t.Iterable[str]) -> list[str]:
+    problems = []
+    for name in sorted(map(str, names)):
+        meant = suggestion(name, settings.roles)
+        if meant and not _is_intended(settings, name):
+            problems.append(
+                f"{name} is not a variable of quorate.swarm. Did you mean {meant}? "
+                "If it is your own, add its name to swarm_unrelated_variables."
+            )
+    return problems
+
+
+def _is_intended(settings: Settings, name: str) -> bool:
+    """Whether the user declared the variable as their own, or uses it in the template of one of ours."""
+    if name in settings.get("swarm_unrelated_variables"):
+        return True
+    reference = re.compile(rf"\{{[{{%][^}}]*\b{re.escape(name)}\b")
+    values = (settings.variables.get(known) for known in _variables_of(settings.roles))
+    return any(reference.search(str(value)) for value in values if isinstance(value, (str, list, dict)))
+
+
+@functools.cache
+def suggestion(name: str, roles: tuple[str, ...]) -> str:
+    """Return the variable of these roles or of the site that was probably meant; empty if the name is right or unrelated."""
+    known = _variables_of(roles)
+    if name in known or name.startswith(("_", "ansible_")):
+        return ""
+    meant = next((new for candidate, new in known.items() if is_near_miss(name, candidate)), "")
+    return meant if meant and not _is_ours(name) else ""
+
+
+@functools.cache
+def _variables_of(roles: tuple[str, ...]) -> dict[str, str]:
+    """Each name that the roles accept, with the name to recommend for it."""
+    names = [name for role in (*roles, SITE) for name in options_of(role)]
+    names += [name for name in sorted(HOST_VARIABLES) if name.startswith("swarm_")]
+    names += [f"{role}_host" for role in roles if role in _HOST_OF_PLAYBOOK]
+    old = {row.name: row.new for row in OLD_NAMES if row.everywhere or row.role in roles}
+    return {name: name for name in names} | old
+
+
+def _is_ours(name: str) -> bool:
+    """Whether another role documents the variable, or roles pass it to each other, such as swarm_copied."""
+    if spec_of(name) or any(row.name == name for row in OLD_NAMES):
+        return True
+    definition = re.compile(rf"^ +({re.escape(name)}:|(register|loop_var): {re.escape(name)}$)", re.MULTILINE)
+    return any(definition.search(path.read_text(encoding="utf-8")) for path in ROLES.glob("*/tasks/*.yml"))

@@ -119,6 +119,14 @@ older:
   description: How many older events there are that O(since) or O(newest) leaves out.
   returned: success
   type: int
+unmatched:
+  description: The entries of O(objects) that match nothing in the log.
+  returned: success
+  type: list
+  elements: dict
+  contains:
+    name: {description: The entry., type: str}
+    nearest: {description: Similar names that the log has., type: list, elements: str}
 read_since:
   description: Time of the oldest entry that could be read. What happened before is not in RV(events).
   returned: success
@@ -144,10 +152,11 @@ from pathlib import Path
 
 from ..module_utils.archive.check import opened
 from ..module_utils.argspec import DAEMON, DOCKER, ESCROW, UNLOCK_KEYS
-from ..module_utils.errors import BadArchive, Refused, SwarmError
+from ..module_utils.errors import BadArchive, SwarmError
 from ..module_utils.module import Host, run
-from ..module_utils.moment import moment_given
-from ..module_utils.raft.history import Event, History, differences, history, require_words
+from ..module_utils.parsing.object_names import ObjectName, nearest_names, parse_object_names, resolve, suggestion
+from ..module_utils.parsing.times import parse_time
+from ..module_utils.raft.history import Event, History, differences, history
 from ..module_utils.raft.specs import Masked, Value
 from ..module_utils.state.layout import NODE_KEY
 from ..module_utils.state.node_keys import fitting_key, parse_node_key, parse_unlock_keys, raft_keys
@@ -163,16 +172,12 @@ ARGUMENTS: dict[str, t.Any] = {
     "show_env": {"type": "list", "elements": "str", "default": []},
     "show_fields": {"type": "list", "elements": "str", "default": []},
 }
-_ATTEMPTED = "tell the history"
 
 
 def tell(host: Host) -> dict[str, t.Any]:
-    params, words = host.params, host.params["objects"]
-    require_words(words, attempted=_ATTEMPTED)
-    try:
-        since = moment_given(params["since"]) if params["since"] else ""
-    except ValueError as error:
-        raise Refused(_ATTEMPTED, str(error), "Give one such as 2026-01-31 03:03 +01:00, or 12h or 7d") from None
+    params = host.params
+    wanted = parse_object_names(params["objects"])
+    since = parse_time(params["since"]) if params["since"] else ""
     keys = parse_unlock_keys(params["unlock_keys"])
     if params["archive"]:
         told = read_archive(host, params["archive"], keys)
@@ -187,6 +192,9 @@ def tell(host: Host) -> dict[str, t.Any]:
         )
     if params["compared_with"]:
         told.events = differences(read_archive(host, params["compared_with"], keys, at=params["compared_at"]), told)
+    known = told.names()
+    wanted = [resolve(name, known) for name in wanted]
+    words = [str(name) for name in wanted]
     fitting = [event for event in told.events if not words or any(map(event.is_of, words))]
     events = [shown(event, params["show_fields"]) for event in fitting if event.may_be_since(since)]
     events = events[-params["newest"] :] if params["newest"] else events
@@ -194,11 +202,23 @@ def tell(host: Host) -> dict[str, t.Any]:
         "changed": False,
         "events": events,
         "older": len(fitting) - len(events),
+        "unmatched": report_unmatched(host, wanted, known),
         "read_since": told.since,
         "read_until": told.until,
         "missing": told.missing,
         "sealed": told.sealed,
     }
+
+
+def report_unmatched(host: Host, wanted: list[ObjectName], known: set[ObjectName]) -> list[dict[str, t.Any]]:
+    """Warn of each name that selects no object, and return these names."""
+    unmatched = []
+    for name in wanted:
+        if not any(map(name.selects, known)):
+            nearest = nearest_names(name, known)
+            host.warn(f"{name} matches nothing in this log. {suggestion(nearest)}".strip())
+            unmatched.append({"name": str(name), "nearest": nearest})
+    return unmatched
 
 
 def read_archive(host: Host, path: str, keys: list[bytes], *, at: str | None = None) -> History:

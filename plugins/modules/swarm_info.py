@@ -30,10 +30,11 @@ options:
       - V(containers), V(volumes) and V(addresses) are those of this host. V(addresses) need C(ip).
       - V(packages) and V(reboot) are what its package manager says, which is apt or dnf. For V(packages) it refreshes its lists.
       - V(start) checks whether the engine could start again. It needs root.
+      - V(tasks) counts the running tasks of each node.
       - V(workloads) is what the roles need to predict the effect of a restart or a drain on the applications.
     type: list
     elements: str
-    choices: [nodes, services, networks, secrets, configs, disk, identity, containers, addresses, packages, reboot, workloads, volumes, start]
+    choices: [nodes, services, networks, secrets, configs, disk, identity, containers, addresses, packages, reboot, workloads, volumes, start, tasks]
     default: [nodes, services, networks, secrets, configs, disk]
   await_nodes:
     description:
@@ -92,24 +93,46 @@ node:
     id: {description: "Node ID; empty when the engine is in no swarm, or locked.", type: str}
     address: {description: Address of this host as it is known to the swarm., type: str}
     hostname: {description: Host name of the engine., type: str}
+    is_manager: {description: "Whether it is a manager, even a locked one or one without a leader.", type: bool}
+    local_node_state: {description: The engine's C(LocalNodeState)., type: str}
     is_leader: {description: Whether it leads the swarm; null when nobody can tell., type: bool}
     error: {description: Why this engine cannot be used as a manager; empty when it can., type: str}
     remote_managers:
-      description: The managers that this node knows of, as C(id) and C(address), which is IP and port.
+      description: The managers that this node knows of.
       type: list
       elements: dict
+      contains:
+        id: {description: Node ID., type: str}
+        address: {description: "Raft address, as IP and port.", type: str}
 engine:
-  description: The engine.
+  description: The engine. Values are null while it is down.
   returned: success
   type: dict
   contains:
-    version: {description: Its version; null while it is down., type: str}
+    version: {description: Its version., type: str}
+    api_version: {description: The newest API version that it supports., type: str}
+    root_dir: {description: Its data root., type: str}
+    hostname: {description: Its host name., type: str}
 cluster:
   description: The cluster object; null unless RV(state=manager).
   returned: success
   type: dict
   contains:
     id: {description: Cluster ID., type: str}
+    created: {description: When the swarm was created., type: str}
+    data_path_port: {description: UDP port of the overlay networks., type: int}
+    default_address_pool: {description: Subnets from which networks get their addresses., type: list, elements: str}
+    subnet_size: {description: Prefix length of these networks., type: int}
+    spec:
+      description: Settings of the swarm, without secrets.
+      type: dict
+      contains:
+        labels: {description: Labels of the swarm., type: dict}
+        task_history_limit: {description: Old tasks that are kept per slot., type: int}
+        raft: {description: C(Spec.Raft) of the Engine API., type: dict}
+        dispatcher: {description: C(Spec.Dispatcher) of the Engine API., type: dict}
+        node_certificate_expiry: {description: Nanoseconds for which a node certificate is valid., type: int}
+        external_cas: {description: "External CAs, each with C(protocol) and C(url).", type: list, elements: dict}
     autolock: {description: Whether the managers are locked after a restart., type: bool}
     root_ca_sha256: {description: SHA-256 of the root CA certificate. Null when C(cryptography) is missing., type: str}
     root_ca_issued: {description: "When that certificate was made, in UTC. Null likewise.", type: str}
@@ -162,9 +185,13 @@ quorum:
     leader: {description: Node ID of the leader., type: str}
     healthy: {description: "Whether there is a leader, all managers are reachable, and no node is unknown.", type: bool}
     reasons:
-      description: Why it is not healthy, each with C(code), a word for programs, C(message) and C(remedy).
+      description: Why it is not healthy.
       type: list
       elements: dict
+      contains:
+        code: {description: An identifier for programs., type: str}
+        message: {description: What is wrong., type: str}
+        remedy: {description: What to do about it., type: str}
 services:
   description: The services, with O(gather=services). Null when they cannot be read.
   returned: success
@@ -185,6 +212,7 @@ networks:
   contains:
     id: {description: The ID., type: str}
     name: {description: The name., type: str}
+    version: {description: "The version index. Absent unless the engine reports one, which Docker does not for networks.", type: int}
     encrypted: {description: Whether its traffic between nodes is encrypted., type: bool}
 secrets:
   description: The secrets, with O(gather=secrets). Null when they cannot be read. Their values never are.
@@ -256,6 +284,7 @@ state_directory:
     certificate_expires: {description: "When the node certificate ends, in UTC.", type: str}
     root_ca_sha256: {description: SHA-256 of the root CA certificate that this node trusts., type: str}
     key: {description: "V(sealed) by autolock, V(open), or V(absent).", type: str}
+    kek_version: {description: Version index at which this node adopted its unlock key., type: int}
     raft:
       description:
         - Position in the raft log, such as C(term), C(commit_index) and C(last_index). Null for a worker, or without V(disk) in
@@ -307,6 +336,22 @@ reboot_required:
     - On Debian and Ubuntu that is so when C(/run/reboot-required) exists.
   returned: success
   type: bool
+tasks:
+  description: The number of running tasks on each node that has any, with O(gather=tasks). Null when they cannot be read.
+  returned: success
+  type: list
+  elements: dict
+  contains:
+    node_id: {description: Node ID., type: str}
+    running: {description: "Tasks that run there, as far as the managers know.", type: int}
+error:
+  description: Kind of the error, such as V(permission_denied) or V(missing_library).
+  returned: failure
+  type: str
+error_details:
+  description: Facts about the error.
+  returned: failure
+  type: dict
 """
 
 import typing as t
@@ -330,6 +375,7 @@ ARGUMENTS: dict[str, t.Any] = {
             "workloads",
             "volumes",
             "start",
+            "tasks",
         ],
         "default": GATHER,
     },

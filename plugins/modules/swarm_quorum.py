@@ -106,11 +106,36 @@ quorum:
   description: The quorum, as RV(quorate.swarm.swarm_info#module:quorum). Null when nobody can tell.
   returned: always, unless the engine may not be asked
   type: dict
+zones:
+  description: How the managers are spread over zones. Null without O(zone_label), or when the nodes cannot be listed.
+  returned: always, unless the engine may not be asked
+  type: dict
+  contains:
+    label: {description: The node label., type: str}
+    zones:
+      description: The zones.
+      type: list
+      elements: dict
+      contains:
+        zone: {description: Name of the zone., type: str}
+        managers: {description: Node IDs of its managers., type: list, elements: str}
+    spread: {description: "Managers per zone, largest first.", type: list, elements: int, sample: [2, 1, 0]}
+    ideal_spread: {description: The most even spread., type: list, elements: int, sample: [1, 1, 1]}
+error:
+  description: Kind of the error, such as V(refused) when the quorum does not pass.
+  returned: failure
+  type: str
+error_details:
+  description: Facts about the error.
+  returned: failure
+  type: dict
 """
 
 import typing as t
 
 from ..module_utils.argspec import DOCKER, SETTLE
+from ..module_utils.engine.model import Node
+from ..module_utils.engine.quorum import ideal_spread, managers_by_zone, managers_of
 from ..module_utils.engine.survey import survey
 from ..module_utils.engine.verdict import verdict
 from ..module_utils.errors import Refused
@@ -138,11 +163,22 @@ def check(host: Host) -> dict[str, t.Any]:
         state=found.state,
         verdict={"ok": not reasons, "reasons": [reason.as_dict() for reason in reasons]},
         quorum=found.health.as_dict() if found.health else None,
+        zones=zone_facts(found.nodes, params["zone_label"]) if found.health and params["zone_label"] else None,
     )
     if reasons and not params["report_only"]:
         lines = "".join(f"\n- {reason.message}. {reason.remedy}." for reason in reasons)
         raise Refused("let the quorum pass", lines)
     return {"changed": False}
+
+
+def zone_facts(nodes: t.Collection[Node], label: str) -> dict[str, t.Any]:
+    zones = managers_by_zone(nodes, label)
+    return {
+        "label": label,
+        "zones": [{"zone": zone, "managers": [node.id for node in held]} for zone, held in zones.items()],
+        "spread": sorted(map(len, zones.values()), reverse=True),
+        "ideal_spread": ideal_spread(len(managers_of(nodes)), len(zones)),
+    }
 
 
 def main() -> None:

@@ -41,6 +41,10 @@ options:
     type: list
     elements: str
     default: []
+  all:
+    description: Rebalance all services. Deprecated, use V(*) in O(services) instead.
+    type: bool
+    default: false
   method:
     description:
       - V(force_update) restarts all tasks of a service by a rolling update, as C(docker service update --force) does. The
@@ -119,8 +123,17 @@ services:
       description: The same afterwards, or as expected in check mode. Null for RV(services[].outcome=failed).
       type: dict
       sample: {manager1: 2, worker1: 2, worker2: 2}
+unmatched_labels:
+  description: The entries of O(labels) that no service has.
+  returned: success
+  type: list
+  elements: str
+error:
+  description: Kind of the error, such as V(update_failed), V(timed_out), V(refused), V(unsettled) or V(quorum_lost).
+  returned: failure
+  type: str
 error_details:
-  description: Facts about the error. For V(update_failed), C(service).
+  description: Facts about the error. For V(update_failed), C(service), C(update_state) and C(task_errors).
   returned: failure
   type: dict
 """
@@ -135,12 +148,16 @@ from ..module_utils.operations.rebalance import Rebalance
 ARGUMENTS: dict[str, t.Any] = {
     "services": {"type": "list", "elements": "str", "default": []},
     "labels": {"type": "list", "elements": "str", "default": []},
+    "all": {"type": "bool", "default": False},
     "method": {"type": "str", "choices": ["force_update", "scale"], "default": "force_update"},
     "minimum_moves": {"type": "int", "default": 1},
 }
 
 
 def rebalance(host: Host) -> dict[str, t.Any]:
+    if host.params["all"]:
+        host.warn("The option all is deprecated. Use services: '*' instead.")
+        host.params["services"] = [*host.params["services"], "*"]
     if not (host.params["services"] or host.params["labels"]):
         raise Refused("rebalance services", "none is named", "Set services, where * stands for all, or labels")
     operation = Rebalance(host)
@@ -152,7 +169,7 @@ def rebalance(host: Host) -> dict[str, t.Any]:
         host.known["diff"] = {
             side: {entry["name"]: entry[side] or "unknown" for entry in results} for side in ("before", "after")
         }
-    return {}
+    return {"unmatched_labels": operation.unmatched_labels}
 
 
 def main() -> None:

@@ -9,6 +9,7 @@ because a template would reach the method instead.
 
 from __future__ import annotations
 
+import collections
 import dataclasses
 import re
 import typing as t
@@ -18,7 +19,7 @@ from ..host.packages import package_manager
 from ..module import Host
 from ..state import certificates, rejoin_record
 from ..state.facts import StateFacts, read_state
-from .model import item_of
+from .model import Cluster, LocalState, Task, item_of
 from .standalone import stopped_containers
 from .startable import start_problems
 from .storage import Policy
@@ -39,11 +40,12 @@ def report(host: Host) -> Json:
         "networks": lambda: [network_facts(entry) for entry in engine.networks() if entry.get("Scope") == "swarm"],
         "secrets": lambda: [item_of(entry) for entry in engine.secrets()],
         "configs": lambda: [item_of(entry) for entry in engine.configs()],
+        "tasks": lambda: running_tasks(engine.tasks()),
     }
     return {
         "state": found.state,
         "node": node_facts(found),
-        "engine": {"version": local.engine_version if local else None},
+        "engine": engine_facts(host, local),
         "cluster": attempt(host, lambda: cluster_facts(host)) if is_usable else None,
         "nodes": [node.as_dict() for node in found.nodes] if health and "nodes" in gather else None,
         "managers": [
@@ -86,6 +88,24 @@ def attempt(host: Host, read: t.Callable[[], t.Any]) -> t.Any:
         return None
 
 
+def engine_facts(host: Host, local: LocalState | None) -> Json:
+    """What is known of the engine; all None while it is down."""
+    if local is None:
+        return dict.fromkeys(("version", "api_version", "root_dir", "hostname"))
+    return {
+        "version": local.engine_version,
+        "api_version": attempt(host, lambda: host.engine.version().get("ApiVersion")),
+        "root_dir": local.root_dir,
+        "hostname": local.hostname,
+    }
+
+
+def running_tasks(tasks: t.Iterable[Task]) -> list[Json]:
+    """How many tasks run on each node that has any."""
+    counts = collections.Counter(task.node_id for task in tasks if task.state == "running" and task.node_id)
+    return [{"node_id": node_id, "running": count} for node_id, count in sorted(counts.items())]
+
+
 def workload_facts(host: Host, is_manager: bool) -> Json:
     """What runs in the swarm, as far as this host knows."""
     swarm = read_workloads(host.engine, Policy()) if is_manager else Workloads()
@@ -102,13 +122,16 @@ def node_facts(found: Survey) -> Json:
     """What is known of this host's own node. A value is None when nobody can tell."""
     local, error, this_node = found.local, str(found.error) if found.error else "", found.this_node
     if local is None:
-        return {**dict.fromkeys(("id", "address", "hostname", "is_leader")), "error": error, "remote_managers": []}
+        unknown = dict.fromkeys(("id", "address", "hostname", "is_manager", "is_leader", "local_node_state"))
+        return {**unknown, "error": error, "remote_managers": []}
     # A locked manager says that it has no control, but nothing else is ever locked (docs/how_swarm_behaves.md, Unlock).
     is_manager = local.control_available or local.state == "locked"
     return {
         "id": local.node_id,
         "address": local.node_address,
         "hostname": local.hostname,
+        "is_manager": is_manager,
+        "local_node_state": local.local_node_state,
         "is_leader": this_node.manager.leader if this_node and this_node.manager else None if is_manager else False,
         "error": local.error or error,
         "remote_managers": [{"id": node_id, "address": address} for node_id, address in local.remote_managers],
@@ -136,13 +159,34 @@ def service_facts(service: t.Mapping[str, t.Any]) -> Json:
 
 def cluster_facts(host: Host) -> Json:
     """The cluster object, with its root CA by digest and date."""
-    facts = dataclasses.asdict(host.engine.cluster())
+    swarm = host.engine.swarm()
+    facts = dataclasses.asdict(Cluster.from_api(swarm))
     pem = facts.pop("root_ca").encode()
     return {
         **facts,
+        "created": swarm.get("CreatedAt") or "",
+        "data_path_port": swarm.get("DataPathPort") or 0,
+        "default_address_pool": swarm.get("DefaultAddrPool") or [],
+        "subnet_size": swarm.get("SubnetSize") or 0,
+        "spec": spec_facts(swarm.get("Spec") or {}),
         "root_ca_sha256": attempt(host, lambda: certificates.digest(pem)),
         "root_ca_issued": attempt(host, lambda: certificates.issued(pem)),
         "root_ca_expires": attempt(host, lambda: certificates.expires(pem)),
+    }
+
+
+def spec_facts(spec: Json) -> Json:
+    """The settings of a swarm. Fields are picked by name, because CAConfig may hold a signing key and credentials."""
+    ca_config = spec.get("CAConfig") or {}
+    return {
+        "labels": spec.get("Labels") or {},
+        "task_history_limit": (spec.get("Orchestration") or {}).get("TaskHistoryRetentionLimit"),
+        "raft": spec.get("Raft") or {},
+        "dispatcher": spec.get("Dispatcher") or {},
+        "node_certificate_expiry": ca_config.get("NodeCertExpiry"),
+        "external_cas": [
+            {"protocol": ca.get("Protocol"), "url": ca.get("URL")} for ca in ca_config.get("ExternalCAs") or ()
+        ],
     }
 
 

@@ -35,13 +35,13 @@ from ..engine.successors import Successors
 from ..engine.workload import volumes_of
 from ..errors import Refused, SwarmError, UpdateFailed
 from ..module import Host
-from ..raft.history import require_words
+from ..parsing.object_names import parse_object_names
 from ..raft.lookup import Lookup
 from ..raft.past import KINDS, PastObject
 from .former_swarm import Json, Objects, former_swarm, look_up_here, read_objects
 from .place import is_paused_here, occupied_slots, recorded_slots, resume_nodes, resumed, without_placing
 from .recreate import Change, Entry, Recreation
-from .selection import PREDEFINED, Selection, choose, key_of, named, needed_by
+from .selection import PREDEFINED, Selection, choose, key_of, named, needed_by, resolved_words
 
 _DATA_REMEDY = (
     "Nothing was changed. Make the node available, or put the only copy of the data on a node that may run the service. "
@@ -64,14 +64,15 @@ class BringBack:
 
     def __init__(self, host: Host) -> None:
         self.host, self.engine, self.params = host, host.engine, host.params
-        self.words = self.params["objects"]
-        self.attempted = f"bring back {', '.join(self.words)}"
+        self.names = parse_object_names(self.params["objects"])
+        self.attempted = f"bring back {', '.join(map(str, self.names))}"
         self.live = read_objects(self.engine)
         self.by_name = {(kind, name_of(found)): found for kind in KINDS for found in self.live[kind]}
         self.ids: dict[str, str] = {}  # for each former ID the one that stands for it now
         # What _read() finds in the archive or the log:
         self.is_same_swarm = True
         self.known: dict[str, PastObject] = {}
+        self.words: list[str] = []
         self.selection = Selection()
         self.wanted: dict[str, PastObject] = {}  # to create or set back
         self.then: Objects = {}
@@ -88,7 +89,6 @@ class BringBack:
             raise
 
     def _run(self) -> Json:
-        require_words([*self.words, *self.params["but"]], attempted=self.attempted)
         self._read()
         changes = self._changes()
         changes += self._unfinished({id_of(change.now) for change in changes if change.now})
@@ -121,6 +121,7 @@ class BringBack:
             self.is_same_swarm = former.cluster_id == self.live["swarm"][0]["ID"]
             self._require_source(former.cluster_id)
             self.known = former.objects
+            self.words = resolved_words(self.names, self.known.values(), self.by_name)
             self.selection = self._select()
             chosen = [*self.selection.missing, *self._to_update()]
             for found in self.known.values():

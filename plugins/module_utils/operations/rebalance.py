@@ -22,6 +22,7 @@ from ..engine.workload import read_workloads
 from ..errors import QuorumLost, Refused, SwarmError, Unsettled, UpdateFailed
 from ..host.critical import uninterrupted
 from ..module import Host
+from ..parsing.object_names import parse_object_name
 from ..wait import wait_for
 from .hold import forced
 from .spread import Spread, judge
@@ -40,17 +41,32 @@ def choose(services: t.Iterable[Json], params: t.Mapping[str, t.Any]) -> list[Js
     """Return the services that the options of swarm_rebalance name, by name. A name of no service is refused."""
     chosen, unknown = [], set(params["services"])
     for service in sorted(services, key=lambda service: service["Spec"]["Name"]):
-        names = (service["ID"], service["Spec"]["Name"])
-        named = {wanted for wanted in params["services"] if fnmatch.filter(names, wanted)}
-        labels = service["Spec"].get("Labels") or {}
-        words = {*labels, *(f"{key}={value}" for key, value in labels.items())}
-        if named or words.intersection(params["labels"]):
+        named = {wanted for wanted in params["services"] if fnmatch.filter(_names(service), _pattern(wanted))}
+        if named or any(has_label(service, label) for label in params["labels"]):
             chosen.append(service)
         unknown -= named
     if unknown - {"*"}:
         attempted = f"rebalance {', '.join(sorted(unknown))}"
         raise Refused(attempted, "the swarm has no such service", "Correct the name; see docker service ls")
     return chosen
+
+
+def _names(service: Json) -> set[str]:
+    """ID and name in lower case: Swarm ignores the letter case of service names."""
+    return {service["ID"].lower(), service["Spec"]["Name"].lower()}
+
+
+def _pattern(wanted: str) -> str:
+    """The NAME of C(NAME) or C(service/NAME), in lower case."""
+    parsed = parse_object_name(wanted)
+    return (parsed.name if parsed.kind == "service" and parsed.name else wanted).lower()
+
+
+def has_label(service: Json, wanted: str) -> bool:
+    """Whether a service has the label C(KEY) or C(KEY=VALUE)."""
+    key, equals, value = (part.strip() for part in wanted.partition("="))
+    labels = service["Spec"].get("Labels") or {}
+    return key in labels and (not equals or labels[key].strip() == value)
 
 
 def replicas_of(spec: Json) -> int:
@@ -97,6 +113,7 @@ class Progress:
     wanted: int
     state: str
     problem: str
+    task_errors: tuple[str, ...] = ()
 
     def __repr__(self) -> str:
         words = f", update {self.state}" if self.state else ""
@@ -119,16 +136,17 @@ def progress(service: Json, tasks: t.Sequence[Task], *, started_before: str) -> 
     new = [task for task in tasks if task.force_update == (template.get("ForceUpdate") or 0)]
     ready = sum(task.state == "running" and is_active(task) for task in new)
     failed = sorted((task for task in new if task.error), key=lambda task: task.created, reverse=True)
-    errors = "; ".join(dict.fromkeys(task.error for task in failed[:5]))
+    errors = tuple(dict.fromkeys(task.error for task in failed[:5]))
     image = (template.get("ContainerSpec") or {}).get("Image")
     problem = [status.get("Message") or ""] if begun else []
-    problem += [f"tasks with the image {image} do not start: {errors}"] if errors else []
+    problem += [f"tasks with the image {image} do not start: {'; '.join(errors)}"] if errors else []
     return Progress(
         ready=ready,
         others=sum(is_active(task) for task in tasks) - ready,
         wanted=replicas_of(service["Spec"]),
         state=(status.get("State") or "") if begun else "",
         problem="; ".join(problem),
+        task_errors=errors,
     )
 
 
@@ -140,19 +158,26 @@ class Rebalance:
 
     Attributes:
         results: What became of each service so far; also there when the run fails.
+        unmatched_labels: The requested labels that no service has.
         changed: Whether anything was changed, or in check mode would be.
     """
 
     def __init__(self, host: Host) -> None:
         self._host, self._engine, self._params = host, host.engine, host.params
         self.results: list[Json] = []
+        self.unmatched_labels: list[str] = []
         self.changed = False
 
     def run(self) -> None:
         """Rebalance the services that were chosen. Where one fails, those after it are not touched."""
         self._look()
         chosen = choose(self._services.values(), self._params)
-        named = [each["ID"] for each in chosen if {each["ID"], each["Spec"]["Name"]} & set(self._params["services"])]
+        for label in self._params["labels"]:
+            if not any(has_label(service, label) for service in chosen):
+                self.unmatched_labels.append(label)
+                self._host.warn(f"No service has the label {label}.")
+        patterns = {_pattern(wanted) for wanted in self._params["services"]}
+        named = [each["ID"] for each in chosen if _names(each) & patterns]
         uneven = [service_id for service_id in named if self._judge(service_id).verdict == "uneven"]
         self._impact(uneven).require_data_stays("rebalance services")
         for service in chosen:
@@ -282,7 +307,9 @@ class Rebalance:
             raise UpdateFailed(
                 attempted,
                 f"its update is {seen.state.replace('_', ' ')}: {seen.problem}",
-                f"See docker service ps --no-trunc {name}, mend what keeps the tasks from running, and then run docker "
+                f"See docker service ps --no-trunc {name}, fix what keeps the tasks from running, and then run docker "
                 f"service update {name}, or docker service rollback {name}",
                 service=name,
+                update_state=seen.state,
+                task_errors=list(seen.task_errors),
             )

@@ -15,6 +15,7 @@ from ..engine.creation import differences, name_of, with_ids
 from ..engine.hold_label import without_hold
 from ..engine.homes import Homes
 from ..module import Host
+from ..parsing.object_names import parse_object_names
 from ..raft.past import PastObject
 from .bring_back import BringBack, lasting_spec
 from .former_swarm import Json
@@ -22,7 +23,7 @@ from .membership import changed_spec
 from .move_first import constrained
 from .place import resumed
 from .recreate import Change, Entry, differences_from
-from .selection import Selection, choose_all, is_meant, key_of
+from .selection import Selection, choose_all, is_meant, key_of, resolved_words
 
 #: Label of a service that has no task until it is released.
 HELD = "quorate.swarm.held"
@@ -92,6 +93,7 @@ class Replay(BringBack):
     def __init__(self, host: Host) -> None:
         super().__init__(host)
         self.attempted = f"replay the archive {self.params['archive']}"
+        self.excluded = parse_object_names(self.params["but"])
 
     def _require_source(self, cluster_id: str) -> None:
         """The archive of any swarm will do."""
@@ -100,10 +102,14 @@ class Replay(BringBack):
         return False
 
     def _select(self) -> Selection:
-        for word in self.params["but"]:
-            if not any(is_meant([word], found) for found in self.known.values()):
-                self.host.warn(f"{word} is to be left out, but nothing of that name is in the archive.")
-        return choose_all(self.words, self.params["but"], self.known.values(), self.by_name)
+        current = [found for found in self.known.values() if not found.removed]
+        but = resolved_words(self.excluded, current)
+        selection = choose_all(self.words, but, current, self.by_name)
+        for words, purpose in ((self.words, "replayed"), (but, "left out")):
+            for word in words:
+                if not any(is_meant([word], found) for found in current):
+                    self.host.warn(f"{word} is to be {purpose}, but nothing of that name is in the archive.")
+        return selection
 
     def _read(self) -> None:
         super()._read()

@@ -6,10 +6,10 @@
 from __future__ import annotations
 
 import dataclasses
-import difflib
 import typing as t
 
 from ..errors import Refused
+from ..parsing.object_names import ObjectName, names_of, nearest_names, parse_object_name, resolve, suggestion
 from ..raft.history import means
 from ..raft.past import PastObject
 
@@ -39,8 +39,20 @@ def key_of(found: PastObject) -> Key:
     return found.kind, found.name
 
 
+def resolved_words(
+    wanted: t.Iterable[ObjectName], past: t.Iterable[PastObject], live: t.Iterable[Key] = ()
+) -> list[str]:
+    """The clean C(KIND/NAME) of each name that the user gave. Raises Refused for an ambiguous one."""
+    known = _names(past).union(*(names_of(kind, name) for kind, name in live))
+    return [str(resolve(name, known)) for name in wanted]
+
+
+def _names(objects: t.Iterable[PastObject]) -> set[ObjectName]:
+    return {name for found in objects for name in names_of(found.kind, found.name, found.stack)}
+
+
 def is_meant(words: t.Iterable[str], found: PastObject) -> bool:
-    """Whether one of the words means an object, see raft.history.require_words()."""
+    """Whether one of the words means an object, see resolved_words()."""
     return any(means(word, found.kind, found.name, found.stack) for word in words)
 
 
@@ -50,6 +62,8 @@ def choose(words: t.Collection[str], past: t.Iterable[PastObject], live: t.Colle
     Raises:
         Refused: A word means nothing that ever existed.
     """
+    if not words:
+        raise Refused("bring anything back", "no object is named", "Give a name such as secret/db-password")
     ordered = sorted(past, key=lambda found: (not found.removed, found.removed, found.changed))
     last = {key_of(found): found for found in ordered if key_of(found) not in PREDEFINED}
     for word in words:
@@ -117,12 +131,8 @@ def require_known(word: str, known: t.Collection[PastObject], attempted: str, ca
     """Refuse a word that means none of these objects, and suggest the nearest names."""
     if any(is_meant([word], found) for found in known):
         return
-    names = {f"{found.kind[:-1]}/{found.name}" for found in known}
-    names.update(f"stack/{found.stack}" for found in known if found.stack)
-    near = difflib.get_close_matches(word, sorted(names), n=3)
-    if near:
-        raise Refused(attempted, cause, f"The nearest names are {', '.join(near)}")
-    raise Refused(attempted, cause, "See quorate.swarm.history, or take an older archive")
+    nearest = suggestion(nearest_names(parse_object_name(word), _names(known)))
+    raise Refused(attempted, cause, nearest or "See quorate.swarm.history, or take an older archive")
 
 
 def named(

@@ -15,7 +15,7 @@ PREFIX = "SWMKEY-1-"
 _KEY = re.compile(r"(?:SWMKEY-1-)?([A-Za-z0-9+/]{43})")
 _SEPARATORS = re.compile(r"""(?:\\[nrt]|[\s,;'"`\[\]])+""")
 #: Parts of the sentences that the docker command prints before and after a key.
-_DOCKER_TEXT = re.compile(r"swarm\s+unlock|following\s+key|store\s+this\s+key")
+_DOCKER_TEXT = re.compile(r"swarm\s+unlock|following\s+key|store\s+this\s+key|restart\s+the\s+manager")
 #: Masking anything shorter would garble ordinary output.
 _KEY_MATERIAL = re.compile(r"(?i:SWMKEY-1-)?([A-Za-z0-9+/]{16,})")
 
@@ -36,7 +36,10 @@ def parse_unlock_keys(value: object) -> list[str]:
 
 def split_unlock_keys(value: object) -> list[str]:
     """Return each key in its clean form, and each malformed one as it is. Never raises."""
-    words = [word for text in _texts(value) for word in _candidates(text)]
+    texts = _texts(value)
+    words = [word for text in texts for word in _candidates(text)]
+    if not words and any(map(_DOCKER_TEXT.search, texts)):
+        return [" ".join(" ".join(texts).split())]  # Docker's text without its key counts as one malformed key
     return [PREFIX + word if _KEY.fullmatch(word) and not word.startswith(PREFIX) else word for word in words]
 
 
@@ -56,7 +59,9 @@ def _candidates(text: str) -> list[str]:
     """The words that have to be keys."""
     words = [word for word in _SEPARATORS.split(text) if word]
     if _DOCKER_TEXT.search(text):
-        return [word for word in words if "SWMKEY" in word.upper()] or [" ".join(words)]
+        return [word for word in words if "SWMKEY" in word.upper()]
+    if words and not _KEY_MATERIAL.search(text):
+        return [text]  # masking its words one by one would garble the error
     return words
 
 

@@ -33,7 +33,7 @@ def parse_list(value: object, *, names: bool = False) -> list[t.Any]:
         if not isinstance(item, str):
             parsed.append(item)
         elif names:
-            parsed.extend(unquoted(name) for name in re.split(r"[\s,]+", item))
+            parsed.extend(unquoted(name) for name in re.split(r"[ \t\xa0,]+", item))
         else:
             parsed.append(trimmed(item))
     return [item for item in parsed if item is not None and item != ""]

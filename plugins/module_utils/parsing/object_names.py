@@ -90,11 +90,17 @@ def _belongs_to(text: str, word: str) -> bool:
     return not re.search("[/:]", word)
 
 
+def names_of(kind: str, name: str, stack: str | None = None) -> list[ObjectName]:
+    """The names that select an object: its own and its stack's. The kind is a plural, as in the raft store."""
+    own = ObjectName(kind[:-1], name)
+    return [own, ObjectName("stack", stack)] if stack else [own]
+
+
 def resolve(wanted: ObjectName, known: t.Collection[ObjectName]) -> ObjectName:
     """Add the kind and correct the letter case, where only one reading fits. A name that selects nothing stays as it is.
 
     Raises:
-        Refused: Several readings fit.
+        Refused: Several readings fit, or there is neither a kind nor an object of that name.
     """
     readings = {ObjectName(found.kind, wanted.name) for found in known if wanted.selects(found)}
     if not readings:
@@ -105,6 +111,9 @@ def resolve(wanted: ObjectName, known: t.Collection[ObjectName]) -> ObjectName:
     if len(readings) > 1:
         choices = " or ".join(map(str, sorted(readings)))
         raise Refused(f"select {wanted}", f"it can mean {choices}", "Give the kind and the exact name")
+    if not readings and not wanted.kind:
+        remedy = suggestion(nearest_names(wanted, known)) or _FORM
+        raise Refused(f"select {wanted}", "it is neither a kind nor the name of a known object", remedy)
     return readings.pop() if readings else wanted
 
 
@@ -112,3 +121,8 @@ def nearest_names(wanted: ObjectName, known: t.Iterable[ObjectName]) -> list[str
     """Up to three known names to suggest for one that selects nothing."""
     spellings = {str(found) if wanted.kind else found.name: str(found) for found in sorted(known)}
     return [spellings[near] for near in difflib.get_close_matches(str(wanted), spellings, n=3)]
+
+
+def suggestion(nearest: t.Sequence[str]) -> str:
+    """A remedy that lists these names; empty without any."""
+    return f"The nearest names are {', '.join(nearest)}" if nearest else ""

@@ -14,6 +14,7 @@ from .lists import parse_list
 from .text import unquoted
 
 _KEYS = ("unlock_keys", "known_keys")
+_TIMES = ("at", "compared_at", "since")
 #: Lists whose items never contain a blank.
 _NAMES = (
     "avoid",
@@ -33,6 +34,8 @@ _VERBATIM = ("environment", "paths")
 
 def parse_option(name: str, argument: t.Mapping[str, t.Any], value: t.Any) -> t.Any:
     """Return the clean form of an option's value. C(argument) is its entry in the argument spec."""
+    if isinstance(value, dict):
+        return value  # Ansible refuses it where it wants another type
     if name in _KEYS:
         return split_unlock_keys(value)  # the module refuses a malformed one, which is masked too
     if name in _VERBATIM and isinstance(value, list):
@@ -40,8 +43,8 @@ def parse_option(name: str, argument: t.Mapping[str, t.Any], value: t.Any) -> t.
     if argument["type"] == "list" and argument["elements"] == "str":
         items = parse_list(value, names=name in _NAMES or "choices" in argument)
         return [_choice(item, argument) for item in items]
-    if argument["type"] == "path" and isinstance(value, str):
-        return unquoted(value)  # Ansible expands ~
+    if isinstance(value, str) and (argument["type"] == "path" or name in _TIMES):
+        return unquoted(value)  # Ansible expands ~ in a path
     return _choice(value, argument)
 
 

@@ -11,11 +11,10 @@ from __future__ import annotations
 
 import collections
 import dataclasses
-import fnmatch
 import typing as t
 from pathlib import Path
 
-from ..errors import Refused
+from ..parsing.object_names import ObjectName, names_of
 from .objects import actions_of, messages_of, time_of
 from .protobuf import Region
 from .seal import DoesNotOpen, RaftKeys, require_library
@@ -71,19 +70,9 @@ class Event:
 
 
 def means(word: str, kind: str, name: str, stack: str | None) -> bool:
-    """Whether a word means an object, see require_words()."""
+    """Whether a word, which is an ObjectName in its clean form, selects an object."""
     wanted, dummy, pattern = word.partition("/")
-    found = stack if wanted == "stack" else name if kind == f"{wanted}s" else None
-    return found is not None and fnmatch.fnmatchcase(found, pattern or "*")
-
-
-def require_words(words: t.Iterable[str], *, attempted: str) -> None:
-    """Insist that these words mean objects: C(secret/db-password), C(service/shop_*), C(stack/shop), or a kind alone."""
-    kinds = [*(kind[:-1] for kind in KINDS), "stack"]
-    for word in words:
-        if word.partition("/")[0] not in kinds:
-            remedy = f"Write KIND/NAME, such as secret/db-password; the kinds are {', '.join(kinds)}"
-            raise Refused(attempted, f"{word!r} does not say what it is", remedy)
+    return any(map(ObjectName(wanted, pattern).selects, names_of(kind, name, stack)))
 
 
 @dataclasses.dataclass
@@ -109,6 +98,13 @@ class History:
     sealed: int = 0
     missing: int = 0
     objects: dict[tuple[str, str], dict[str, Value]] = dataclasses.field(default_factory=dict)
+
+    def names(self) -> set[ObjectName]:
+        """The names of all objects and stacks that exist, or that have an event."""
+        names = {name for event in self.events for name in names_of(event.kind, event.name, event.stack)}
+        for (kind, object_id), fields in self.objects.items():
+            names.update(names_of(kind, str(fields.get("name", object_id)), str(fields.get(f"labels.{STACK}", ""))))
+        return names
 
 
 def history(state_dir: Path, keys: RaftKeys, *, is_led: bool = False, show_env: t.Container[str] = ()) -> History:

@@ -10,18 +10,25 @@ around it. If the requested time falls between those, the cut is made before the
 from __future__ import annotations
 
 import dataclasses
+import re
 import typing as t
 from pathlib import Path
 
 from ..errors import Refused
-from ..moment import moment, moment_given
+from ..moment import moment
+from ..parsing.object_names import names_of, nearest_names, parse_object_name, resolve, suggestion
+from ..parsing.text import unquoted
+from ..parsing.times import parse_time
 from .cut import reach
-from .history import KINDS, Event, committed_log, history, require_words
+from .history import KINDS, Event, committed_log, history
 from .objects import Change, changes_of, written_at
 from .seal import DoesNotOpen, RaftKeys
 from .store import CHANGES
 
-_BEFORE = "before "
+_BEFORE = re.compile(r"before(?:[\s:]+(.*))?", re.IGNORECASE)
+_INDEX = re.compile(r"(?:(?:raft )?(?:log )?entry )?(\d{1,20})", re.IGNORECASE)
+_FORMS = "Give a time such as 2026-01-31T03:03+01:00 or 2h, or before:secret/db-password, or the index of a log entry"
+_UNIX_TIME_DIGITS = 10
 #: Seconds within which the parts of a stack are removed.
 _AT_ONCE = 60
 
@@ -84,20 +91,41 @@ def find_point(state_dir: Path, keys: RaftKeys, at: str, *, created: str | None 
     Raises:
         Refused: It cannot be parsed, or the log does not cover it.
     """
+    at = unquoted(at)
     attempted = f"go back to {at}"
-    if at.isdecimal():
-        return _point_at_index(_read_log(state_dir, keys), int(at))
-    if at.startswith(_BEFORE):
-        removal = removal_of(history(state_dir, keys).events, at[len(_BEFORE) :])
-        return _point_at_index(_read_log(state_dir, keys), removal - 1)
+    index = _index_given(state_dir, keys, at)
+    if index is not None:
+        return _point_at_index(_read_log(state_dir, keys), index)
     try:
-        time = moment_given(at)
-    except ValueError as error:
-        remedy = "Give one such as 2026-01-31 03:03 +01:00, or before secret/db-password, or the index of a log entry"
-        raise Refused(attempted, str(error), remedy) from None
+        time = parse_time(at)
+    except Refused as error:
+        raise Refused(attempted, error.cause, _FORMS) from None
     if created and time > created:
         raise Refused(attempted, f"the archive was made before, at {created}", "Use a newer archive")
     return point_at_time(list(_read_log(state_dir, keys)), time, first=reach(state_dir)[0])
+
+
+def _index_given(state_dir: Path, keys: RaftKeys, at: str) -> int | None:
+    """The entry that a number or "before KIND/NAME" means; None for what has to be a time."""
+    before = _BEFORE.fullmatch(at)
+    if before:
+        if not before[1]:
+            cause = "it names no object; -e cuts a value at the first blank unless it has inner quotes"
+            raise Refused(f"go back to {at}", cause, _FORMS)
+        wanted, log = parse_object_name(before[1]), history(state_dir, keys)
+        return removal_of(log.events, str(resolve(wanted, log.names()))) - 1
+    number = _INDEX.fullmatch(at)
+    if number is None:
+        return None
+    index = int(number[1])
+    first, last = reach(state_dir)
+    if index <= last:
+        return index
+    if at.isdecimal() and len(at) == _UNIX_TIME_DIGITS:
+        return None
+    cause = f"the log of this manager can be cut after the entries {first} to {last}"
+    remedy = "A number is the index of a log entry. For a time, use a form such as 2026-01-31T14:03Z"
+    raise Refused(f"go back to entry {index} of the raft log", cause, remedy, first=first, last=last)
 
 
 def _read_log(state_dir: Path, keys: RaftKeys) -> t.Iterator[LogEntry]:
@@ -184,19 +212,25 @@ def _out_of_reach(entries: t.Sequence[LogEntry], time: str, first: int) -> Refus
     return Refused(f"go back to {time}", cause, remedy, first=first, last=entries[-1].index if entries else first)
 
 
-def removal_of(events: t.Iterable[Event], word: str) -> int:
-    """Index of the entry that last removed an object, see require_words(); for a stack, that removed its first part. Pure.
+def removal_of(events: t.Sequence[Event], word: str) -> int:
+    """Index of the entry that last removed an object; for a stack, that removed its first part. Pure.
 
     Raises:
         Refused: The log has no such removal.
     """
     attempted = f"go back to before {word} was removed"
-    require_words([word], attempted=attempted)
     matching = [event for event in events if event.is_of(word)]
     removals = [event for event in matching if event.action == "remove"]
     if not removals:
         remedy = "See quorate.swarm.history for what was removed, and use an archive that was made after that"
-        raise Refused(attempted, "the raft log has no such removal", remedy)
+        removed = {
+            name
+            for event in events
+            if event.action == "remove"
+            for name in names_of(event.kind, event.name, event.stack)
+        }
+        nearest = suggestion(nearest_names(parse_object_name(word), removed))
+        raise Refused(attempted, "the raft log has no such removal", f"{remedy}. {nearest}" if nearest else remedy)
     last = removals[-1]
     deployed = max(
         (event.index for event in matching if event.action == "create" and event.index < last.index), default=0

@@ -11,7 +11,6 @@ import pytest
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import (
     days_since,
     moment,
-    moment_given,
     moment_text,
 )
 
@@ -34,24 +33,3 @@ def test_the_current_time() -> None:
 def test_another_form_is_an_error(text: str) -> None:
     with pytest.raises(ValueError):
         moment(text)
-
-
-@pytest.mark.parametrize(
-    ("given", "meant"),
-    [
-        ("2026-01-31T02:03:04Z", "2026-01-31T02:03:04Z"),
-        ("2026-01-31 03:03 +01:00", "2026-01-31T02:03:00Z"),
-        ("2026-01-30 20:33:04-0530", "2026-01-31T02:03:04Z"),
-        ("2026-01-31 02:03 UTC", "2026-01-31T02:03:00Z"),
-        ("90m", "2026-01-31T00:33:04Z"),
-        ("2 d", "2026-01-29T02:03:04Z"),
-    ],
-)
-def test_a_time_as_people_write_it(given: str, meant: str) -> None:
-    assert moment_given(given, moment("2026-01-31T02:03:04Z")) == meant
-
-
-@pytest.mark.parametrize("given", ["yesterday", "2026-01-31 02:03", "2026-02-30 02:03 UTC", "3", ""])
-def test_a_time_without_a_zone_is_an_error(given: str) -> None:
-    with pytest.raises(ValueError):
-        moment_given(given)

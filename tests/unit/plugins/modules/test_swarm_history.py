@@ -49,7 +49,7 @@ def test_what_means_no_object_is_refused(tell: Any) -> None:
 
 
 def test_a_time_of_another_form_is_refused(tell: Any) -> None:
-    assert "is no time with a zone" in tell(since="yesterday")["msg"]
+    assert "no time of day and no time zone" in tell(since="yesterday")["msg"]
 
 
 def test_what_is_hidden_stays_hidden() -> None:
@@ -67,3 +67,26 @@ def test_show_fields_reveals_commands_but_never_secrets() -> None:
     event = Event(7, "2026-01-31T02:03:04Z", "", "update", "services", "id", "web", {}, changes)
     assert module.shown(event, ["labels.*"])["changes"]["args"] == [None, "(hidden)"]
     assert module.shown(event, ["*"])["changes"] == {"content": [None, "(hidden)"], "args": [None, ["a", "b"]]}
+
+
+@pytest.mark.parametrize(
+    ("given", "clean"),
+    [
+        ("secret/secret-1 ", ["secret/secret-1"]),
+        ("secret/SECRET-1", ["secret/secret-1"]),
+        ("secret-1", ["secret/secret-1"]),
+        ("secret/secret-1 secret/secret-10", ["secret/secret-1", "secret/secret-10"]),
+        ("secrets", ["secret"]),
+    ],
+)
+def test_objects_as_people_type_them(tell, given, clean):
+    assert tell(objects=given)["events"] == tell(objects=clean)["events"] != []
+
+
+def test_a_name_that_matches_nothing_is_reported_beside_one_that_does(tell):
+    found = tell(objects="secret/secret-1, secret/secert-10")
+    assert [event["name"] for event in found["events"]] == ["secret-1"]
+    assert [(entry["name"], entry["nearest"][0]) for entry in found["unmatched"]] == [
+        ("secret/secert-10", "secret/secret-10")
+    ]
+    assert "secret/secert-10 matches nothing" in str(found["warnings"])

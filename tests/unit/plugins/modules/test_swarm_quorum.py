@@ -172,3 +172,22 @@ def test_no_permission_is_no_verdict(api: FakeApi, run_module: RunModule) -> Non
     api.answers["/info"] = requests.exceptions.ConnectionError("PermissionError(13, 'Permission denied')")
     result = run_module(swarm_quorum.main, report_only=True)
     assert (result["failed"], result["error"]) == (True, "permission_denied")
+
+
+def test_the_spread_over_zones_is_returned(api, run_module):
+    nodes = [*managers(3), api_node("w1")]
+    for node, zone in zip(nodes, "aabc"):
+        node["Spec"]["Labels"] = {"zone": zone}
+    FakeSwarm(nodes).install(api)
+    ids = [node["ID"] for node in nodes]
+    assert run_module(swarm_quorum.main)["zones"] is None
+    assert run_module(swarm_quorum.main, zone_label="zone")["zones"] == {
+        "label": "zone",
+        "zones": [
+            {"zone": "a", "managers": ids[:2]},
+            {"zone": "b", "managers": ids[2:3]},
+            {"zone": "c", "managers": []},
+        ],
+        "spread": [2, 1, 0],
+        "ideal_spread": [1, 1, 1],
+    }

@@ -269,3 +269,29 @@ def test_hosts_of_one_name_are_told_by_node_id(api: FakeApi, run_module: RunModu
     (web,) = run_module(swarm_rebalance.main, services=["*"], check=True)["services"]
     assert web["before"] == {"m1": 2, "w1 (id-w1)": 1, "w1 (id-w1b)": 0}
     assert web["after"] == {"m1": 1, "w1 (id-w1)": 1, "w1 (id-w1b)": 1}
+
+
+@pytest.mark.parametrize(
+    "options",
+    [
+        {"services": "web, api, web"},
+        {"services": "web api", "method": "Scale "},
+        {"services": "[Web, service/api]"},
+        {"labels": "other, tier"},
+        {"labels": "tier = front"},
+    ],
+)
+def test_services_as_people_type_them(run_module, services, options):
+    assert outcomes(run_module(swarm_rebalance.main, check=True, **options)) == {"api": "even", "web": "rebalanced"}
+
+
+def test_a_label_that_matches_nothing_is_named(run_module, services, warnings):
+    result = run_module(swarm_rebalance.main, check=True, labels="tier, teir=front")
+    assert result["unmatched_labels"] == ["teir=front"]
+    assert "No service has the label teir=front." in warnings
+
+
+def test_the_option_all_selects_every_service(run_module, services, warnings):
+    result = run_module(swarm_rebalance.main, check=True, all=True, timeout=5)
+    assert outcomes(result) == {"agent": "global", "api": "even", "web": "rebalanced"}
+    assert "The option all is deprecated. Use services: '*' instead." in warnings

@@ -15,7 +15,9 @@ from ansible_collections.quorate.swarm.plugins.module_utils.operations.selection
     choose_all,
     named,
     needed_by,
+    resolved_words,
 )
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.object_names import parse_object_names
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.past import PastObject
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.protobuf import message
 
@@ -116,3 +118,60 @@ def test_replay_leaves_out_only_real_jobs_and_names_them(only, but, created, lef
 def test_replay_refuses_a_name_that_the_archive_lacks():
     with pytest.raises(Refused, match="The nearest names are stack/shop"):
         choose_all(["stack/shpo"], [], ARCHIVED, ())
+
+
+def typed(given):
+    """The names that bring_back creates for this input."""
+    known = [
+        past(word, removed=5)
+        for word in ("secret/x", "secret/y", "config/db", "config/DB", "config/web", "service/web")
+    ]
+    words = resolved_words(parse_object_names(given), known, [("secrets", "keep"), ("configs", "WEB")])
+    return [found.name for found in choose(words, known, [("secrets", "keep"), ("configs", "WEB")]).missing]
+
+
+@pytest.mark.parametrize(
+    "given",
+    [
+        "secret/x",
+        "secret/x ",
+        "secret/x,",
+        "Secret/x",
+        "secrets/x",
+        "x",
+        "secret:x",
+        "secret/X",
+        "secret x",
+        "secret / x",
+    ],
+)
+def test_forms_of_one_name(given):
+    assert typed(given) == ["x"]
+
+
+@pytest.mark.parametrize(
+    "given", ["secret/x,secret/y", "secret/x, secret/y", "secret/x secret/y", "secret/", "secret x, secret y", "x y"]
+)
+def test_forms_of_several_names(given):
+    assert typed(given) == ["x", "y"]
+
+
+def test_the_exact_letter_case_wins():
+    assert (typed("config/DB"), typed("config/WEB")) == (["DB"], [])
+
+
+@pytest.mark.parametrize(
+    ("given", "cause"),
+    [
+        ("secret/x,secret/typo", "secret/typo: nothing of that name"),
+        ("web", "can mean config/web or service/web"),
+        ("config/Db", "can mean config/DB or config/db"),
+        ("secert/x", "'secert' is not a kind"),
+        ("kep", "nearest names are secret/keep"),
+        ("secret config", "two kinds, or one object"),
+        (",", "no object is named"),
+    ],
+)
+def test_an_ambiguous_or_unknown_name_is_refused(given, cause):
+    with pytest.raises(Refused, match=cause):
+        typed(given)

@@ -128,3 +128,58 @@ def test_before_a_stack_includes_the_first_removal_after_a_quiet_time():
 def test_before_an_object_that_was_removed_twice_means_the_last_time():
     events = [event(3, "remove", "web", 5, 6), event(4, "create", "web", 6), event(5, "remove", "web", 6)]
     assert removal_of(events, "service/web") == 5
+
+
+@pytest.fixture
+def index_at(tmp_path, monkeypatch):
+    """Finds a point in a real log that ends with the removal of a secret, counted from the entry before that removal."""
+    real_states.use_small_segments(monkeypatch)
+    state = real_states.lay_out("28.5-leader", tmp_path)
+    keys = node_keys.raft_keys(node_keys.parse_node_key((state.path / real_states.NODE_KEY).read_bytes()), None)
+    secret = next(
+        found for found in past_objects(state.path, keys, lambda *dummy: True).values() if found.kind == "secrets"
+    )
+    last = state.contents().position.commit_index
+    cut(state.path, last, added=[keys.seal(message((1, 1), (2, message((1, 3), (7, secret.message)))))])
+    return lambda given: (
+        find_point(state.path, keys, given.format(x=secret.name, X=secret.name.upper(), last=last)).index - last
+    )
+
+
+@pytest.mark.parametrize(
+    "given",
+    [
+        "before secret/{x}",
+        "Before secret/{x}",
+        "before  secret/{x}",
+        "before {x}",
+        "before:secrets/{X} ",
+        " {last} ",
+        "raft log entry {last}",
+    ],
+)
+def test_forms_of_an_entry(index_at, given):
+    assert index_at(given) == 0
+
+
+@pytest.mark.parametrize("given", ["2026-12-25 02:33Z", "2026-12-25T02:33:00.123456789Z", "1798165980"])
+def test_forms_of_a_time(index_at, given):
+    assert index_at(given) == index_at("2026-12-25T02:33:00Z")
+
+
+@pytest.mark.parametrize(
+    ("given", "cause"),
+    [
+        ("before", "names no object.*inner quotes"),
+        ("before secret/{x}x", "no such removal.*nearest names"),
+        ("2026-12-25", "no time of day"),
+        ("2026-12-25 02:33", "no time zone"),
+        ("yesterday", "names a day"),
+        ("2000w", "the raft log reaches from"),
+        ("1403", "A number is the index of a log entry"),
+        ("20261225", "A number is the index of a log entry"),
+    ],
+)
+def test_other_forms_are_refused_with_the_cause(index_at, given, cause):
+    with pytest.raises(Refused, match=cause):
+        index_at(given)

@@ -88,9 +88,7 @@ def test_keys_are_read_in_their_order_and_once() -> None:
     assert module.parse_unlock_keys([]) == []
 
 
-@pytest.mark.parametrize(
-    "malformed", ["", "SWMKEY-1-", KEY_TEXT + "x", KEY_TEXT[:-1], KEY_TEXT.lower(), f"{KEY_TEXT} {KEY_TEXT}"]
-)
+@pytest.mark.parametrize("malformed", ["SWMKEY-1-", KEY_TEXT + "x", KEY_TEXT[:-1], KEY_TEXT.lower()])
 def test_a_malformed_key_is_told_by_its_place(malformed: str) -> None:
     with pytest.raises(
         WrongKey, match="Could not read unlock key 2 of 2: it is not what docker swarm unlock-key -q prints"
@@ -116,7 +114,7 @@ def test_unlock_key_spellings_of_the_last_character_are_the_same_key() -> None:
         KEY_TEXT.replace("SWMKEY-1-", "SWMKEY-2-"),
         KEY_TEXT.replace("SWMKEY-1-", "SWMTKN-1-"),
         KEY_TEXT[:20] + "-" + KEY_TEXT[21:],
-        f"{KEY_TEXT} {KEY_TEXT}",
+        f"{KEY_TEXT} {KEY_TEXT.replace('AAEC', 'BBEC')}",
         f"{KEY_TEXT}\n#",
         KEY_TEXT[:30] + "\u00e9" + KEY_TEXT[31:],
     ],

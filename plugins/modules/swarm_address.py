@@ -51,6 +51,10 @@ options:
       - A host without systemd keeps it until it is taken back, or until a reboot.
     type: int
     default: 900
+  force:
+    description: With O(state=absent), remove the address although the swarm still has a manager at it. This can cost the quorum.
+    type: bool
+    default: false
 notes:
   - Needs C(ip) of iproute2, and root.
 seealso:
@@ -78,6 +82,8 @@ kind:
   type: str
 interface: {description: The interface that has the address; null when none has., returned: success, type: str}
 prefix: {description: Length of its prefix; null when no interface has the address., returned: success, type: int}
+error: {description: "Kind of the error, such as V(refused) or V(timed_out).", returned: failure, type: str}
+error_details: {description: Facts about the error., returned: failure, type: dict}
 """
 
 import typing as t
@@ -97,6 +103,7 @@ ARGUMENTS: dict[str, t.Any] = {
     "interface": {"type": "str"},
     "prefix": {"type": "int"},
     "hold_timeout": {"type": "int", "default": HOLD},
+    "force": {"type": "bool", "default": False},
 }
 
 
@@ -114,7 +121,7 @@ def require_unused(managers: t.Iterable[tuple[str, str]], address: str) -> None:
             raise Refused(
                 f"take the address {address} from this host",
                 f"the swarm on this host still has the manager {node_id} at it",
-                "Let that manager leave and join again at an address of this host first",
+                "Let that manager leave and join again at an address of this host first, or set force",
                 node_id=node_id,
             )
 
@@ -129,7 +136,8 @@ def lend(host: Host) -> dict[str, t.Any]:
         raise Refused(attempted, "its state directory holds the state of none", "Give the address as address")
     before = after = next((known for known in host.addresses if known.address == address), None)
     if params["state"] == "absent" and before and before.kind == "temporary":
-        require_unused(facts.known_managers, address)
+        if not params["force"]:
+            require_unused(facts.known_managers, address)
         after = None
         if not host.check:
             take(host.run, before)

@@ -84,9 +84,13 @@ options:
       - With O(state=absent), leave although this host is a manager, is locked, or its swarm has no quorum.
       - A manager that leaves so stays in the quorum as an unreachable member until it is removed. The last manager takes
         the whole swarm with it.
-      - Where the engine does not answer, its state is put aside instead, see RV(quarantine), and it is started.
+      - Where the engine does not answer, its state is put aside instead, see RV(quarantine) and O(start_engine).
     type: bool
     default: false
+  start_engine:
+    description: With O(state=absent), start a stopped engine after its state was put aside. With V(false) it stays stopped.
+    type: bool
+    default: true
   rejoin:
     description:
       - With O(state=manager) and O(state=worker), leave the swarm first, whatever the state of this host is, and join it anew. For a
@@ -150,6 +154,13 @@ cluster_id:
   type: str
 address: {description: The address of this host as it is known to the swarm., returned: success, type: str}
 rejoin_unfinished: {description: Whether a rejoin still needs a run with O(finish_rejoin=true)., returned: success, type: bool}
+nodes:
+  description: All nodes, as in RV(quorate.swarm.swarm_info#module:nodes). Null unless this host is a manager.
+  returned: success
+  type: list
+  elements: dict
+error: {description: "Kind of the error, such as V(refused) or V(timed_out).", returned: failure, type: str}
+error_details: {description: Facts about the error., returned: failure, type: dict}
 quarantine:
   description: Where the state of an engine that did not answer was put aside, or null.
   returned: success
@@ -174,6 +185,7 @@ ARGUMENTS: dict[str, t.Any] = {
     "init": {"type": "bool", "default": False},
     "autolock": {"type": "bool", "default": False},
     "force": {"type": "bool", "default": False},
+    "start_engine": {"type": "bool", "default": True},
     "rejoin": {"type": "bool", "default": False},
     "finish_rejoin": {"type": "bool", "default": True},
 }

@@ -86,6 +86,26 @@ outcome:
   returned: success
   type: str
 cluster_id: {description: ID of the swarm., returned: success, type: str}
+node_id: {description: Node ID of this manager., returned: when the state directory could be read, type: str}
+address: {description: Address by which the swarm knows this manager., returned: when the state directory could be read, type: str}
+autolock: {description: Whether the swarm is autolocked., returned: when the state directory could be read, type: bool}
+managers:
+  description: The managers that this one knew before the recovery, itself included.
+  returned: when the state directory could be read
+  type: list
+  elements: dict
+  contains:
+    id: {description: Node ID., type: str}
+    address: {description: IP address in the raft store., type: str}
+peers:
+  description: What answered at the addresses of the other managers before anything was changed.
+  returned: when the quorum was lost, except with O(preview)
+  type: list
+  elements: dict
+  contains:
+    address: {description: The address and port., type: str}
+    state: {description: "V(closed), V(silent), V(alive), V(other) or V(unclear).", type: str}
+    detail: {description: The cause in words., type: str}
 impact:
   description: What the recovery does to services and standalone containers, as sentences.
   returned: when the quorum was lost
@@ -116,7 +136,15 @@ quarantine:
   description: Where the old state directory is kept, or null when no new cluster was forced.
   returned: success, outside check mode, when the quorum was lost
   type: str
-steps: {description: "The steps that were taken, as C(step) and C(seconds).", returned: always, type: list, elements: dict}
+steps:
+  description: The steps that were taken.
+  returned: always
+  type: list
+  elements: dict
+  contains:
+    step: {description: Name of the step., type: str}
+    seconds: {description: How long it took., type: float}
+error: {description: "Kind of the error, such as V(refused) or V(timed_out).", returned: failure, type: str}
 error_details:
   description: Facts about the error. C(rolled_back) is V(true) when the old state was put back.
   returned: failure

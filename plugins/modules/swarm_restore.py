@@ -75,6 +75,13 @@ options:
     description: Allow an engine that is older than the one that made the archive.
     type: bool
     default: false
+  reissue_certificate:
+    description:
+      - What to do if the node certificate in the archive has expired.
+      - V(auto) issues a new one with the swarm's certificate authority, see RV(certificate_reissued). V(never) refuses the archive.
+    type: str
+    choices: [auto, never]
+    default: auto
   lend_address:
     description:
       - Allow a host without the archived address. It is lent the address as M(quorate.swarm.swarm_address) does, unless
@@ -188,7 +195,15 @@ manifest:
   description: The manifest of the archive without its list of files; empty when it has none.
   returned: success
   type: dict
-steps: {description: "The steps that were taken, as C(step) and C(seconds).", returned: always, type: list, elements: dict}
+steps:
+  description: The steps that were taken.
+  returned: always
+  type: list
+  elements: dict
+  contains:
+    step: {description: Name of the step., type: str}
+    seconds: {description: How long it took., type: float}
+error: {description: "Kind of the error, such as V(refused) or V(timed_out).", returned: failure, type: str}
 error_details:
   description: Facts about the error. C(rolled_back) is V(true) when the old state was put back.
   returned: failure
@@ -210,6 +225,7 @@ ARGUMENTS: dict[str, t.Any] = {
     "allow_other_cluster": {"type": "bool", "default": False},
     "allow_missing_manifest": {"type": "bool", "default": False},
     "allow_engine_downgrade": {"type": "bool", "default": False},
+    "reissue_certificate": {"type": "str", "choices": ["auto", "never"], "default": "auto"},
     "lend_address": {"type": "bool", "default": False},
     "interface": {"type": "str"},
     "prefix": {"type": "int"},

@@ -44,6 +44,7 @@ from ..state.kept_key import read_key_file
 from ..state.layout import NODE_KEY
 from ..state.node_keys import parse_node_key, raft_keys, unlock_key_text
 from ..wait import wait_for
+from . import settings_file
 from .changed_settings import changed_settings, put_back
 from .hold import hold
 from .lone_manager import LoneManager, other_managers
@@ -205,6 +206,7 @@ class ForceNewCluster:
         if not keep:
             shutil.rmtree(self.aside)
         result["quarantine"] = str(self.aside) if keep else None
+        self._finish_settings_file()
         try:
             with self.steps.step("start the applications"):
                 self._start_applications()
@@ -213,6 +215,16 @@ class ForceNewCluster:
             error.attempted += f" after the {self.what}, which succeeded"
             raise
         return result
+
+    def _finish_settings_file(self) -> None:
+        """Undo a change that release 0.1.0 noted in a file, once no rollback can need the note. An archive has its own settings."""
+        try:
+            if self.copies_own_state:
+                settings_file.put_back(self.engine, self.state.path)
+            else:
+                settings_file.discard(self.state.path)
+        except SwarmError as error:
+            self.host.warn(str(error))
 
     def _start_applications(self) -> None:
         try:

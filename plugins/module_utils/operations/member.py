@@ -83,14 +83,16 @@ def become(host: Host) -> Json:
         can_join=bool(params["join_token"] and params["remote_addresses"]),
         force=params["force"],
     )
-    if step == "leave" and found.state == "daemon_down":
+    if step == "leave" and found.state == "daemon_down" and params["start_engine"]:
         _require_valid_configuration(host)
+    nodes = found.nodes if step == "none" else ()
     if step != "none" and host.check:
         after = {**_NOWHERE, "state": wanted}
     elif step == "leave":
-        quarantine, after = leave(host, found, force=params["force"]), _NOWHERE
+        quarantine, after = leave(host, found, force=params["force"], start=params["start_engine"]), _NOWHERE
     elif step != "none":
-        after = _facts(enter(host, network, creates=step == "init"), directory)
+        entered = enter(host, network, creates=step == "init")
+        after, nodes = _facts(entered, directory), entered.nodes
         if cluster_id and after["cluster_id"] not in (None, cluster_id):
             raise Refused(
                 f"join swarm {cluster_id}",
@@ -108,6 +110,7 @@ def become(host: Host) -> Json:
         "changed": step != "none" or finishes,
         **after,
         "rejoin_unfinished": record is not None and not finishes,
+        "nodes": [node.as_dict() for node in nodes] or None,
         "previous_node_id": before["node_id"],
         "quarantine": str(quarantine) if quarantine else None,
         "diff": {"before": before, "after": after},
@@ -352,11 +355,11 @@ def _wait_until_member(host: Host) -> Survey:
     raise TimedOut(attempted, cause, "It may go on trying: run again, or let it leave (state absent, force)")
 
 
-def leave(host: Host, found: Survey, *, force: bool) -> Path | None:
+def leave(host: Host, found: Survey, *, force: bool, start: bool = True) -> Path | None:
     """Take this host out of its swarm, and have its engine running and in none.
 
     Where the engine does not answer, its service is stopped first, because one that fails over its state is started again
-    and again, and the state is put aside.
+    and again, and the state is put aside. Without C(start), that engine stays stopped.
 
     Returns: where that state is now.
 
@@ -384,6 +387,8 @@ def leave(host: Host, found: Survey, *, force: bool) -> Path | None:
             host.state.require_renamable()
             daemon.stop()
             aside = host.state.put_aside()
+        if not start:
+            return aside
         try:
             daemon.start()
         except SwarmError as error:

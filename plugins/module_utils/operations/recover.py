@@ -8,6 +8,7 @@ How a new cluster is forced is in force_new_cluster.py.
 
 from __future__ import annotations
 
+import dataclasses
 import typing as t
 
 from ..engine.model import host_of
@@ -22,6 +23,7 @@ from ..state.facts import StateFacts, check_state, read_state
 from ..state.inventory import uncommitted_facts
 from ..state.layout import NODE_KEY
 from ..wait import watch
+from . import settings_file
 from .changed_settings import put_back
 from .force_new_cluster import ForceNewCluster, fence_decision
 
@@ -127,7 +129,7 @@ class Recover(ForceNewCluster):
             lost = is_lost(found)
         with self.steps.step("check the state directory"):
             facts = read_state(self.state.path, live=True, with_raft=False)
-            self.host.known["cluster_id"] = facts.cluster_id
+            self.host.known.update(_identity(facts))
             if not lost:
                 return False
             node_key = node_keys.parse_node_key(kept_key.read_key_file(self.state.path / NODE_KEY))
@@ -143,7 +145,9 @@ class Recover(ForceNewCluster):
             self.plan_workloads(self.state.path, facts)
         if fence:
             with self.steps.step("fence the other managers"):
-                require_down(facts, self.peers_of(facts), down=self.params["down_managers"])
+                peers = self.peers_of(facts)
+                self.host.known["peers"] = [dataclasses.asdict(peer) for peer in peers]
+                require_down(facts, peers, down=self.params["down_managers"])
         return True
 
     def _survey(self) -> Survey:
@@ -187,7 +191,21 @@ class Recover(ForceNewCluster):
         """Remove what a run has left that lost its power, and put back what it had changed, when there is nothing to recover
         any more. Returns whether there was anything."""
         removed = self.state.remove_leftovers()
-        return put_back(self.engine) or bool(removed)
+        # A label is newer than a file, so it is undone first.
+        had_label = put_back(self.engine)
+        had_file = settings_file.put_back(self.engine, self.state.path)
+        return had_label or had_file or bool(removed)
+
+
+def _identity(facts: StateFacts) -> dict[str, t.Any]:
+    """The return values that describe this manager and its swarm."""
+    return {
+        "cluster_id": facts.cluster_id,
+        "node_id": facts.node_id,
+        "address": host_of(facts.address or ""),
+        "autolock": bool(facts.autolock),
+        "managers": [{"id": node_id, "address": host_of(address)} for node_id, address in facts.known_managers],
+    }
 
 
 def _is_certain(found: Survey) -> bool:

@@ -16,7 +16,7 @@ from ..archive import file as archive_file
 from ..archive.opened import Opened, open_archive
 from ..engine.model import host_of, version_tuple
 from ..engine.survey import Survey, survey
-from ..errors import Refused
+from ..errors import BadArchive, Refused
 from ..host.temporary_address import Loan
 from ..module import Host
 from ..state import facts as state_facts
@@ -118,6 +118,12 @@ class Restore(ForceNewCluster):
         with self.steps.step("extract and check a copy"):
             opened = open_archive(archive, self.copy, unlock_keys=keys, at=params["at"])
             self.use_key(opened.unlock_key)
+        if opened.reissued and params["reissue_certificate"] == "never":  # only the extracted copy has the new one
+            raise BadArchive(
+                "restore the archive",
+                f"its node certificate expired at {opened.reissued['expired']}",
+                "Use a newer backup, or set reissue_certificate to auto",
+            )
         self.facts = facts = opened.facts
         address = host_of(facts.address or "")
         with self.steps.step("check this host"):

@@ -8,7 +8,7 @@ from __future__ import annotations
 from simulated_swarm import FIRST_ROOT_CA, Json
 
 from simulated.call import Call, Failed
-from simulated.facts import new_key
+from simulated.facts import new_key, nodes_of
 
 
 def swarm_member(call: Call) -> Json:
@@ -53,7 +53,7 @@ def swarm_member(call: Call) -> Json:
         raise Failed(f"Could not make this host a {wanted}: it is {state}.")
     if call.check and changed:  # nobody can tell yet what it would get
         told = {"state": wanted, "node_id": None, "cluster_id": None, "address": None, "rejoin_unfinished": False}
-        return {"changed": True, **told, "previous_node_id": previous or None, "quarantine": None}
+        return {"changed": True, **told, "previous_node_id": previous or None, "quarantine": None, "nodes": None}
     return {
         "changed": changed,
         "state": world.role(call.name) if host["cluster"] else "absent",
@@ -63,6 +63,7 @@ def swarm_member(call: Call) -> Json:
         "previous_node_id": previous or None,
         "rejoin_unfinished": False,
         "quarantine": quarantine,
+        "nodes": nodes_of(world, host["cluster"]) if world.state(call.name) == "manager" else None,
     }
 
 

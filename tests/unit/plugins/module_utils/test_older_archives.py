@@ -66,6 +66,7 @@ def test_it_is_ready_to_be_restored(
             unlock_keys=(UNLOCK_KEYS[name],),
             allow_missing_manifest=False,
             allow_engine_downgrade=False,
+            reissue_certificate="auto",
             replace_state=False,
             allow_other_cluster=False,
             wait_timeout=0,

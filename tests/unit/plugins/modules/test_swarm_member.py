@@ -544,3 +544,16 @@ def test_the_settings_of_a_join_by_hand_are_newer_than_a_leftover_record(run_mod
     state.write_text(json.dumps(by_hand))
     run_module(swarm_member.main, rejoin=True, **AS_WORKER)
     assert joined_with(host) == by_hand
+
+
+def test_start_engine_false_leaves_the_engine_stopped(run_module, host, service):
+    done = put_aside(run_module, host, start_engine=False)
+    assert (Path(done["quarantine"]) / "state.json").exists()
+    assert service.commands[-1] == "systemctl stop docker.socket docker.service"
+    assert done["nodes"] is None
+
+
+def test_a_rejoin_ignores_start_engine_and_returns_the_nodes(run_module, host, service, peers):
+    options = {**ANEW, "remote_addresses": ["10.0.0.1:2377"], "state_directory": str(host.directory)}
+    done = run_module(swarm_member.main, start_engine=False, **options)
+    assert done["node_id"] in [node["id"] for node in done["nodes"]]

@@ -142,3 +142,11 @@ def test_a_key_that_was_not_sealed_again_is_a_warning(
     result = run_module(module.main, **OPTIONS)
     assert result["outcome"] == "quorum_returned"
     assert said == ["the engine did not seal its key again"]
+
+
+def test_a_refusal_returns_the_identity_and_the_peers(host, run_module):
+    result = run_module(module.main, **{**OPTIONS, "down_managers": []})
+    assert result["error"] == "refused"
+    assert (result["node_id"], result["address"], result["autolock"]) == ("id-m2", "192.0.2.2", True)
+    assert {"id": "id-m3", "address": "192.0.2.3"} in result["managers"]
+    assert [peer["state"] for peer in result["peers"]] == ["silent", "silent"]

@@ -59,6 +59,7 @@ OPTIONS: dict[str, Any] = {
     "unlock_keys": (),
     "allow_missing_manifest": False,
     "allow_engine_downgrade": False,
+    "reissue_certificate": "auto",
     "replace_state": False,
     "allow_other_cluster": False,
     "wait_timeout": 20,

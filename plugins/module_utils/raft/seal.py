@@ -14,7 +14,7 @@ import ctypes
 import functools
 import typing as t
 
-from ..errors import MissingLibrary
+from ..host.requirements import missing_requirement
 from .protobuf import ProtobufError, Region, message
 
 try:
@@ -23,7 +23,7 @@ try:
     from nacl.secret import SecretBox
 
     HAS_NACL = True
-except ImportError:
+except Exception:  # a broken library can raise anything
     HAS_NACL = False
 
 try:
@@ -31,7 +31,7 @@ try:
     from cryptography.hazmat.primitives.poly1305 import Poly1305
 
     HAS_POLY1305 = True
-except ImportError:
+except Exception:  # a broken library can raise anything
     HAS_POLY1305 = False
 
 _SECRETBOX, _FERNET = 1, 2
@@ -93,11 +93,7 @@ class RaftKeys:
 def require_library() -> None:
     """Insist on PyNaCl, which opens a raft store."""
     if not HAS_NACL:
-        raise MissingLibrary(
-            "open the raft store",
-            "PyNaCl is not installed",
-            "Install python3-nacl (Debian, Ubuntu), python3-pynacl (RHEL with EPEL)",
-        )
+        raise missing_requirement("open the raft store", "nacl")
 
 
 def _open_small(data: Region, nonce: bytes, key: bytes) -> Region | None:

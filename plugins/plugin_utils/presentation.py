@@ -13,6 +13,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json, Pl
 CHECKS_PASSED = "All checks passed."
 #: Key in the result of a task that fails only because the operation is not confirmed.
 CONFIRMATION_REQUIRED = "confirmation_required"
+#: Key in the result of a failed task: the numbers of the lines of its message that were printed as part of the report.
+ALREADY_PRINTED = "already_printed"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -29,7 +31,7 @@ def present(operation: str, plan: Plan, play: Play, no_log: bool = False) -> Pre
     intent = printable(plan.intent)
     result = _result(operation, plan, play)
     if plan.failures and plan.stats is None:
-        result = {"failed": True, "msg": "\n".join(result["failures"])}
+        result = _failure(result["failures"], lines)
     elif intent and play.check:
         lines = ["Plan (check mode):", *lines, f"  {intent}"]
     elif intent and not play.options.get("confirmed", True):
@@ -47,6 +49,14 @@ def present(operation: str, plan: Plan, play: Play, no_log: bool = False) -> Pre
 def printable(text: str) -> str:
     """Replace what a host could use to write over the terminal: line breaks and other control characters."""
     return re.sub(r"[\x00-\x1f\x7f-\x9f]+", " ", text)
+
+
+def _failure(failures: list[str], lines: list[str]) -> Json:
+    result: Json = {"failed": True, "msg": "\n".join(failures)}
+    printed = [number for number, failure in enumerate(failures) if any(failure in line for line in lines)]
+    if printed:
+        result[ALREADY_PRINTED] = printed
+    return result
 
 
 def _result(operation: str, plan: Plan, play: Play) -> Json:

@@ -55,6 +55,8 @@ class Site:
         (folder / "world/answers").touch()
         self.world = World(folder / "world")
         self.ansible = ansible
+        self.callback = "default"
+        self.environment: dict[str, str] = {}
         self.controller = folder / "controller"
         self.controller.mkdir()
         (self.world.folder / "vault-password").write_text("simulated")
@@ -80,6 +82,8 @@ class Site:
         run = {
             "arguments": [*command, "-e", "@../world/options.json", *words],
             "directory": str(self.controller),
+            "callback": self.callback,
+            "environment": self.environment,
             "output": str(output),
             "world": str(folder),
         }

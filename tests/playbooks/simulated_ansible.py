@@ -10,7 +10,8 @@ is touched.
 Usage: python simulated_ansible.py
 
 Each line of its input is a run: in JSON the "arguments", the folder of the "world", the "directory" to run in, and the file
-for the "output". It answers with a line that is the exit status. Ansible is loaded only once for all of them.
+for the "output"; optionally the stdout "callback" and more "environment". It answers with a line that is the exit status.
+Ansible is loaded only once for all of them.
 """
 
 from __future__ import annotations
@@ -30,6 +31,7 @@ from pathlib import Path
 from typing import Any, NoReturn
 
 import ansible.cli
+from ansible import constants
 from ansible.cli import playbook
 from ansible.errors import AnsibleConnectionFailure
 from ansible.executor import task_executor
@@ -175,6 +177,8 @@ def play(run: Json) -> NoReturn:
     os.setsid()
     os.chdir(run["directory"])
     os.environ.update(HOME=run["directory"], ANSIBLE_PLAYBOOK_GROUP=str(os.getpgrp()))
+    os.environ.update(run.get("environment", {}))
+    constants.DEFAULT_STDOUT_CALLBACK = run.get("callback", "default")
     WORLD.folder = Path(run["world"])
     for descriptor, file in ((0, os.devnull), (1, run["output"]), (2, run["output"])):
         os.dup2(os.open(file, os.O_RDWR | os.O_CREAT | os.O_APPEND), descriptor)

@@ -1,0 +1,268 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Passes Ansible's events to plugin_utils/progress.py, and its lines to the terminal."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: summary
+type: stdout
+short_description: Print the plan, the progress and the result of a swarm operation
+version_added: 1.0.0
+author:
+  - the quorate.swarm contributors (@quorate)
+description:
+  - Prints the plan, one line with the elapsed time for each step that changes something or takes long, the result, and
+    each error once.
+  - Names a long step while it is still running, and again every minute.
+  - Always shows warnings, and your own tasks with their failures and debug messages. Honours C(no_log).
+requirements:
+  - Set C(stdout_callback = quorate.swarm.summary) in C(ansible.cfg), or E(ANSIBLE_STDOUT_CALLBACK).
+options:
+  wait_notice:
+    description: Seconds after which a step that is still running is printed.
+    type: float
+    default: 5
+    env:
+      - name: QUORATE_SUMMARY_WAIT_NOTICE
+    ini:
+      - section: callback_quorate_summary
+        key: wait_notice
+"""
+
+EXAMPLES = r"""
+# ANSIBLE_STDOUT_CALLBACK=quorate.swarm.summary ansible-playbook -i inventory quorate.swarm.backup
+"""
+
+import re
+import sys
+import threading
+import time
+import typing as t
+from pathlib import Path
+
+from ansible import constants as C
+from ansible import context
+from ansible.plugins.callback import CallbackBase
+
+from ansible_collections.quorate.swarm.plugins.plugin_utils.presentation import (
+    ALREADY_PRINTED,
+    CHECKS_PASSED,
+    CONFIRMATION_REQUIRED,
+    printable,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.progress import Progress, Step, Tone
+
+_COLLECTION = Path(__file__).resolve().parents[2]
+_COLORS = {Tone.GOOD: C.COLOR_OK, Tone.NOTICE: C.COLOR_WARN, Tone.ERROR: C.COLOR_ERROR}
+#: Actions that do no work on a host, or print by themselves.
+_SILENT = frozenset(
+    "assert debug fail include_role include_tasks include_vars meta pause set_fact set_stats swarm_plan "
+    "validate_argument_spec".split()
+)
+_HIDDEN = "the output is hidden by no_log"
+_TICK = 0.5
+
+
+class _Result(t.NamedTuple):
+    """The parts of a task result, whose attributes are public only since ansible-core 2.19."""
+
+    host: str
+    task: t.Any
+    values: t.Any
+
+    @classmethod
+    def of(cls, result: t.Any) -> _Result:
+        if hasattr(result, "result"):
+            return cls(result.host.get_name(), result.task, result.result)
+        return cls(result._host.get_name(), result._task, result._result)
+
+    @property
+    def target(self) -> str:
+        """The host on which the task ran."""
+        delegate = str(self.task.delegate_to or "")
+        if delegate in ("", self.host) or "{{" in delegate:
+            return self.host
+        return delegate if self.task.run_once else f"{self.host} -> {delegate}"
+
+    @property
+    def is_hidden(self) -> bool:
+        return "censored" in self.values or bool(self.values.get("_ansible_no_log")) or self.task.no_log is True
+
+    @property
+    def error(self) -> str:
+        if self.is_hidden:
+            return _HIDDEN
+        values = self.values
+        parts = [
+            values.get("msg") or values.get("reason"),
+            values.get("assertion"),
+            values.get("stderr") or values.get("stdout"),
+            values.get("module_stderr"),
+            values.get("module_stdout"),
+        ]
+        return "\n".join(str(part).strip() for part in parts if part) or "it gave no message"
+
+
+class CallbackModule(CallbackBase):
+    """Events come from two threads of Ansible, and a third one watches the clock: hence the lock."""
+
+    CALLBACK_VERSION = 2.0
+    CALLBACK_TYPE = "stdout"
+    CALLBACK_NAME = "quorate.swarm.summary"
+
+    def __init__(self, *arguments: t.Any, **options: t.Any) -> None:
+        super().__init__(*arguments, **options)
+        self._lock = threading.RLock()
+        self._finished = threading.Event()
+        self._progress = Progress(self._write, time.monotonic, 0)
+        self._item_errors: dict[str, list[str]] = {}  # of the loop that each host is in
+        self._play: t.Any = None
+
+    def v2_playbook_on_start(self, playbook: t.Any) -> None:
+        self._progress = Progress(self._write, time.monotonic, self.get_option("wait_notice"))
+        self._finished = threading.Event()
+        threading.Thread(target=self._watch, args=(self._finished,), daemon=True).start()
+
+    def v2_playbook_on_play_start(self, play: t.Any) -> None:
+        self._play = play
+
+    def v2_playbook_on_no_hosts_matched(self) -> None:
+        if not _is_ours(self._play):  # our playbooks check that themselves
+            self._progress.say(f'No hosts matched the play "{self._play.get_name()}".', Tone.NOTICE)
+
+    def v2_playbook_on_task_start(self, task: t.Any, is_conditional: bool) -> None:
+        name = str(task.name or task.action)
+        step = Step(name, is_ours=_is_ours(task), is_silent=_action(task) in _SILENT, has_rescue=_has_rescue(task))
+        step.names_pending = not (task.run_once and task.delegate_to)
+        with self._lock:
+            self._progress.start(task._uuid, step)
+
+    def v2_playbook_on_handler_task_start(self, task: t.Any) -> None:
+        self.v2_playbook_on_task_start(task, False)
+
+    def v2_runner_on_start(self, host: t.Any, task: t.Any) -> None:
+        with self._lock:
+            self._step(task).pending.append(host.get_name())
+
+    def v2_runner_on_ok(self, result: t.Any) -> None:
+        answer = _Result.of(result)
+        with self._lock:
+            step = self._answered(answer)
+            step.hosts.append(answer.target)
+            step.changed = step.changed or bool(answer.values.get("changed"))
+            if _action(answer.task) == "swarm_plan":
+                self._progress.reported(answer.values.get("lines", ()))
+            if not (answer.task.loop and "results" in answer.values):
+                self._print_debug(answer)
+
+    def v2_runner_on_skipped(self, result: t.Any) -> None:
+        with self._lock:
+            self._answered(_Result.of(result))
+
+    def v2_runner_on_failed(self, result: t.Any, ignore_errors: bool = False) -> None:
+        self._failed(_Result.of(result), ignored=bool(ignore_errors), unreachable=False)
+
+    def v2_runner_on_unreachable(self, result: t.Any) -> None:
+        answer = _Result.of(result)
+        self._failed(answer, ignored=bool(answer.task.ignore_unreachable), unreachable=True)
+
+    def v2_runner_item_on_ok(self, result: t.Any) -> None:
+        answer = _Result.of(result)
+        with self._lock:
+            self._print_warnings(answer)
+            self._print_debug(answer)
+
+    def v2_runner_item_on_failed(self, result: t.Any) -> None:
+        answer = _Result.of(result)
+        with self._lock:
+            self._print_warnings(answer)
+            error = answer.error
+            if not answer.is_hidden and not self._step(answer.task).is_ours:
+                error = f"(item={self._get_item_label(answer.values)}) {error}"
+            self._item_errors.setdefault(answer.host, []).append(error)
+
+    def v2_on_file_diff(self, result: t.Any) -> None:
+        answer = _Result.of(result)
+        if answer.values.get("diff") and answer.values.get("changed") and not answer.is_hidden:
+            diff = re.sub(r"\x1b\[[0-9;]*m", "", self._get_diff(answer.values["diff"]))
+            with self._lock:
+                self._progress.say(f"Changes on {answer.target}:\n{diff.rstrip()}")
+
+    def v2_playbook_on_stats(self, stats: t.Any) -> None:
+        self._finished.set()
+        failed = any(stats.failures.values()) or any(stats.dark.values())
+        with self._lock:
+            self._progress.finish(failed=failed, check_mode=bool(context.CLIARGS.get("check")))
+
+    def _watch(self, finished: threading.Event) -> None:
+        while not finished.wait(_TICK):
+            with self._lock:
+                self._progress.tick()
+            sys.stdout.flush()  # Ansible does not, so a pipe or a log file would get the line after the wait
+
+    def _write(self, line: str, tone: Tone) -> None:
+        self._display.display(line, color=_COLORS.get(tone))
+
+    def _step(self, task: t.Any) -> Step:
+        if task._uuid not in self._progress.steps:
+            self.v2_playbook_on_task_start(task, False)
+        return self._progress.steps[task._uuid]
+
+    def _answered(self, answer: _Result) -> Step:
+        self._print_warnings(answer)
+        step = self._step(answer.task)
+        if answer.host in step.pending:
+            step.pending.remove(answer.host)
+        return step
+
+    def _failed(self, answer: _Result, *, ignored: bool, unreachable: bool) -> None:
+        with self._lock:
+            step = self._answered(answer)
+            if _action(answer.task) == "swarm_plan" and answer.values.get(CONFIRMATION_REQUIRED):
+                self._progress.ask_for_confirmation(answer.error.removeprefix(CHECKS_PASSED).strip())
+                return
+            if _action(answer.task) == "swarm_plan":
+                printed = answer.values.get(ALREADY_PRINTED, ())
+                self._progress.reported(
+                    line for number, line in enumerate(answer.error.split("\n")) if number in printed
+                )
+            for error in self._item_errors.pop(answer.host, None) or [answer.error]:
+                self._progress.fail(step, answer.target, error, ignored=ignored, unreachable=unreachable)
+
+    def _print_warnings(self, answer: _Result) -> None:
+        # Since ansible-core 2.19 a warning is an object.
+        warnings = [
+            str(each.event.msg if hasattr(each, "event") else each) for each in answer.values.get("warnings") or ()
+        ]
+        if any(printable(warning) != warning for warning in warnings):
+            del answer.values["warnings"]
+            for warning in warnings:
+                self._display.warning(printable(warning))
+        self._handle_warnings(answer.values)
+
+    def _print_debug(self, answer: _Result) -> None:
+        if _action(answer.task) != "debug" or answer.is_hidden:
+            return
+        values = dict(answer.values)
+        self._clean_results(values, answer.task.action)
+        message = values.get("msg")
+        self._progress.say(f"  {answer.host}: {message if isinstance(message, str) else self._dump_results(values)}")
+
+
+def _action(task: t.Any) -> str:
+    return str(task.action).rpartition(".")[2]
+
+
+def _is_ours(task_or_play: t.Any) -> bool:
+    """Decided by the file: the user's tasks that a role includes belong to that role too."""
+    path = Path((task_or_play.get_path() or "/").rpartition(":")[0] or "/").resolve()
+    return any(path.is_relative_to(_COLLECTION / folder) for folder in ("roles", "playbooks"))
+
+
+def _has_rescue(task: t.Any) -> bool:
+    parent = task._parent
+    while parent is not None and not getattr(parent, "rescue", None):
+        parent = parent._parent
+    return parent is not None

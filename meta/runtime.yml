@@ -32,8 +32,17 @@ action_groups:
     - swarm_unlock_key
     - swarm_unpark
 
-# One action plugin gives all of them the settings of the site and the keys of the escrow.
 plugin_routing:
+  filter:
+    place_command:
+      tombstone:
+        removal_version: 1.0.0
+        warning_text: Use the module quorate.swarm.swarm_archive_fetch, which creates the private directory itself.
+    report_page:
+      tombstone:
+        removal_version: 1.0.0
+        warning_text: Use the role quorate.swarm.report, or build your own page from quorate.swarm.health_verdict.
+  # One action plugin gives these modules the settings of the site and the keys of the escrow.
   modules:
     swarm_address:
       action_plugin: quorate.swarm.swarm_info

@@ -11,7 +11,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.in_templates import 
 
 #: The filters, by the module with the function that each of them is.
 FILTERS = {
-    "module_utils.engine.quorum": ("manager_layout",),
+    "module_utils.engine.quorum": ("fault_tolerance", "majority", "manager_layout"),
     "plugin_utils.expectation": ("swarm_query", "unmet_expectations"),
 }
 

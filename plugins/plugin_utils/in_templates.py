@@ -9,24 +9,32 @@ import importlib
 import typing as t
 
 from ansible.errors import AnsibleFilterError
+from ansible.utils.display import Display
 from ansible.utils.unsafe_proxy import AnsibleUnsafeText, wrap_var
 
 _PLUGINS = "ansible_collections.quorate.swarm.plugins"
 
 
-def in_templates(name: str, module: str) -> t.Callable[..., t.Any]:
+def in_templates(name: str, module: str, *, takes_text: bool = False, replacement: str = "") -> t.Callable[..., t.Any]:
     """Return a function so that its errors are those of the filter or test of its name.
 
     It is imported from its module when it is used: for any filter of a collection Ansible loads all of them, in the process of
     each task for each host.
+
+    Args:
+        name: Of the function, and of the filter or test.
+        module: Where the function is, below plugins.
+        takes_text: Whether its input may be a string. Otherwise a string is a number that a template has rendered.
+        replacement: What to use instead, if it is deprecated.
     """
 
     def plugin(given: t.Any, *arguments: t.Any, **options: t.Any) -> t.Any:
         errors = importlib.import_module(f"{_PLUGINS}.module_utils.errors")
         function = getattr(importlib.import_module(f"{_PLUGINS}.{module}"), name)
+        if replacement:
+            Display().warning(f"The filter quorate.swarm.{name} is deprecated. Use {replacement} instead.")
         try:
-            # A template may have made a text of a number. No function takes a text first.
-            answer = function(int(given) if isinstance(given, str) else given, *arguments, **options)
+            answer = function(int(given) if isinstance(given, str) and not takes_text else given, *arguments, **options)
         except errors.SwarmError as error:
             raise AnsibleFilterError(f"quorate.swarm.{name}: {error}") from error
         except (AttributeError, KeyError, TypeError, ValueError) as error:

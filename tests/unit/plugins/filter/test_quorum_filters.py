@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import importlib
 import inspect
 import subprocess
 import sys
@@ -15,10 +16,10 @@ import pytest
 import yaml
 from ansible.errors import AnsibleFilterError
 
+from ansible_collections.quorate.swarm.plugins.filter import old_filters
+from ansible_collections.quorate.swarm.plugins.filter.quorum import FILTERS as MODULES
 from ansible_collections.quorate.swarm.plugins.filter.quorum import FilterModule
-from ansible_collections.quorate.swarm.plugins.module_utils.engine import quorum
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
-from ansible_collections.quorate.swarm.plugins.plugin_utils import expectation
 from ansible_collections.quorate.swarm.plugins.test import quorate
 
 FOLDER = Path(__file__).resolve().parents[4] / "plugins/filter"
@@ -72,10 +73,11 @@ def test_quorate() -> None:
 
 
 def test_each_filter_is_documented_with_its_options() -> None:
-    assert sorted(path.stem for path in FOLDER.glob("*.yml")) == sorted(FILTERS)
-    for name in FILTERS:
+    modules = {name: module for module, names in {**MODULES, **old_filters.FILTERS}.items() for name in names}
+    assert sorted(path.stem for path in FOLDER.glob("*.yml")) == sorted(modules)
+    for name, module in modules.items():
         documentation = yaml.safe_load((FOLDER / f"{name}.yml").read_text(encoding="utf-8"))["DOCUMENTATION"]
-        function = getattr(expectation, name, None) or getattr(quorum, name)
+        function = getattr(importlib.import_module(f"ansible_collections.quorate.swarm.plugins.{module}"), name)
         assert documentation["name"] == name
         assert list(documentation["options"])[1:] == list(inspect.signature(function).parameters)[1:]
 

@@ -1,0 +1,34 @@
+---
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+DOCUMENTATION:
+  name: backup_table
+  short_description: Show the backups of many swarms as a table
+  version_added: 0.1.0
+  author:
+    - the quorate.swarm contributors (@quorate)
+  description:
+    - Turns a result of P(quorate.swarm.backup_result#filter) into a table for people,
+      those that failed last.
+  positional: _input
+  options:
+    _input:
+      description: The result.
+      type: dict
+      required: true
+  notes:
+    - Deprecated, but it will keep working. Use the role P(quorate.swarm.backup#role)
+      instead.
+
+EXAMPLES: |
+  - name: Show what was backed up
+    ansible.builtin.debug:
+      msg: "{{ backup_result | quorate.swarm.backup_table }}"
+
+RETURN:
+  _value:
+    description: A line with headings, and a line a swarm.
+    type: list
+    elements: str

@@ -1,0 +1,29 @@
+---
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+DOCUMENTATION:
+  name: host_addresses
+  short_description: Names and addresses by which a swarm may know an inventory host
+  version_added: 0.1.0
+  author:
+    - the quorate.swarm contributors (@quorate)
+  description:
+    - Looks at C(inventory_hostname), C(ansible_host) and C(swarm_advertise_address).
+  options:
+    _input:
+      description: The variables of the host.
+      type: dict
+      required: true
+
+EXAMPLES: |
+  - name: Look
+    ansible.builtin.debug:
+      msg: "{{ hostvars['m1'] | quorate.swarm.host_addresses }}"
+
+RETURN:
+  _value:
+    description: The names and addresses, each once.
+    type: list
+    elements: str

@@ -1,0 +1,47 @@
+---
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+DOCUMENTATION:
+  name: rotation_plan
+  short_description: Say which managers take part in the rotation of an unlock key
+  version_added: 0.1.0
+  author:
+    - the quorate.swarm contributors (@quorate)
+  description:
+    - Takes what M(quorate.swarm.swarm_info) returned on the hosts of an inventory,
+      groups the hosts by cluster ID, and says which managers of each swarm there are,
+      and which are away.
+  positional: _input
+  options:
+    _input:
+      description: For each inventory host the result of M(quorate.swarm.swarm_info).
+      type: dict
+      required: true
+    missing:
+      description: Managers that are known to be away, as inventory hosts, host names,
+        addresses or node IDs.
+      type: list
+      elements: str
+      default: []
+    addresses:
+      description: For each inventory host, the names and addresses by which a swarm
+        may know it.
+      type: dict
+  notes:
+    - Deprecated, but it will keep working. Use the role P(quorate.swarm.rotate_unlock_key#role)
+      instead.
+
+EXAMPLES: |
+  - name: See who is there
+    ansible.builtin.debug:
+      msg: "{{ infos | quorate.swarm.rotation_plan(missing=['manager3']) }}"
+
+RETURN:
+  _value:
+    description:
+      - C(swarms), each with C(cluster_id), C(host), C(hosts), C(missing) and C(problem),
+        and C(others), the hosts that are in none of them, each with C(host), C(state)
+        and C(problem).
+    type: dict

@@ -1,0 +1,36 @@
+---
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+DOCUMENTATION:
+  name: schedule_command
+  short_description: Write a command for a unit of systemd or for a crontab
+  version_added: 0.1.0
+  author:
+    - the quorate.swarm contributors (@quorate)
+  description:
+    - Writes words so that they reach the program as they are. Words with line breaks
+      are refused.
+  positional: _input, style
+  options:
+    _input:
+      description: The program and its arguments, or assignments of variables.
+      type: list
+      elements: str
+      required: true
+    style:
+      description: V(command) for C(ExecStart) of a unit, V(setting) for another of
+        its settings, V(cron) for a crontab.
+      type: str
+      required: true
+
+EXAMPLES: |
+  - name: Show it
+    ansible.builtin.debug:
+      msg: "ExecStart={{ ['/usr/bin/echo', '100 %'] | quorate.swarm.schedule_command('command') }}"
+
+RETURN:
+  _value:
+    description: The line.
+    type: str

@@ -1,0 +1,125 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Old filters that plan a restore, the recovery of a quorum, or the move of a manager."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
+from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet
+from ansible_collections.quorate.swarm.plugins.plugin_utils.old_filters.plays import (
+    Addresses,
+    Infos,
+    answers_of,
+    play_of,
+    register,
+    set_variable,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Info, Json, part
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import move_manager, recover_quorum
+
+_POSITION = ("commit_index", "last_index", "term")
+
+
+def fence_plan(
+    infos: Infos,
+    *,
+    target: str,
+    cluster_id: str,
+    target_node_id: str,
+    archived_managers: t.Sequence[Info],
+    peers: t.Sequence[Info],
+    lost: object,
+    addresses: Addresses,
+    may_stop: bool = False,
+    variable: str = "restore_lost_managers",
+) -> Json:
+    """Whether all other managers are known to be stopped or lost."""
+    answers = answers_of(infos, addresses)
+    fence = fleet.fence_plan(
+        answers,
+        target=target,
+        cluster_id=cluster_id,
+        node_id=target_node_id,
+        managers=archived_managers,
+        peers=peers,
+        lost=parse_list(lost),
+        variable=variable,
+        may_stop=may_stop,
+    )
+    down = [host for host in fence["stopped"] if answers[host].state == "daemon_down"]
+    return {**fence, "stale": [host for host in down if answers[host].cluster_id == cluster_id]}
+
+
+def quorum_outlook(infos: Infos, *, lost: object, addresses: Addresses, settle_timeout: int) -> Json:
+    """Whether the quorum can return by itself, and how many seconds to wait for it."""
+    is_lost, seconds = recover_quorum.quorum_outlook(answers_of(infos, addresses), parse_list(lost))
+    return {"beyond_reach": is_lost, "settle_timeout": min(settle_timeout, seconds) if is_lost else settle_timeout}
+
+
+def recovery_plan(infos: Infos, *, lost: object, addresses: Addresses) -> Json:
+    """The survivor on which the quorum is recovered."""
+    play = play_of("recover_quorum", infos, addresses, lost_managers=parse_list(lost))
+    register(play, "wake", {"began": 0, "start": {}, "unlock": []})
+    result: Json = {
+        "cluster_id": None,
+        "healthy": None,
+        "host": None,
+        "ranking": [],
+        "managers": [],
+        "stop": [],
+        "lost": [],
+        "reasons": [],
+    }
+    try:
+        facts = recover_quorum.plan(play).facts
+    except Refused as refusal:
+        return {**result, "reasons": [refusal.cause]}
+    result.update(part(facts, "cluster_id", "stop", "lost"), healthy=min(facts["with_quorum"], default=None))
+    if facts["survivor"]:
+        survivors = [
+            {"host": host, **part(info.disk["raft"], *_POSITION)}
+            for host, info in sorted(play.infos.items())
+            if info.state == "quorum_lost" and info.disk.get("raft")
+        ]
+        known = play.infos[facts["survivor"]].known_managers
+        result.update(
+            host=facts["survivor"],
+            ranking=sorted(survivors, key=lambda entry: [entry[name] for name in _POSITION], reverse=True),
+            managers=[{"id": node_id, "address": address} for node_id, address in known.items()],
+        )
+    return result
+
+
+def move_plan(infos: Infos, *, target: str, addresses: t.Mapping[str, str], lost: object = ()) -> Json:
+    """The next step that moves a manager to an address of its own host."""
+    absent = set(parse_list(lost)) - {target}
+    play = play_of("move_manager", {host: info for host, info in infos.items() if host not in absent})
+    set_variable(play, "swarm_advertise_address", addresses)
+    info, reasons = play.infos[target], []
+    try:
+        step = move_manager.next_step(play, target)
+    except Refused as refusal:
+        step, reasons = move_manager.Step(info.cluster_id, ""), [str(refusal)]
+    return {
+        "reasons": reasons,
+        "needed": step.is_needed,
+        "old": step.old,
+        "own": step.own or move_manager.own_address(info, wanted=play.address_of(target), near=step.old),
+        "lent": bool(move_manager.lent_address(info)),
+        "lend": list(step.lend),
+        "second": step.second,
+        "through": step.through,
+        "through_address": step.address,
+        "leave": info.state != "inactive" and not step.is_there,
+        "cluster_id": step.cluster_id,
+        "former": [node.as_dict() for node in step.former],
+    }
+
+
+def address_traces(infos: Infos, address: str) -> list[str]:
+    """Where an address is still in use."""
+    return move_manager.address_traces(answers_of(infos), address)

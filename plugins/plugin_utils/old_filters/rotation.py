@@ -1,0 +1,129 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Old filters about the rotation of unlock keys."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
+from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet
+from ansible_collections.quorate.swarm.plugins.plugin_utils.old_filters.plays import (
+    Addresses,
+    Infos,
+    other_host,
+    play_of,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Info, Json, part
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import rotate_unlock_key
+
+_NO_SWARM = fleet.Swarm("", {}, None, "")
+
+
+def rotation_plan(infos: Infos, *, missing: object = (), addresses: Addresses | None = None) -> Json:
+    """The managers of each swarm that take part, and those that are away."""
+    away = parse_list(missing)
+    play = play_of("rotate_unlock_key", infos, addresses, missing_managers=away, only={})
+    everybody = play.infos
+    play.said = {"info": {host: info for host, info in everybody.items() if info.state != "worker"}}
+    rotations = rotate_unlock_key._rotations(play)
+    swarms = [
+        {
+            "cluster_id": rotation.swarm.cluster_id,
+            "host": None if rotation.swarm.problem else rotation.swarm.host,
+            "hosts": rotation.hosts,
+            "missing": rotation.missing,
+            "problem": rotation.problem or None,
+        }
+        for rotation in rotations
+    ]
+    others = [
+        other_host(host, everybody[host], problem if everybody[host].words.isdisjoint(away) else None)
+        for host, problem in fleet.strays(everybody, [rotation.swarm for rotation in rotations]).items()
+    ]
+    return {"swarms": swarms, "others": others}
+
+
+def rotation_step(
+    entries: t.Sequence[Info],
+    *,
+    current: str | None,
+    missing: t.Sequence[str] = (),
+    autolock: str = "unchanged",
+    policy: str = "always",
+    anew: bool = False,
+) -> Json:
+    """The options for swarm_unlock_key, given the entries of the escrow."""
+    rotation = rotate_unlock_key.Rotation(_NO_SWARM, missing=list(missing), current=current)
+    for entry in entries:
+        if entry["fingerprint"] == current:
+            rotation.created = entry["created"]
+        elif not entry["retired"]:
+            rotation.older.append(entry["fingerprint"])
+    interrupted = rotation.interrupted and not anew and autolock == "unchanged"
+    return {
+        "rotate": "never" if interrupted or autolock != "unchanged" else policy,
+        "autolock": {"enabled": True, "disabled": False}.get(autolock),
+        "created": rotation.created,
+        "needed": rotation.older,
+        "interrupted": interrupted,
+    }
+
+
+def rotation_unproven(results: t.Sequence[Info], *, current: str | None) -> list[str]:
+    """A reason for each manager whose disk does not show the current key."""
+    answers = {each["__rotate_unlock_key_host"]: Answer(each, failed=not each.get("key_file")) for each in results}
+    return rotate_unlock_key._unproven(answers, answers, current)
+
+
+def rotation_result(plan: Info, outcomes: Infos) -> Json:
+    """The outcome of a rotation as values."""
+    swarms = []
+    for swarm in plan["swarms"]:
+        outcome = outcomes.get(swarm["host"]) or {}
+        problem = _problem(swarm, outcome) or "; ".join(outcome["unproven"])
+        keys = part(outcome, "change", "previous", "current")
+        swarms.append({**part(swarm, "cluster_id", "host"), "good": not problem, "problem": problem, **keys})
+    good = bool(swarms) and not any(each["problem"] for each in [*swarms, *plan["others"]])
+    return {"good": good, "swarms": swarms}
+
+
+def rotation_report(plan: Info, outcomes: Infos) -> Json:
+    """The outcome of a rotation as lines: for each swarm the change, then the verification."""
+    lines, failures = [], []
+    for swarm in plan["swarms"]:
+        outcome, subject = outcomes.get(swarm["host"]) or {}, f"swarm {swarm['cluster_id']}"
+        change, verification = _described(swarm, outcome)
+        problem = _problem(swarm, outcome)
+        if not problem and outcome["unproven"]:
+            problem = f"not proven: {'; '.join(outcome['unproven'])}; fix this, then run again"
+        if outcome.get("change"):
+            lines.append(f"{subject}: {change}")
+        if problem:
+            failures.append(f"{subject}: FAILED: {problem}")
+        else:
+            lines.append(f"{subject}: {verification}")
+    failures += [f"host {other['host']}: FAILED: {other['problem']}" for other in plan["others"] if other["problem"]]
+    if not plan["swarms"] and not failures:
+        failures.append("FAILED: no swarm was found: no host of this play is a manager")
+    return {"lines": lines + failures, "failures": failures}
+
+
+def _problem(swarm: Info, outcome: Info) -> str:
+    return swarm["problem"] or outcome.get("problem") or ("" if outcome else "its host was lost meanwhile; run again")
+
+
+def _described(swarm: Info, outcome: Info) -> tuple[str, str]:
+    check, keys = bool(outcome.get("check")), part(outcome, "change", "previous", "current")
+    # A rotation counts as interrupted when it has an older key.
+    changed = rotate_unlock_key.Rotation(_NO_SWARM, older=[""] if outcome.get("interrupted") else [], **keys)
+    verified = rotate_unlock_key.Rotation(
+        _NO_SWARM,
+        hosts=outcome.get("proven") or [],
+        missing=swarm["missing"],
+        older=outcome.get("needed" if swarm["missing"] else "retired") or [],
+        current=keys["current"],
+    )
+    verification = rotate_unlock_key._told(verified, check=check).partition("; ")[2]
+    return rotate_unlock_key._what(changed, check=check), verification

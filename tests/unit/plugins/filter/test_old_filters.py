@@ -1,0 +1,88 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The filters of commit 1396835 give the results that they gave then.
+
+The fixture has one call a line. The arguments are those of that commit's unit tests, completed to what swarm_info returns and
+with an engine version that has no known defect. The result or error is what that commit's filter made of them.
+"""
+
+from __future__ import annotations
+
+import gzip
+import json
+from pathlib import Path
+
+import pytest
+from ansible.errors import AnsibleFilterError
+
+from ansible_collections.quorate.swarm.plugins.filter import old_filters, quorum
+
+FIXTURE = Path(__file__).parents[2] / "fixtures/released/1396835/filters/calls.jsonl.gz"
+CALLS = [json.loads(line) for line in gzip.decompress(FIXTURE.read_bytes()).splitlines()]
+FILTERS = {**quorum.FilterModule().filters(), **old_filters.FilterModule().filters()}
+
+#: In the result of a planner, these hold messages. They must be there, in today's words.
+MESSAGES = ("problem", "reasons", "what", "remedy", "lines", "failures")
+#: All other strings must be equal, except for these phrases.
+REWORDED = {
+    "1 secrets": "1 secret",
+    "the key rotated": "the key was rotated",
+    "autolock switched": "autolock was switched",
+    "stays so": "stays off",
+    "run again when that is cured": "fix this, then run again",
+    "it was not reached": "the host did not answer",
+    "the host cannot be reached": "the host did not answer",
+    ", ready) with it": ") in state ready with it",
+    ", down) with it": ") in state down with it",
+    "was not there and needs": "did not take part, and needs",
+    "to come back, which stays in the escrow; run this again then": "from the escrow to come back; run this again afterwards",
+    "No permission.": "No permission",
+    "tells another key": "reports a different key",
+}
+#: Calls whose old result was corrected on purpose.
+CORRECTED = {
+    "a_name_that_nobody_has_excuses_nobody",  # an unknown name in lost is now a reason of its own
+    "the_new_copy_stays_even_if_it_is_older_than_the_others",  # an old copy no longer supersedes newer ones
+}
+
+
+def without_wording(value, key=""):
+    if isinstance(value, dict):
+        return {name: without_wording(entry, name) for name, entry in value.items()}
+    if isinstance(value, list):
+        return [without_wording(entry, key) for entry in value]
+    return "a message" if value and key in MESSAGES else value
+
+
+def reworded(value):
+    text = json.dumps(value)
+    for old, new in REWORDED.items():
+        text = text.replace(old, new)
+    return json.loads(text)
+
+
+@pytest.mark.parametrize(
+    "call",
+    [call for call in CALLS if call["case"] not in CORRECTED],
+    ids=lambda call: f"{call['filter']}-{call['case'][:60]}",
+)
+def test_the_result_is_the_old_one(call):
+    name = call["filter"]
+    if "error" in call:
+        with pytest.raises(AnsibleFilterError, match=f"quorate.swarm.{name}: "):
+            FILTERS[name](*call["args"], **call["options"])
+        return
+    old, new = call["result"], FILTERS[name](*call["args"], **call["options"])
+    if not name.endswith(("_plan", "_verdict")):
+        assert reworded(new) == reworded(old)
+    elif name != "fence_plan" and isinstance(old, dict) and (old.get("problem") or old.get("reasons")):
+        assert new.keys() == old.keys()
+        assert new.get("problem") or new.get("reasons")
+    else:
+        assert without_wording(new) == without_wording(old)
+
+
+def test_every_old_filter_has_a_recorded_result():
+    recorded = {call["filter"] for call in CALLS if "result" in call}
+    assert recorded == {*old_filters.FilterModule().filters(), "majority", "fault_tolerance"}

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Sequence
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -38,6 +39,7 @@ ARGUMENTS = ["-e", "note=100% of $HOME", "-e", "@/etc/quorate/a b.yml"]
 VARIABLES: dict[str, Any] = {
     "schedule_inventory": INVENTORY,
     "schedule_arguments": ARGUMENTS,
+    "schedule_random_delay": 0,
     "schedule_environment": {"ANSIBLE_FORCE_COLOR": "50% $no", "PATH": "/opt/te st/bin:/usr/bin:/bin"},
     "schedule_on_failure": "notify@%n.service",
 }
@@ -95,7 +97,7 @@ def test_timer(lab: Lab, host: Host, playbook: RunPlaybook) -> None:
 
     ran = schedule(lab, playbook)
     assert changes(ran) == [lock, *units_written, "Start the timer"]
-    assert f"{NAME}.timer runs quorate.swarm.backup next at " in ran.stdout
+    assert f"{NAME}.timer will run quorate.swarm.backup next at " in ran.stdout
     assert host.run(["systemctl", "is-enabled", f"{NAME}.timer"]).stdout.strip() == "enabled"
     timer = unit(host, f"{NAME}.timer", "ActiveState", "Persistent", "NextElapseUSecRealtime")
     assert (timer["ActiveState"], timer["Persistent"]) == ("active", "yes")
@@ -211,3 +213,26 @@ def test_cron_and_removal(lab: Lab, host: Host, playbook: RunPlaybook) -> None:
     assert changes(schedule(lab, playbook, state="absent")) == []
     shown = unit(host, f"{NAME}.timer", "LoadState")
     assert shown["LoadState"] == "not-found"
+
+
+def test_a_released_schedule_keeps_its_options_and_its_lock(lab: Lab, host: Host, playbook: RunPlaybook) -> None:
+    service = f"{NAME}.service"
+    released = Path(__file__).parents[1] / "unit/fixtures/released/1396835/schedule" / service
+    host.run(["tee", f"{UNITS}/{service}"], input=released.read_text())
+    host.run(["tee", "/etc/quorate/environment"], input="ANSIBLE_FORKS=7\n")
+    host.run(["systemctl", "stop", "by-others.service"], check=False)
+    variables = {
+        "schedule_host": "m1",
+        "schedule_inventory": INVENTORY,
+        "schedule_program": "/opt/te st/bin/ansible-playbook",
+        "schedule_directory": "/srv",
+        "schedule_environment_file": "/etc/quorate/environment",
+        "schedule_lock_timeout": 0,
+    }
+    playbook(lab, "schedule", variables)
+    assert unit(host, f"{NAME}.timer", "RandomizedDelayUSec") == {"RandomizedDelayUSec": "15min"}
+    host.run(["systemctl", "start", service])
+    assert called(host).splitlines()[-2:] == ["user root in /srv", "ANSIBLE_FORKS=7"]
+    for lock in (INVENTORY, LOCK):
+        assert host.run(["flock", lock, "systemctl", "start", service], check=False).returncode != 0
+    assert called(host) == ""

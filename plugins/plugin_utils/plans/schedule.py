@@ -5,16 +5,18 @@
 
 from __future__ import annotations
 
+import dataclasses
 import posixpath
 import re
 import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Info, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Info, Json, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import options_of
 
-#: Seconds to wait for another run with the same inventory, and after which a run is ended.
-LOCK_TIMEOUT, TIMEOUT = 3600, 14400
+#: Seconds of random delay for a timer that fires at most once an hour. A more frequent one would skip runs with it.
+RANDOM_DELAY = 900
 
 SERVICE = """\
 # Written by quorate.swarm.schedule; changes are lost.
@@ -37,56 +39,91 @@ Description=Run {playbook} at {description}
 
 [Timer]
 OnCalendar={calendar}
-Persistent=true
+{random_delay}Persistent={persistent}
 
 [Install]
 WantedBy=timers.target
 """
 _PLAIN = re.compile(r"[A-Za-z0-9@_./:=,+-]+")
+#: The options that cron cannot honour.
+_OF_SYSTEMD = ("environment_file", "random_delay", "on_failure")
 _FIELDS = ("minute", "hour", "day", "month", "weekday")
 #: As many fields. No calendar of systemd has five words.
 _CRONTAB = re.compile(r"\s*([A-Za-z0-9*/,-]+\s+){4}[A-Za-z0-9*/,-]+\s*")
 
 
+@dataclasses.dataclass(frozen=True)
+class _ControlHost:
+    name: str
+    has_systemd: bool
+    has_cron: bool
+    has_timer: bool
+    has_inventory: bool
+    calendar: Info  #: the result of C(systemd-analyze calendar)
+    locks: str  #: the flock commands of the schedules that are installed
+
+
 def plan(play: Play) -> Plan:
     """Say for each host what it gets, C(units) of systemd or a C(job) of cron, and what it C(removes), if that is there."""
-    answer, options = Plan(), play.options
-    wanted, playbook = options["state"] == "present", options["playbook"]
-    for host, paths in play.said["paths"].items():
-        has_systemd, has_cron, has_timer, has_inventory = (entry["stat"]["exists"] for entry in paths["results"])
-        by_cron = wanted and _CRONTAB.fullmatch(options["calendar"]) is not None
-        by_timer = wanted and not by_cron
-        step: dict[str, t.Any] = {}
-        problems = _nonsense(options, host, has_inventory=has_inventory, has_systemd=has_systemd or by_cron)
-        for cause, remedy in problems if wanted else ():
-            raise Refused(f"schedule {playbook}", cause, remedy)
-        if wanted:
-            step["lock"] = _lock(options)
-        if by_cron:
-            step["job"] = _job(options)
-            answer.lines.append(f"{host}: cron runs {playbook} at {options['calendar']}")
-        if by_timer:
-            when = play.said["calendar"][host]
-            if when.get("rc") != 0:  # systemd does not understand it
-                cause = str(when.get("stderr") or when.get("msg")).strip()
-                raise Refused(f"schedule {playbook}", cause, "Set schedule_calendar")
-            found = re.search(r"Next elapse: (.*)", when["stdout"])
-            at = found[1] if found else options["calendar"]
-            step["units"] = _units(options)
-            answer.lines.append(f"{host}: {options['name']}.timer runs {playbook} next at {at}")
-        is_there = {"timer": has_systemd and has_timer and not by_timer, "job": has_cron and not by_cron}
-        answer.steps[host] = {**step, "removes": [name for name, found in is_there.items() if found]}
+    answer = Plan()
+    for name, paths in play.said["paths"].items():
+        systemd, cron, timer, inventory = (entry["stat"]["exists"] for entry in paths["results"])
+        calendar, locks = play.said["calendar"][name], play.said["locks"][name].get("stdout", "")
+        host = _ControlHost(name, systemd, cron, timer, inventory, calendar, locks)
+        step: Json = {}
+        if play.options["state"] == "present":
+            step, lines = _installation(play.options, host)
+            answer.lines += [f"{name}: {line}" for line in lines]
+        is_obsolete = {
+            "timer": host.has_systemd and host.has_timer and "units" not in step,
+            "job": host.has_cron and "job" not in step,
+        }
+        answer.steps[name] = {**step, "removes": [kind for kind, found in is_obsolete.items() if found]}
     return answer
 
 
-def _nonsense(options: Info, host: str, *, has_inventory: bool, has_systemd: bool) -> t.Iterator[tuple[str, str]]:
+def _installation(options: Info, host: _ControlHost) -> tuple[Json, list[str]]:
+    """The step that installs the schedule, and the lines that announce it. Raises Refused."""
+    playbook, is_crontab = options["playbook"], bool(_CRONTAB.fullmatch(options["calendar"]))
+    by_cron = options["method"] == "cron" or (options["method"] == "auto" and (is_crontab or not host.has_systemd))
+    for cause, remedy in _nonsense(options, host, by_cron=by_cron):
+        raise Refused(f"schedule {playbook}", cause, remedy)
+    step: Json = {"lock": _lock(options)}
+    command = _command(options, host)
+    if by_cron:
+        when = options["calendar" if is_crontab else "cron"]
+        step["job"] = _job(options, command, when)
+        runner, unused = "cron", ["cron" if is_crontab else "calendar", *_OF_SYSTEMD]
+        lines = [f"cron will run {playbook} at {when}"]
+    else:
+        delay = _random_delay(options, host)
+        step["units"] = _units(options, command, delay)
+        found = re.search(r"Next elapse: (.*)", host.calendar["stdout"])
+        when = (found[1] if found else options["calendar"]) + (f", up to {delay} s later" if delay else "")
+        runner, unused = "the timer", ["cron"]
+        lines = [f"{options['name']}.timer will run {playbook} next at {when}"]
+    known = options_of("schedule")
+    ignored = [f"schedule_{name}" for name in unused if options[name] != known[f"schedule_{name}"].get("default")]
+    if ignored:
+        lines.append(f"{runner} will ignore {', '.join(ignored)}; see schedule_method")
+    return step, lines
+
+
+def _random_delay(options: Info, host: _ControlHost) -> int:
+    if options["random_delay"] is not None:
+        return int(options["random_delay"])
+    has_fixed_minute = re.search(r"Normalized form: .*:\d\d:\d\d( |$)", host.calendar["stdout"], re.MULTILINE)
+    return RANDOM_DELAY if has_fixed_minute else 0
+
+
+def _nonsense(options: Info, host: _ControlHost, *, by_cron: bool) -> t.Iterator[tuple[str, str]]:
     """What no unit or crontab can have, or what could not run: each cause with what to do."""
     inventory = options["inventory"]
     if not re.fullmatch(r"[A-Za-z0-9_.-]+", options["name"]):
         yield f"{options['name']} is not the name of a unit", "Set schedule_name to letters and dashes"
-    if not inventory.startswith("/") or not has_inventory:
+    if not inventory.startswith("/") or not host.has_inventory:
         remedy = "Set schedule_inventory to its absolute path"
-        yield f"there is no inventory {inventory or '(it is not given)'} on {host}", remedy
+        yield f"there is no inventory {inventory or '(it is not given)'} on {host.name}", remedy
     if not re.fullmatch(r"/.+|[a-z0-9_]+[.][a-z0-9_]+[.][a-z0-9_]+", options["playbook"]):
         cause = "it is neither the full name of a playbook, such as quorate.swarm.backup, nor an absolute path"
         yield cause, "Set schedule_playbook"
@@ -95,14 +132,22 @@ def _nonsense(options: Info, host: str, *, has_inventory: bool, has_systemd: boo
     for unit in options["on_failure"]:
         if not re.fullmatch(r"[A-Za-z0-9@%:_.-]+[.][a-z]+", unit):
             yield f"{unit} is not the name of a unit, such as notify@%n.service", "Set schedule_on_failure"
-    for word in (*_words(options), *_environment(options)):
+    for word in (*_command(options, host), *_environment(options), options["directory"], options["environment_file"]):
         if not word.isprintable():
             yield f"{word!r} has a control character in it", "Give it without line breaks"
-    if not has_systemd:
-        yield (
-            f"systemd does not run on {host}",
-            "For a cron job, set schedule_calendar to five fields, such as 0 2 * * *",
-        )
+    for name in ("directory", "environment_file"):
+        if options[name] and not options[name].startswith(("/", "-/")):  # to systemd, "-" makes a path optional
+            yield f"{options[name]} is a relative path", f"Set schedule_{name} to an absolute path on {host.name}"
+    for name in ("timeout", "lock_timeout", "random_delay"):
+        if (options[name] or 0) < 0:
+            yield f"schedule_{name} is negative", "Set it to a number of seconds"
+    if by_cron:
+        if not _CRONTAB.fullmatch(options["cron"]):
+            yield f"{options['cron']!r} is not five fields of a crontab", "Set schedule_cron, such as 0 2 * * *"
+    elif not host.has_systemd:
+        yield f"systemd does not run on {host.name}", "Set schedule_method to cron"
+    elif host.calendar.get("rc") != 0:
+        yield str(host.calendar.get("stderr") or host.calendar.get("msg")).strip(), "Set schedule_calendar"
 
 
 def _lock(options: Info) -> str:
@@ -111,39 +156,74 @@ def _lock(options: Info) -> str:
     return posixpath.join(folder, f".{name}.{options['user']}.lock")
 
 
-def _words(options: Info) -> list[str]:
+def _locks_inventory(options: Info, host: _ControlHost) -> bool:
+    """Whether the inventory is locked too. Where an installed schedule does so, runs must go on excluding each other."""
+    if options["lock_inventory"] is not None:
+        return bool(options["lock_inventory"])
+    spellings = (_in_exec_start([options["inventory"]]), in_crontab([options["inventory"]]))
+    return any(re.search(rf"--timeout \d+ {re.escape(path)} ", host.locks) for path in spellings)
+
+
+def _command(options: Info, host: _ControlHost) -> list[str]:
     """The command. Open files of ansible-playbook that outlive it, such as those of ssh, do not hold the lock."""
-    lock = ["flock", "--close", "--timeout", str(LOCK_TIMEOUT), _lock(options)]
-    return [*lock, "ansible-playbook", "-i", options["inventory"], options["playbook"], *map(str, options["arguments"])]
+    flock = ["flock", "--close", "--timeout", str(options["lock_timeout"])]
+    locks = [*flock, _lock(options)]
+    if _locks_inventory(options, host):
+        locks += [*flock, options["inventory"]]
+    return [
+        *locks,
+        options["program"],
+        "-i",
+        options["inventory"],
+        options["playbook"],
+        *map(str, options["arguments"]),
+    ]
+
+
+def _directory(options: Info) -> str:
+    return str(options["directory"] or posixpath.dirname(options["inventory"]))
 
 
 def _environment(options: Info) -> list[str]:
     return [f"{name}={value}" for name, value in sorted(options["environment"].items())]
 
 
-def _units(options: Info) -> list[dict[str, str]]:
+def _units(options: Info, command: list[str], random_delay: int) -> list[dict[str, str]]:
     """The files of the service and the timer."""
+    environment = [f"Environment={in_unit([variable])}\n" for variable in _environment(options)]
+    if options["environment_file"]:
+        environment.append(f"EnvironmentFile={options['environment_file'].replace('%', '%%')}\n")
     service = SERVICE.format(
         playbook=options["playbook"],
         inventory=in_unit([options["inventory"]]),
         on_failure="".join(f"OnFailure={unit}\n" for unit in options["on_failure"]),
         user=options["user"],
-        directory=posixpath.dirname(options["inventory"]).replace("%", "%%"),
-        environment="".join(f"Environment={in_unit([variable])}\n" for variable in _environment(options)),
-        command=in_unit(_words(options)).replace("$", "$$"),
-        timeout=TIMEOUT,
+        directory=_directory(options).replace("%", "%%"),
+        environment="".join(environment),
+        command=_in_exec_start(command),
+        timeout=options["timeout"],
     )
     when = options["calendar"]
-    timer = TIMER.format(playbook=options["playbook"], description=in_unit([when]), calendar=when)
+    timer = TIMER.format(
+        playbook=options["playbook"],
+        description=in_unit([when]),
+        calendar=when,
+        random_delay=f"RandomizedDelaySec={random_delay}\n" if random_delay else "",
+        persistent=str(options["persistent"]).lower(),
+    )
     path = f"/etc/systemd/system/{options['name']}"
     return [{"path": f"{path}.service", "text": service}, {"path": f"{path}.timer", "text": timer}]
 
 
-def _job(options: Info) -> dict[str, str]:
+def _job(options: Info, command: list[str], when: str) -> dict[str, str]:
     """The options of ansible.builtin.cron."""
-    run = ["env", *_environment(options), "timeout", str(TIMEOUT), *_words(options)]
-    job = f"{in_crontab(['cd', posixpath.dirname(options['inventory'])])} && {in_crontab(run)}"
-    return {"job": job, **dict(zip(_FIELDS, options["calendar"].split()))}
+    run = ["env", *_environment(options), "timeout", str(options["timeout"]), *command]
+    job = f"{in_crontab(['cd', _directory(options)])} && {in_crontab(run)}"
+    return {"job": job, **dict(zip(_FIELDS, when.split()))}
+
+
+def _in_exec_start(words: t.Sequence[str]) -> str:
+    return in_unit(words).replace("$", "$$")
 
 
 def in_unit(words: t.Sequence[str]) -> str:

@@ -21,8 +21,7 @@ argument_specs:
         default: quorate.swarm.backup
       schedule_inventory:
         description:
-          - Absolute path of the inventory on that host. Needed for V(present). The playbook runs in its folder, which
-            may have an C(ansible.cfg).
+          - Absolute path of the inventory on that host. Needed for V(present).
           - Playbooks that are scheduled for one inventory and user run one after the other. The lock is a file beside
             the inventory, C(.NAME.USER.lock), that only this user can open.
         type: path
@@ -55,3 +54,47 @@ argument_specs:
         type: list
         elements: str
         default: []
+      schedule_method:
+        description: V(auto) uses systemd, unless it does not run or O(schedule_calendar) has five crontab fields.
+        type: str
+        choices: [auto, systemd, cron]
+        default: auto
+      schedule_cron:
+        description: When the cron job runs, as five crontab fields, unless O(schedule_calendar) has that form.
+        type: str
+        default: "0 2 * * *"
+      schedule_program:
+        description: The C(ansible-playbook) to run. Give an absolute path for one in a virtual environment.
+        type: str
+        default: ansible-playbook
+      schedule_directory:
+        description: Working directory, whose C(ansible.cfg) is read. Defaults to the directory of the inventory.
+        type: path
+        default: ""
+      schedule_environment_file:
+        description: File with more environment variables, read at each run. It may hold secrets. systemd only.
+        type: path
+        default: ""
+      schedule_random_delay:
+        description:
+          - Longest random delay of a run, in seconds, so that control hosts do not all start at once. systemd only.
+          - Defaults to 900, or to 0 for a timer that fires more than once an hour.
+        type: int
+      schedule_persistent:
+        description: Whether a run that was missed while the host was off starts at boot. systemd only.
+        type: bool
+        default: true
+      schedule_timeout:
+        description: Seconds after which a run is ended and counts as failed.
+        type: int
+        default: 14400
+      schedule_lock_timeout:
+        description: Seconds to wait for another run with the same inventory.
+        type: int
+        default: 3600
+      schedule_lock_inventory:
+        description:
+          - Also lock the inventory file itself, to exclude runs of other users and C(flock INVENTORY COMMAND). Anyone
+            who can read the inventory can then block the schedule.
+          - By default this is on only if a schedule on the host already locks this inventory.
+        type: bool

@@ -18,10 +18,18 @@
   changed_when: false
   check_mode: false
 
+- name: Find out which files the installed schedules lock
+  ansible.builtin.command:
+    argv: [grep, -rhsoE, "flock --close --timeout [0-9]+ .* -i ", /etc/systemd/system, /var/spool/cron]
+  register: __schedule_locks
+  failed_when: false
+  changed_when: false
+  check_mode: false
+
 - name: Write down the schedule
   quorate.swarm.swarm_plan:
     operation: schedule
-    seen: [__schedule_paths, __schedule_calendar]
+    seen: [__schedule_paths, __schedule_calendar, __schedule_locks]
   register: __schedule_plan
   run_once: true
 

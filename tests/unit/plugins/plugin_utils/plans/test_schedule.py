@@ -4,7 +4,9 @@
 
 from __future__ import annotations
 
+import json
 import subprocess
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -12,9 +14,13 @@ import pytest
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import schedule as module
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import options_of
 from ansible_collections.quorate.swarm.tests.unit.hosts import play
 
+RELEASED = Path(__file__).parents[3] / "fixtures/released"
+DEFAULTS = {name.partition("_")[2]: option.get("default") for name, option in options_of("schedule").items()}
 OPTIONS: dict[str, Any] = {
+    **DEFAULTS,
     "state": "present",
     "name": "nightly",
     "playbook": "quorate.swarm.backup",
@@ -34,13 +40,16 @@ def planned(
     """The plan for a host that has these things."""
     paths = {"m1": {"results": [{"stat": {"exists": exists}} for exists in (systemd, crontab, timer, inventory)]}}
     calendar = {"m1": options.pop("when", WHEN)}
-    return module.plan(play({"m1": {}}, said={"paths": paths, "calendar": calendar}, **{**OPTIONS, **options}))
+    locks = {"m1": {"stdout": options.pop("installed", "")}}
+    return module.plan(
+        play({"m1": {}}, said={"paths": paths, "calendar": calendar, "locks": locks}, **{**OPTIONS, **options})
+    )
 
 
 def test_a_timer_takes_the_place_of_a_cron_job() -> None:
     answer = planned(timer=True, on_failure=["notify@%n.service"])
     step = answer.steps["m1"]
-    assert answer.lines == ["m1: nightly.timer runs quorate.swarm.backup next at Fri 2026-12-18 00:00:00 UTC"]
+    assert answer.lines == ["m1: nightly.timer will run quorate.swarm.backup next at Fri 2026-12-18 00:00:00 UTC"]
     assert (step["lock"], step["removes"]) == ("/etc/quorate/.in ventory.yml.root.lock", ["job"])
     service, timer = step["units"]
     assert [service["path"], timer["path"]] == [f"/etc/systemd/system/nightly.{kind}" for kind in ("service", "timer")]
@@ -71,7 +80,11 @@ def test_what_is_there_is_removed() -> None:
 @pytest.mark.parametrize(
     ("options", "words"),
     [
-        ({"systemd": False}, "systemd does not run on m1. For a cron job, set schedule_calendar"),
+        ({"systemd": False, "method": "systemd"}, "systemd does not run on m1. Set schedule_method to cron"),
+        ({"method": "cron", "cron": "daily"}, "Set schedule_cron"),
+        ({"directory": "infra"}, "Set schedule_directory to an absolute path"),
+        ({"environment_file": "/a\nb"}, "has a control character in it"),
+        ({"timeout": -1}, "schedule_timeout is negative"),
         ({"when": {"rc": 1, "stderr": "Failed to parse it\n"}}, "Failed to parse it. Set schedule_calendar"),
         ({"name": "../evil"}, "../evil is not the name of a unit"),
         ({"inventory": False}, "there is no inventory /etc/quorate/in ventory.yml on m1"),
@@ -118,3 +131,44 @@ def test_words_of_a_crontab_reach_the_program(word: str) -> None:
     assert "%" not in line.replace("\\%", "")
     ran = subprocess.run(["/bin/sh", "-c", line.replace("\\%", "%")], check=True, stdout=subprocess.PIPE)
     assert ran.stdout.decode() == f"{word}."
+
+
+def test_without_systemd_cron_is_used_and_what_it_ignores_is_named():
+    assert planned(systemd=False, environment_file="/etc/secrets").lines == [
+        "m1: cron will run quorate.swarm.backup at 0 2 * * *",
+        "m1: cron will ignore schedule_calendar, schedule_environment_file; see schedule_method",
+    ]
+
+
+@pytest.mark.parametrize(
+    ("installed", "option", "locks"),
+    [
+        ("", None, 1),
+        ("", True, 2),
+        ("flock --close --timeout 60 /etc/other.yml ansible-playbook -i", None, 1),
+        ("flock --close --timeout 60 '/etc/quorate/in ventory.yml' ansible-playbook -i", None, 2),
+        ("flock --close --timeout 60 '/etc/quorate/in ventory.yml' ansible-playbook -i", False, 1),
+    ],
+)
+def test_when_the_inventory_is_locked_too(installed, option, locks):
+    service = planned(installed=installed, lock_inventory=option).steps["m1"]["units"][0]
+    assert service["text"].count("flock --close") == locks
+
+
+def reinstalled(variables, installed, **more):
+    """The step for the variables with which a released version wrote the installed file."""
+    given = {name.partition("_")[2]: value for name, value in json.loads(variables.read_text()).items()}
+    return planned(**{**DEFAULTS, **given, "inventory": True}, installed=installed.read_text(), **more).steps["m1"]
+
+
+@pytest.mark.parametrize(("commit", "normalized"), [("1396835", "*-*-* 02:00:00"), ("8abcfec", "*-*-* *:00/15:00")])
+def test_a_released_schedule_is_written_again_unchanged_but_for_the_private_lock(commit, normalized):
+    folder = RELEASED / commit / "schedule"
+    added = 'flock --close --timeout 60 "/etc/quorate/.in ventory.yml.root.lock" '
+    when = {"rc": 0, "stdout": f"Normalized form: {normalized}\n"}
+    service, timer = reinstalled(folder / "timer.json", folder / "quorate-swarm-backup.service", when=when)["units"]
+    for unit in (service, timer):
+        assert unit["text"].replace(added, "") == (folder / Path(unit["path"]).name).read_text()
+    job = reinstalled(folder / "cron.json", folder / "crontab")["job"]
+    line = "{minute} {hour} {day} {month} {weekday} {job}".format(**job)
+    assert line.replace(added.replace('"', "'"), "") == (folder / "crontab").read_text().splitlines()[-1]

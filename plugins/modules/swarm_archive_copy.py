@@ -97,11 +97,11 @@ import os
 import typing as t
 from pathlib import Path
 
-from ..module_utils.archive.places import ONE_PLACE, PLACE_ARGUMENTS, keep, place_of
-from ..module_utils.archive.retention import KEEP, archive_copies, keep_rules
-from ..module_utils.errors import CopyFailed, Refused
+from ..module_utils.archive.places import ONE_PLACE, PLACE_ARGUMENTS, place_of
+from ..module_utils.archive.retention import KEEP
 from ..module_utils.host.files import remove_leftovers, told_as
 from ..module_utils.module import Host, run
+from ..module_utils.operations.store_archive import store_archive
 
 ARGUMENTS: dict[str, t.Any] = {
     "archive": {"type": "path", "required": True},
@@ -115,39 +115,13 @@ ARGUMENTS: dict[str, t.Any] = {
 }
 
 
-def checksum_of(host: Host, archive: Path) -> str:
-    """SHA-256 of the archive on this host.
-
-    Raises:
-        Refused: It does not have the name of an archive, which says of which swarm it is.
-        CopyFailed: It is not there, or is not the one that was meant.
-    """
-    attempted = f"copy {archive}"
-    if not archive_copies([archive.name]):
-        remedy = "Give it the name again that swarm_backup gave it"
-        raise Refused(attempted, "its name is not that of an archive", remedy)
-    found: str | None = host.module.sha256(str(archive))
-    wanted = (host.params["checksum"] or "").lower()
-    if found is None and not host.check:
-        raise CopyFailed(attempted, "there is no such file on this host", "Give the path of an archive")
-    if found and wanted and found != wanted:
-        raise CopyFailed(attempted, f"its SHA-256 is {found}, not {wanted}", "Make a new backup")
-    return found or ""
-
-
 def copy(host: Host) -> dict[str, t.Any]:
     params, archive = host.params, Path(host.params["archive"])
     with told_as(f"copy {archive.name}"):
         if not any(params[option] for option in ONE_PLACE[0]):
             remove_leftovers(archive.parent)  # the action plugin has brought it, and says where it is
             return {"changed": False}
-        rules, place = keep_rules(params), place_of(params, os.environ)
-        checksum = checksum_of(host, archive)
-        made = place.prepare(initialize=params["initialize"], check_mode=host.check)
-        if host.check:
-            return {"changed": made or archive.name not in place.archives(), "removed": []}
-        remove_leftovers(archive.parent)
-        return keep(place, archive, checksum, rules)
+        return store_archive(host, place_of(params, os.environ), archive)
 
 
 def main() -> None:

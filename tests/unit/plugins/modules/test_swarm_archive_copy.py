@@ -171,7 +171,7 @@ def test_only_archives_that_are_there_are_taken(scene: Scene, tmp_path: Path) ->
 
 def test_without_restic(scene: Scene, monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     monkeypatch.setenv("PATH", str(tmp_path))
-    assert scene.run(scene.archive(1))["msg"].endswith("Install restic on this host.")
+    assert scene.run(scene.archive(1))["msg"].endswith("Install restic on this host, or run quorate.swarm.prepare.")
 
 
 def test_secrets_reach_restic_by_its_environment_and_are_not_shown(scene: Scene) -> None:
@@ -216,3 +216,10 @@ def test_what_dead_runs_have_left_is_removed(scene: Scene, tmp_path: Path, monke
 
 def test_when_this_host_was_started() -> None:
     assert files._started() < time.time()
+
+
+def test_a_copy_is_read_back_under_a_lock_but_check_mode_takes_none(scene: Scene) -> None:
+    scene.run(scene.archive(1))
+    assert "--no-lock" not in scene.restic.asked[-1]
+    scene.run(scene.archive(1), check=True)
+    assert "--no-lock" in scene.restic.asked[-1]

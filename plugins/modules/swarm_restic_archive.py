@@ -1,0 +1,153 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: swarm_restic_archive
+short_description: Keep an archive of Docker Swarm state in a restic repository
+version_added: 0.1.0
+description:
+  - This module is deprecated. Use M(quorate.swarm.swarm_archive_copy) instead.
+  - Stores an archive in a restic repository, reads all of it back and compares the checksums, and then forgets older
+    archives of the same swarm.
+  - An archive that is there already is read back and not stored again.
+extends_documentation_fragment:
+  - quorate.swarm.restic
+  - quorate.swarm.attributes
+attributes:
+  check_mode:
+    support: full
+    details:
+      - The repository is opened. The archive need not exist yet. What would be forgotten is not predicted.
+  diff_mode:
+    support: full
+  idempotent:
+    support: full
+options:
+  archive:
+    description:
+      - The archive, on this host, under the name that M(quorate.swarm.swarm_backup) gave it.
+    type: path
+    required: true
+  checksum:
+    description: The SHA-256 that the archive has to have, in hexadecimal digits.
+    type: str
+  initialize:
+    description:
+      - Make the repository when it is not there. By default that is an error, because it may be that a disk is not mounted.
+    type: bool
+    default: false
+  keep_last:
+    description: Keep the newest archives of this swarm, so many of them. Without any O(keep_last) and so on, all are kept.
+    type: int
+  keep_hourly:
+    description: Keep the newest archive of each of the last hours that have any, so many of them.
+    type: int
+  keep_daily:
+    description: Keep the newest archive of each of the last days that have any, so many of them.
+    type: int
+  keep_weekly:
+    description: Keep the newest archive of each of the last weeks that have any, so many of them.
+    type: int
+  keep_monthly:
+    description: Keep the newest archive of each of the last months that have any, so many of them.
+    type: int
+  prune:
+    description: Free the room of what was forgotten. Without it, run C(restic prune) at times.
+    type: bool
+    default: true
+seealso:
+  - module: quorate.swarm.swarm_restic_fetch
+  - module: quorate.swarm.swarm_backup
+"""
+
+EXAMPLES = r"""
+- name: Keep the archive on a REST server
+  quorate.swarm.swarm_restic_archive:
+    archive: "{{ backup.archive }}"
+    checksum: "{{ backup.checksum }}"
+    repository_file: /etc/quorate/repository
+    password_file: /etc/quorate/password
+    keep_daily: 7
+    keep_monthly: 12
+
+- name: Keep it in a bucket
+  quorate.swarm.swarm_restic_archive:
+    archive: "{{ backup.archive }}"
+    repository: s3:https://s3.example.org/swarm-backups
+    password: "{{ vault_restic_password }}"
+    environment:
+      AWS_ACCESS_KEY_ID: "{{ vault_access_key_id }}"
+      AWS_SECRET_ACCESS_KEY: "{{ vault_secret_access_key }}"
+"""
+
+RETURN = r"""
+snapshot:
+  description: ID of the snapshot with the archive. Empty in check mode, when it is not stored yet.
+  returned: success
+  type: str
+checksum:
+  description: SHA-256 of what was read back out of the repository.
+  returned: success, but not in check mode
+  type: str
+size:
+  description: Bytes that were read back.
+  returned: success, but not in check mode
+  type: int
+forgotten:
+  description: IDs of the snapshots that were forgotten.
+  returned: success
+  type: list
+  elements: str
+error:
+  description: Kind of the error, such as V(copy_failed) or V(refused).
+  returned: failure
+  type: str
+error_details:
+  description: Facts about the error.
+  returned: failure
+  type: dict
+"""
+
+import typing as t
+from pathlib import Path
+
+from ..module_utils.archive.restic_options import ONE_REPOSITORY, RESTIC_ARGUMENTS, repository_of
+from ..module_utils.archive.retention import KEEP
+from ..module_utils.host.files import told_as
+from ..module_utils.module import Host, run
+from ..module_utils.operations.store_archive import store_archive
+
+ARGUMENTS: dict[str, t.Any] = {
+    "archive": {"type": "path", "required": True},
+    "checksum": {"type": "str"},
+    "initialize": {"type": "bool", "default": False},
+    **{name: {"type": "int"} for name in KEEP},
+    "prune": {"type": "bool", "default": True},
+}
+
+
+def store(host: Host) -> dict[str, t.Any]:
+    host.warn("quorate.swarm.swarm_restic_archive is deprecated. Use quorate.swarm.swarm_archive_copy instead.")
+    restic, archive = repository_of(host.params, prune=host.params["prune"]), Path(host.params["archive"])
+    with told_as(f"store {archive}"):
+        result = store_archive(host, restic, archive)
+        if not host.check:
+            result["size"] = archive.stat().st_size
+    snapshots = restic.snapshots_of(archive.name)
+    was_there = snapshots and archive.name not in restic.stored
+    result["snapshot"] = snapshots[-1] if snapshots else ""
+    result["forgotten"] = [snapshot for name in result.pop("removed") for snapshot in restic.snapshots_of(name)]
+    result["diff"] = {"before": archive.name if was_there else "", "after": archive.name}
+    return result
+
+
+def main() -> None:
+    run(store, {**RESTIC_ARGUMENTS, **ARGUMENTS}, mutually_exclusive=ONE_REPOSITORY)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,153 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: swarm_restic_fetch
+short_description: Fetch an archive of Docker Swarm state from a restic repository
+version_added: 0.1.0
+description:
+  - This module is deprecated. Use M(quorate.swarm.swarm_archive_fetch) instead.
+  - Lists the archives that M(quorate.swarm.swarm_restic_archive) stored, and writes one of them to this host.
+extends_documentation_fragment:
+  - quorate.swarm.restic
+  - quorate.swarm.attributes
+attributes:
+  check_mode:
+    support: full
+  diff_mode:
+    support: full
+  idempotent:
+    support: full
+options:
+  archive:
+    description:
+      - File name of the archive. By default the newest one.
+    type: str
+  cluster_id:
+    description: Cluster ID of the swarm, where the repository has archives of several.
+    type: str
+    default: ""
+  dest:
+    description:
+      - Directory on this host to which the archive is written, with mode V(0600). It has to be there.
+      - Without it, the archives are only listed.
+    type: path
+seealso:
+  - module: quorate.swarm.swarm_restic_archive
+  - module: quorate.swarm.swarm_backup_info
+"""
+
+EXAMPLES = r"""
+- name: Fetch the newest archive
+  quorate.swarm.swarm_restic_fetch:
+    repository_file: /etc/quorate/repository
+    password_file: /etc/quorate/password
+    dest: /root/restore
+  register: fetched
+
+- name: Prove that the swarm comes back from it
+  quorate.swarm.swarm_backup_info:
+    archive: "{{ fetched.path }}"
+    level: boot
+"""
+
+RETURN = r"""
+archives:
+  description: The archives in the repository, newest first.
+  returned: success
+  type: list
+  elements: dict
+  contains:
+    name:
+      description: File name of the archive.
+      type: str
+    created:
+      description: When it was made, by its name.
+      type: str
+    snapshot:
+      description: ID of its snapshot.
+      type: str
+path:
+  description: The archive on this host, or null when none was asked for.
+  returned: success
+  type: str
+checksum:
+  description: SHA-256 of the archive.
+  returned: success, when it was read
+  type: str
+error:
+  description: Kind of the error, such as V(copy_failed).
+  returned: failure
+  type: str
+error_details:
+  description: Facts about the error.
+  returned: failure
+  type: dict
+"""
+
+import typing as t
+from pathlib import Path
+
+from ..module_utils.archive.manifest import cluster_of_name, time_of_name
+from ..module_utils.archive.restic import Restic
+from ..module_utils.archive.restic_options import ONE_REPOSITORY, RESTIC_ARGUMENTS, repository_of
+from ..module_utils.errors import CopyFailed
+from ..module_utils.host.files import new_file
+from ..module_utils.module import Host, run
+
+ARGUMENTS: dict[str, t.Any] = {
+    "archive": {"type": "str"},
+    "cluster_id": {"type": "str", "default": ""},
+    "dest": {"type": "path"},
+}
+
+
+def write(host: Host, restic: Restic, target: Path) -> dict[str, t.Any]:
+    """Write the archive with the name of the target, unless the target has that content already."""
+    before = host.module.sha256(str(target)) or ""
+    checksum = restic.read(target.name) if before else ""
+    changed = not before or before != checksum
+    if changed and not host.check:
+        try:
+            with new_file(target) as file:
+                checksum = restic.read(target.name, file)
+        except OSError as error:
+            raise CopyFailed(f"write {target}", str(error), "Free some space or correct dest") from error
+    result = {"changed": changed, "path": str(target), "diff": {"before": before, "after": checksum or "present"}}
+    if checksum:
+        result["checksum"] = checksum
+    return result
+
+
+def fetch(host: Host) -> dict[str, t.Any]:
+    host.warn("quorate.swarm.swarm_restic_fetch is deprecated. Use quorate.swarm.swarm_archive_fetch instead.")
+    restic, wanted = repository_of(host.params), host.params["archive"]
+    names = [name for name in restic.archives() if host.params["cluster_id"] in ("", cluster_of_name(name))]
+    archives = [
+        {"name": name, "created": time_of_name(name), "snapshot": snapshot}
+        for name in names
+        for snapshot in restic.snapshots_of(name)
+    ]
+    if not host.params["dest"]:
+        return {"changed": False, "archives": archives, "path": None}
+    if not names or (wanted and wanted not in names):
+        raise CopyFailed(
+            f"fetch {wanted or 'the newest archive'} from the restic repository",
+            f"it has {', '.join(names[:5]) or 'no archive of a swarm'}",
+            "Correct archive or cluster_id",
+        )
+    if not wanted and len(set(map(cluster_of_name, names))) > 1:
+        host.warn(f"The repository has archives of several swarms; the newest is {names[0]}. Set cluster_id to choose.")
+    return {"archives": archives, **write(host, restic, Path(host.params["dest"], wanted or names[0]))}
+
+
+def main() -> None:
+    run(fetch, {**RESTIC_ARGUMENTS, **ARGUMENTS}, mutually_exclusive=ONE_REPOSITORY)
+
+
+if __name__ == "__main__":
+    main()

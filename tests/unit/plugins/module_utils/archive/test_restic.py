@@ -1,0 +1,162 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The real restic, on repositories written by the released versions, behind a REST backend that can refuse or hang."""
+
+from __future__ import annotations
+
+import http.server
+import io
+import json
+import os
+import shutil
+import subprocess
+import threading
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic import Restic
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed
+
+pytestmark = pytest.mark.skipif(not shutil.which("restic"), reason="restic is not installed")
+
+RELEASED = Path(__file__).parents[3] / "fixtures/released"
+BLUE, GREEN = "swarm_blue_m1_20260101T020304Z.tar.gz", "swarm_green_g1_20260102T020304Z.tar.gz"
+LIMIT = 120
+
+
+class Handler(http.server.BaseHTTPRequestHandler):
+    """Version 2 of restic's REST protocol."""
+
+    def do_GET(self):
+        files = self.server.files
+        if self.path.endswith("/"):
+            names = [name for name in files if name.startswith(self.path)]
+            self.answer(
+                200, json.dumps([{"name": Path(name).name, "size": len(files[name])} for name in names]).encode()
+            )
+        elif self.path not in files:
+            self.answer(404)
+        elif self.path.startswith("/data/") and self.server.on_data:
+            self.server.on_data()
+            self.server.ended.wait(LIMIT + 3)
+            self.server.on_data = None
+        else:
+            first, last = self.headers.get("Range", "bytes=0-").partition("=")[2].split("-")
+            self.answer(206 if last else 200, files[self.path][int(first) : int(last) + 1 if last else None])
+
+    def do_HEAD(self):
+        self.do_GET()
+
+    def do_POST(self):
+        content = self.rfile.read(int(self.headers["Content-Length"]))
+        if not self.server.is_read_only:
+            self.server.files[self.path] = content
+        self.answer(403 if self.server.is_read_only else 200)
+
+    def do_DELETE(self):
+        self.server.files.pop(self.path, None)
+        self.answer(200)
+
+    def answer(self, status, body=b""):
+        self.send_response(status)
+        self.send_header("Content-Type", "application/vnd.x.restic.rest.v2")
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        if self.command != "HEAD":
+            self.wfile.write(body)
+
+    def log_message(self, *args):
+        pass
+
+
+class Backend(http.server.ThreadingHTTPServer):
+    def __init__(self, directory):
+        super().__init__(("127.0.0.1", 0), Handler)
+        self.directory, self.files, self.ended = directory, {}, threading.Event()
+        self.is_read_only = False
+        self.on_data = None  # if set, it is called when data is requested, and that request hangs
+        self.environment = {
+            "PATH": os.environ["PATH"],
+            "TZ": "UTC",
+            "RESTIC_CACHE_DIR": str(directory / "cache"),
+            "RESTIC_REPOSITORY": f"rest:http://127.0.0.1:{self.server_port}/",
+            "RESTIC_PASSWORD": "fixture",
+        }
+
+    def open(self, commit="8abcfec"):
+        subprocess.run(["tar", "-xf", RELEASED / commit / "restic/repository.tar.gz", "-C", self.directory], check=True)
+        root = self.directory / "repository"
+        self.files["/config"] = (root / "config").read_bytes()
+        for path in filter(Path.is_file, root.glob("*/**/*")):
+            self.files[f"/{path.relative_to(root).parts[0]}/{path.name}"] = path.read_bytes()
+        return Restic(self.environment, timeout=LIMIT)
+
+    def locks(self):
+        return {name: content for name, content in self.files.items() if name.startswith("/locks/")}
+
+
+@pytest.fixture
+def backend(tmp_path):
+    with Backend(tmp_path) as server:
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        yield server
+        server.ended.set()
+        server.shutdown()
+
+
+@pytest.fixture
+def expire(monkeypatch):
+    """A function that ends the time limit of the running command now."""
+    actions, timer = [], threading.Timer
+
+    def noted(seconds, action):
+        assert seconds == LIMIT
+        actions[:] = [action]
+        return timer(seconds, action)
+
+    monkeypatch.setattr(threading, "Timer", noted)
+    return lambda: actions and actions.pop()()
+
+
+def content_of(restic, name):
+    target = io.BytesIO()
+    restic.read(name, target)
+    return target.getvalue().decode()
+
+
+@pytest.mark.parametrize("commit", ["1396835", "8abcfec"])
+def test_a_released_repository_opens_even_when_it_is_read_only(backend, commit):
+    restic, backend.is_read_only = backend.open(commit), True
+    assert restic.archives() == [GREEN, BLUE]
+    for snapshot in json.loads((RELEASED / commit / "restic/snapshots.json").read_text()):
+        assert restic.snapshots_of(snapshot["name"]) == [snapshot["id"]]
+        assert content_of(restic, snapshot["name"]) == f"content of {snapshot['name']}\n"
+
+
+def test_new_snapshots_have_the_tags_and_times_of_released_ones(backend, tmp_path):
+    (tmp_path / BLUE).write_text("again")
+    backend.open("1396835").store(tmp_path / BLUE)
+    command = ["restic", "snapshots", "--json", "--no-lock", "--tag", "swarm=blue"]
+    old, new = json.loads(subprocess.check_output(command, env=backend.environment))
+    assert (new["tags"], new["time"]) == (old["tags"], old["time"])
+
+
+def test_reading_has_a_time_limit(backend, expire):
+    restic, backend.on_data = backend.open(), expire
+    with pytest.raises(CopyFailed, match=f"restic dump: it did not end within {LIMIT} s"):
+        restic.read(BLUE)
+
+
+def test_a_prune_that_times_out_leaves_no_lock_and_its_lock_blocks_no_restore(backend, expire):
+    restic, held = backend.open(), {}
+    restic.archives()
+    backend.on_data = lambda: (held.update(backend.locks()), expire())
+    with pytest.raises(CopyFailed, match="restic forget: it did not end within"):
+        restic.remove([BLUE])
+    assert held
+    assert not backend.locks()
+    backend.files.update(held)  # as after a power cut
+    backend.on_data = None
+    assert content_of(Restic(backend.environment, timeout=LIMIT), GREEN) == f"content of {GREEN}\n"

@@ -9,14 +9,14 @@ import os
 import subprocess
 import typing as t
 
-from ansible.module_utils.common.validation import check_type_list
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.swarm.plugins.action.swarm_info import stay_user
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import ENCRYPTED
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, failure
-from ansible_collections.quorate.swarm.plugins.plugin_utils.copies import PLACES, place_options, stage
+from ansible_collections.quorate.swarm.plugins.plugin_utils.copies import PLACES, allows_become, place_options, stage
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 Json = t.Dict[str, t.Any]
 
@@ -32,8 +32,10 @@ class ActionModule(ActionBase):
         is_there = boolean(options.pop("remote_src", False))
         here = self._task.delegate_to or task_vars["inventory_hostname"]
         if "place" in options:
-            copies = check_type_list(self._templar.template(task_vars["swarm_copies"]))
-            options.update(place_options(copies[int(options.pop("place"))]))
+            copy = Settings.of(self, task_vars).get("swarm_copies")[int(options.pop("place"))]
+            options.update(place_options(copy))
+            if not allows_become(copy):  # the task keyword alone would lose against ansible_become
+                self._connection.set_become_plugin(None)
         kept = bool(PLACES & options.keys())
         if archive.endswith(ENCRYPTED) and not kept:
             try:

@@ -56,11 +56,22 @@ options:
     description:
       - What to do when this manager leads others. Stopping it blocks the management API of all managers for 10 to 20 seconds.
       - V(refuse) fails, V(stop) stops it.
-      - Better than that, back up another manager, or let this one step down first, with M(quorate.swarm.swarm_node) on another
-        manager.
+      - V(step_down) hands the leadership over first, which blocks no other manager. It needs O(peer_docker_host).
     type: str
-    choices: [refuse, stop]
+    choices: [refuse, step_down, stop]
     default: refuse
+  peer_docker_host:
+    description:
+      - Engine API address of another manager, such as V(tcp://10.0.0.12:2376), for O(leader=step_down). The TLS options apply
+        to it too.
+      - If no manager exposes its API, run M(quorate.swarm.swarm_node) with C(step_down) on another manager first, as the role
+        P(quorate.swarm.backup#role) does.
+    type: str
+  settle_timeout:
+    description:
+      - Seconds to wait before the backup for a leader, a reachable majority, and no node in state C(unknown).
+      - Defaults to O(wait_timeout).
+    type: int
   allow_control_plane_outage:
     description:
       - Allow the backup of a swarm with one or two managers, although nobody can manage the swarm while the engine is stopped.
@@ -84,7 +95,7 @@ options:
     elements: str
   wait_timeout:
     description:
-      - Seconds to wait until the swarm has settled before the backup, and until this manager is ready and reachable after it.
+      - Seconds to wait until this manager is ready and reachable after the backup.
 seealso:
   - module: quorate.swarm.swarm_backup_info
   - module: quorate.swarm.swarm_restore
@@ -141,6 +152,11 @@ steps:
   returned: always, outside check mode
   type: list
   elements: dict
+  contains:
+    step: {description: Name of the step., type: str}
+    seconds: {description: Its duration., type: float}
+error: {description: "Kind of the error, such as V(refused) or V(quorum_lost).", returned: failure, type: str}
+error_details: {description: Facts about the error., returned: failure, type: dict}
 """
 
 import typing as t
@@ -152,7 +168,9 @@ from ..module_utils.operations.backup import Backup
 ARGUMENTS: dict[str, t.Any] = {
     "directory": {"type": "path", "default": "/var/backups/quorate-swarm"},
     "method": {"type": "str", "choices": ["cold", "hot"], "default": "cold"},
-    "leader": {"type": "str", "choices": ["refuse", "stop"], "default": "refuse"},
+    "leader": {"type": "str", "choices": ["refuse", "step_down", "stop"], "default": "refuse"},
+    "peer_docker_host": {"type": "str"},
+    "settle_timeout": {"type": "int"},
     "allow_control_plane_outage": {"type": "bool", "default": False},
     "keep": {"type": "raw"},
     "escrowed_fingerprints": {"type": "list", "elements": "str"},
@@ -167,7 +185,11 @@ def back_up(host: Host) -> dict[str, t.Any]:
 
 
 def main() -> None:
-    run(back_up, {**DOCKER, **DAEMON, **ESCROW, **WAIT, **DEAD_MAN, **VOLUMES, **ARGUMENTS})
+    run(
+        back_up,
+        {**DOCKER, **DAEMON, **ESCROW, **WAIT, **DEAD_MAN, **VOLUMES, **ARGUMENTS},
+        required_if=[("leader", "step_down", ["peer_docker_host"])],
+    )
 
 
 if __name__ == "__main__":

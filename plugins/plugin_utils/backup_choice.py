@@ -72,10 +72,15 @@ def choose(swarm: fleet.Swarm, play: Play) -> Choice:
     if play.options["method"] == "hot" or not stoppable:
         chosen = min(candidates, key=lambda each: each.hot_rank)
         return Choice(dataclasses.replace(swarm, host=chosen.host), "hot", reason)
+    if play.options["leader"] == "refuse":
+        stoppable = [each for each in stoppable if not each.leads_others] or stoppable
     chosen = min(stoppable, key=lambda each: each.cold_rank)
-    peer = next((host for host in able if host != chosen.host and chosen.leads_others), "")
+    steps_down = chosen.leads_others and play.options["leader"] == "step_down"
+    peer = next((host for host in able if host != chosen.host and steps_down), "")
     return Choice(
-        dataclasses.replace(swarm, host=chosen.host, problem=_refusal(chosen, has_peer=bool(peer))),
+        dataclasses.replace(
+            swarm, host=chosen.host, problem=_refusal(chosen, play.options["leader"], has_peer=bool(peer))
+        ),
         "cold",
         peer=peer,
         impact=tuple(chosen.impact.lines()),
@@ -96,14 +101,16 @@ def _objection(candidate: _Candidate, swarm: fleet.Swarm, play: Play, *, has_pee
         return f"stopping {host} would interrupt {', '.join(candidate.impact.interrupted)}"
     if candidate.impact.effects and candidate.availability == "pause":
         return f"{host} is paused, and would not get its tasks back"
-    return _refusal(candidate, has_peer=has_peer)
+    return _refusal(candidate, play.options["leader"], has_peer=has_peer)
 
 
-def _refusal(candidate: _Candidate, *, has_peer: bool) -> str:
+def _refusal(candidate: _Candidate, leader: str, *, has_peer: bool) -> str:
     """Why a manager is not stopped even on request; empty when it is."""
     if candidate.info.unstartable:
         return f"the engine of {candidate.host} would not start again: {candidate.info.unstartable}"
-    if candidate.leads_others and not has_peer:
+    if candidate.leads_others and leader == "refuse":
+        return f"{candidate.host} is the leader; to stop it, set backup_leader to step_down or stop"
+    if candidate.leads_others and leader == "step_down" and not has_peer:
         return f"{candidate.host} is the leader, and no other manager of its swarm is there to promote it again"
     refusal = candidate.impact.refusal(f"stop {candidate.host}", prefix=SITE_PREFIX)
     return f"{refusal} A hot backup stops nothing: backup_method=hot" if refusal else ""

@@ -14,16 +14,20 @@ import time
 import typing as t
 
 from ansible import constants as C
+from ansible.module_utils.parsing.convert_bool import boolean
 
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import ENCRYPTED
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic import without_credentials
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.retention import KEEP, keep_rules
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Json, Play
 
-#: What a copy can have, beside its host: for a directory, and for a restic repository.
+#: What a copy can have, beside C(host) and C(become): for a directory, and for a restic repository.
 _OF_DIRECTORIES = frozenset({"directory", "recipients", *KEEP})
 _OF_RESTIC = frozenset(
-    {"repository", "repository_file", "password", "password_file", "environment", "initialize", *KEEP}
+    {"repository", "repository_file", "password", "password_file", "environment", "initialize", "timeout", *KEEP}
 )
 #: Options that name a place; a repository may be in the environment.
 PLACES = frozenset({"directory", "repository", "repository_file", "environment"})
@@ -46,13 +50,22 @@ def stage(name: str = "") -> str:
 def described(copy: t.Any) -> Json:
     """An entry of swarm_copies without what is not set. A path alone is a directory on the controller that keeps 14 archives."""
     if isinstance(copy, str):
-        return {"host": "localhost", "directory": copy, "keep_last": 14}
-    return {name: value for name, value in copy.items() if value is not None and value not in ("", [], {})}
+        copy = {"host": "localhost", "directory": copy, "keep_last": 14}
+    given = {name: value for name, value in copy.items() if value is not None and value not in ("", [], {})}
+    if given.get("host") == "localhost":
+        for name in given.keys() & {"directory", "repository_file", "password_file"}:
+            given[name] = parse_path(str(given[name]))
+    return given
+
+
+def allows_become(copy: t.Any) -> bool:
+    """Whether an entry of swarm_copies allows privilege escalation on its host. Raises TypeError for no boolean."""
+    return bool(boolean(described(copy).get("become", True)))
 
 
 def place_options(copy: t.Any) -> Json:
     """The options of swarm_archive_copy for an entry of swarm_copies."""
-    options = {name: value for name, value in described(copy).items() if name not in ("host", "recipients")}
+    options = {name: value for name, value in described(copy).items() if name not in ("host", "become", "recipients")}
     if "environment" in options:
         options["environment"] = [f"{name}={value}" for name, value in options["environment"].items()]
     return options
@@ -62,7 +75,7 @@ def copy_plan(play: Play) -> list[Json]:
     """Say where each copy of swarm_copies goes, without any secret. Raises Refused when one of them makes no sense.
 
     Returns: for each C(place) (its number), C(host) (empty for the host that has the archive), C(recipients), and C(target),
-        its place in words.
+        its place in words. C(become) is there only if the entry sets it.
     """
     hosts = ("", "localhost", *play.groups["all"])
     plan = [_planned(number, copy, hosts) for number, copy in enumerate(play.options["swarm_copies"])]
@@ -81,6 +94,12 @@ def _planned(number: int, copy: t.Any, hosts: t.Container[str]) -> Json:
         raise refused("it is neither a path nor a dictionary", "Correct swarm_copies")
     given = described(copy)
     host, directory = given.pop("host", ""), str(given.get("directory", ""))
+    planned: Json = {"place": number, "host": host}
+    if given.pop("become", None) is not None:
+        try:
+            planned["become"] = allows_become(copy) and host != "localhost"
+        except TypeError:
+            raise refused(f"become is {described(copy)['become']!r}", "Set become to true or false") from None
     kind, known = ("directory", _OF_DIRECTORIES) if directory else ("restic repository", _OF_RESTIC)
     if not known.issuperset(given):
         raise refused(f"a {kind} has no {', '.join(sorted(given.keys() - known))}", "Leave it out, or correct the name")
@@ -91,15 +110,14 @@ def _planned(number: int, copy: t.Any, hosts: t.Container[str]) -> Json:
     if directory and not directory.startswith(("/", "~")):
         raise refused(f"its directory is {directory!r}", "Set directory to an absolute path")
     keep_rules({name: given.get(name) for name in KEEP}, attempted=f"see where copy {number + 1} goes")
-    recipients = given.get("recipients", [])
-    recipients = [recipients] if isinstance(recipients, str) else list(map(str, recipients))
+    recipients = list(map(str, parse_list(given.get("recipients"))))
     for place, recipient in enumerate(recipients, 1):
         if not _RECIPIENT.fullmatch(recipient):
             cause = f"recipient {place} is not a public key of age, ssh-ed25519 or ssh-rsa"
             raise refused(cause, "Give the line that age-keygen -y prints, never the identity itself")
     where = {"": "", "localhost": " on the controller"}.get(host, f" on {host}")
     target = directory or _repository(given, refused)
-    return {"place": number, "host": host, "recipients": recipients, "target": f"{target}{where}"}
+    return {**planned, "recipients": recipients, "target": f"{target}{where}"}
 
 
 def _repository(given: Json, refused: t.Callable[[str, str], Refused]) -> str:
@@ -123,6 +141,7 @@ def _repository(given: Json, refused: t.Callable[[str, str], Refused]) -> str:
 def copies_made(play: Play, archives: t.Mapping[str, str]) -> dict[str, list[Json]]:
     """Say what became of the copies of the archive of each host: for each its C(target), and its C(problem) or None.
 
+    C(to) is C(controller), C(host) or C(restic), and C(path) is the copy in a directory.
     The play has the registered results of roles/swarm/tasks/copy.yml.
     """
     copies = copy_plan(play)
@@ -130,14 +149,22 @@ def copies_made(play: Play, archives: t.Mapping[str, str]) -> dict[str, list[Jso
 
 
 def _made(play: Play, host: str, archive: str, copy: Json) -> Json:
+    made = {"to": "restic", "target": copy["target"], "path": "", "problem": _problem(play, host, archive, copy)}
+    directory = described(play.options["swarm_copies"][copy["place"]]).get("directory")
+    if directory:
+        made["to"] = "controller" if copy["host"] == "localhost" else "host"
+        made["path"] = os.path.join(directory, os.path.basename(archive)) + (ENCRYPTED if copy["recipients"] else "")
+    return made
+
+
+def _problem(play: Play, host: str, archive: str, copy: Json) -> str | None:
     for name in ("copies_taken", "copies_made"):
         results = play.said[name].get(host, Answer()).get("results")
         result = Answer(results[copy["place"]]) if results else Answer(unreachable=True)
         if result.cause:
             cause = re.sub(r"^Could not [^:]*: ", "", result.cause)
-            problem = (
+            return (
                 f"Could not copy {os.path.basename(archive)} to {copy['target']}: {cause}. It is kept as {archive} on {host}; "
                 f"correct the cause, and run quorate.swarm.copy_archive with copy_archive_host={host}."
             )
-            return {"target": copy["target"], "problem": problem}
-    return {"target": copy["target"], "problem": None}
+    return None

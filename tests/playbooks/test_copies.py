@@ -61,3 +61,10 @@ def test_a_replay_asks_for_its_archive(site: Site) -> None:
     run = site.play("replay")
     assert run.status == 2
     assert "no archive is named. Set swarm_archive" in run.output
+
+
+def test_a_host_without_archives_is_named(site: Site) -> None:
+    two_swarms(site)
+    run = site.play("copy_archive", "copy_archive_host=m3", f"swarm_copies={site.controller}/copies")
+    assert run.status == 2
+    assert "there is none in /var/backups/quorate-swarm on m3" in run.output

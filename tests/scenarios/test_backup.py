@@ -49,7 +49,7 @@ def back_up(lab: Lab, playbook: RunPlaybook, variables: dict[str, Any], folder: 
     collected, opened = folder / "archives", folder / "opened"
     before = {name: engine_started(host) for name, host in lab.hosts.items()}
     first = leader(lab.hosts["m1"])
-    run = playbook(lab, "backup", variables)
+    run = playbook(lab, "backup", {**variables, "backup_method": "cold"})
 
     # every manager is there again at the end, and the leader is the one it was
     standings = nodes(lab.hosts["m1"])
@@ -127,7 +127,7 @@ def test_playbook(lab: Lab, playbook: RunPlaybook, tmp_path: Path) -> None:
     (oldest,) = made
     for dummy in range(2):
         inventory = inventory_of(taken)
-        run = playbook(lab, "backup", variables)
+        run = playbook(lab, "backup", {**variables, "backup_method": "cold"})
         # a new archive, its copy, and an old one less: nothing else changes from run to run
         assert changes(run) == new
         assert inventory_of(taken) == inventory

@@ -69,7 +69,7 @@ def test_leader_is_refused(lab: Lab, module: RunModule, first: Host) -> None:
 def test_playbook_hands_the_leadership_over(lab: Lab, playbook: RunPlaybook, first: Host) -> None:
     before, started = archives(first, DIRECTORY), {host.name: engine_started(host) for host in others(lab, first)}
     node = node_id(first)
-    variables = {"backup_hosts": [first.name], "swarm_backup_directory": DIRECTORY}
+    variables = {"backup_hosts": [first.name], "backup_method": "cold", "swarm_backup_directory": DIRECTORY}
     with api_gaps(others(lab, first)) as gaps:
         run = playbook(lab, "backup", variables)
     longest = {name: gap.seconds for name, gap in gaps.items()}
@@ -82,6 +82,33 @@ def test_playbook_hands_the_leadership_over(lab: Lab, playbook: RunPlaybook, fir
     assert manifest_of(first, new_archive(first, before))["node"]["id"] == node
     assert f" on {first.name}: " in summary(run)[0]
     assert {host.name: engine_started(host) for host in others(lab, first)} == started
+
+
+def test_module_hands_the_leadership_over(lab: Lab, module: RunModule, first: Host) -> None:
+    before, peer = archives(first, DIRECTORY), others(lab, first)[0]
+    # without the address of a peer there is nobody to promote it again
+    with untouched(*lab.hosts.values(), directory=DIRECTORY):
+        result = module(lab, first.name, "swarm_backup", directory=DIRECTORY, leader="step_down")
+    assert result.get("failed")
+    assert "peer_docker_host" in result["msg"]
+    # the engine of the peer over the network
+    proxy = ["systemd-run", "--unit=engine-proxy", f"--socket-property=ListenStream={peer.address}:2375"]
+    peer.run([*proxy, "/lib/systemd/systemd-socket-proxyd", "/run/docker.sock"])
+    arguments = {
+        "directory": DIRECTORY,
+        "leader": "step_down",
+        "peer_docker_host": f"tcp://{peer.address}:2375",
+    }
+    with untouched(*lab.hosts.values(), directory=DIRECTORY):
+        planned = module(lab, first.name, "swarm_backup", check_mode=True, **arguments)
+        assert planned["changed"], planned
+    assert leader(first) == first.name
+    result = module(lab, first.name, "swarm_backup", **arguments)
+    peer.run(["systemctl", "stop", "engine-proxy.socket", "engine-proxy.service"])
+    assert not result.get("failed"), result
+    assert result["steps"][0]["step"] == "hand over the leadership"
+    assert result["archive"] == new_archive(first, before)
+    assert_follower(lab, first)
 
 
 def test_module_stops_the_leader(lab: Lab, module: RunModule, first: Host) -> None:

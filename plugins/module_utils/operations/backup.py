@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import contextlib
-import functools
 import os
 import shlex
 import shutil
@@ -50,6 +49,7 @@ from .hold import release_leftovers
 from .membership import membership
 from .own_workloads import OwnWorkloads
 from .restart import heal_down_node
+from .step_down import step_down_through
 
 #: A copy of a running manager can catch the raft store between two files; it is made again so many times.
 _HOT_ATTEMPTS = 3
@@ -155,12 +155,16 @@ class Backup:
         self.engine, self.daemon, self.state, self.steps = host.engine, host.daemon, host.state, host.steps
         self.directory, self.is_cold = Path(host.params["directory"]), host.params["method"] == "cold"
         self.keep = rules_of(host.params["keep"])
+        self._settle_option = "wait_timeout" if host.params["settle_timeout"] is None else "settle_timeout"
+        self._steps_down = False
+        self._has_resumed = False
+        self._trouble: SwarmError | None = None
 
     def prepare(self) -> Path:
         """Pass every guard, or raise the reason. Changes nothing. Returns the path that the archive will have."""
         found = survey(self.engine)
         found.require_manager()
-        nodes = wait_until_settled(self.engine, timeout=self.params["wait_timeout"])
+        nodes = self._settled_nodes()
         node = next((each for each in nodes if found.local and each.id == found.local.node_id and each.manager), None)
         if node is None or found.local is None:
             cause = "the node list does not show it as a manager"
@@ -176,12 +180,26 @@ class Backup:
         require_private_directory(self.directory)
         self.state.require_room(archives=self.directory)
         if self.is_cold:
-            attempted = f"stop the manager {node.name} for a backup"
-            require_startable(self.host, attempted=attempted)
-            self.workloads = OwnWorkloads(self.host, node)
-            self.workloads.impact.require_data_stays(attempted)
+            require_startable(self.host, attempted=f"stop the manager {node.name} for a backup")
+            self._check_workloads()
+            leads_others = membership(nodes, node.id) == "leader" and quorum_health(nodes).managers > 1
+            self._steps_down = leads_others and self.params["leader"] == "step_down"
+        if self._steps_down:
+            step_down_through(self.params["peer_docker_host"], self.host, node, check=True)
         self.created = moment_text()
         return self.directory / archive_name(cluster=self.cluster.id, node=node.id, created=self.created)
+
+    def _settled_nodes(self) -> tuple[Node, ...]:
+        try:
+            return wait_until_settled(self.engine, timeout=self.params[self._settle_option])
+        except Unsettled as error:
+            remedy = error.remedy.replace("wait_timeout", self._settle_option)
+            raise Unsettled(error.attempted, error.cause, remedy, **error.details) from error
+
+    def _check_workloads(self) -> None:
+        """Read what runs on this manager, and refuse a stop that would separate a task from its data."""
+        self.workloads = OwnWorkloads(self.host, self.node)
+        self.workloads.impact.require_data_stays(f"stop the manager {self.node.name} for a backup")
 
     def _fetch_key(self) -> None:
         """Fetch the unlock key when autolock is on. One that nobody keeps is refused, as far as it is known which are kept."""
@@ -230,16 +248,32 @@ class Backup:
             self.host.warn(message)
         if not self.is_cold:
             return {**self._back_up(), "interrupted": []}
-        if released:  # that may have started tasks
-            self.workloads = OwnWorkloads(self.host, self.node)
+        if self._steps_down:
+            self._step_down()
+        if released or self._steps_down:  # either may have started tasks
+            self._check_workloads()
         try:
             self.workloads.hold()
             return {**self._back_up(), "interrupted": self.workloads.interrupted}
         except SwarmError as error:
-            # Asking for trouble resumes the workloads, unless that has been done.
-            if not self.workloads.is_empty and self.engine.answers() and self.trouble not in (None, error.__cause__):
-                self.host.warn(str(self.trouble))
+            if not self.workloads.is_empty and self.engine.answers():
+                trouble = self._resume()
+                if trouble not in (None, error.__cause__):
+                    self.host.warn(str(trouble))
             raise
+
+    def _step_down(self) -> None:
+        with self.steps.step("hand over the leadership"):
+            step_down_through(self.params["peer_docker_host"], self.host, self.node, check=False)
+            wait_for(
+                lambda: membership(self.engine.nodes(), self.node.id),
+                lambda standing: standing == "follower",
+                attempted=f"see {self.node.name} as a reachable follower",
+                timeout=self.params["wait_timeout"],
+                tolerate=_PASSING,
+            )
+        allowed = self.params["allow_control_plane_outage"]
+        outage_decision(self._settled_nodes(), self.node, allow_control_plane_outage=allowed)
 
     def _back_up(self) -> dict[str, t.Any]:
         before = self._inventory()
@@ -270,7 +304,7 @@ class Backup:
             self.engine.inventory,
             bool,
             attempted="list the objects of the swarm",
-            timeout=self.params["wait_timeout"],
+            timeout=self.params[self._settle_option],
             tolerate=(Unsettled,),
         )
 
@@ -284,7 +318,7 @@ class Backup:
             self.state.path,
             marker + 1,
             attempted=f"see raft entry {marker + 1} arrive on the manager {self.node.name}",
-            timeout=self.params["wait_timeout"],
+            timeout=self.params[self._settle_option],
             remedy="This manager does not follow the leader: back up another one",
         )
         return marker
@@ -356,7 +390,7 @@ class Backup:
         The archive gets its name at the end of the block.
         """
         if self.is_cold and self.workloads.impact.interrupted:
-            dummy = self.trouble  # applications that are down come before the archive
+            self._resume()  # applications that are down come before the archive
         try:
             if facts is None:
                 with self.steps.step("check the copy"):
@@ -368,7 +402,8 @@ class Backup:
                     archive = archive_file.new_archive(state_dir=copy, destination=self.directory, facts=manifest)
                     written = unnamed.enter_context(archive)
                 # The copy has to hold what the swarm says it consists of, object by object.
-                contents, after = t.cast(RaftContents, facts.contents), None if self.trouble else self._inventory()
+                trouble = self._resume()
+                contents, after = t.cast(RaftContents, facts.contents), None if trouble else self._inventory()
                 problems = problems_of(contents, before, after)
                 if problems:
                     raise BadArchive(
@@ -378,27 +413,33 @@ class Backup:
                         problems=problems,
                     )
         except SwarmError as error:
-            if self.trouble is None:
+            trouble = self._resume()
+            if trouble is None:
                 raise
-            raise _with_outcome(
-                self.trouble, f"There is no archive either: {error}", downtime=downtime
-            ) from self.trouble
-        if self.trouble is not None:
+            raise _with_outcome(trouble, f"There is no archive either: {error}", downtime=downtime) from trouble
+        if trouble is not None:
             outcome = f"The backup itself succeeded: the archive {written.path} is good"
-            raise _with_outcome(self.trouble, outcome, archive=str(written.path), downtime=downtime) from self.trouble
+            raise _with_outcome(trouble, outcome, archive=str(written.path), downtime=downtime) from trouble
         return written
 
-    @functools.cached_property
-    def trouble(self) -> SwarmError | None:
-        """Why this manager or its applications are not back after the stop. Waited for once, however the backup ends."""
-        if self.is_cold:
+    def _resume(self) -> SwarmError | None:
+        """Wait for this manager after a stop and resume its applications, once. Returns why they are not back."""
+        if self.is_cold and not self._has_resumed:
+            self._has_resumed = True
             try:
                 with self.steps.step("wait until reachable"):
-                    self._wait_back()
-                    self.workloads.resume()
+                    self._resume_workloads()
             except SwarmError as error:
-                return error
-        return None
+                self._trouble = error
+        return self._trouble
+
+    def _resume_workloads(self) -> None:
+        try:
+            self._wait_back()
+        except SwarmError:
+            self.workloads.resume_containers()
+            raise
+        self.workloads.resume()
 
     def _wait_back(self) -> None:
         def waiting() -> list[str]:

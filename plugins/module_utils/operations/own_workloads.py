@@ -13,6 +13,7 @@ from ..engine.model import Node
 from ..engine.standalone import remember_containers, start_containers
 from ..engine.storage import Policy
 from ..engine.workload import read_workloads
+from ..errors import SwarmError
 from ..module import Host
 from .hold import REPORTED, hold, release
 from .outage import wait_until_running
@@ -45,6 +46,13 @@ class OwnWorkloads:
     def note_stop(self) -> None:
         """Note that the outage begins."""
         self._stopped_at = time.time()
+
+    def resume_containers(self) -> None:
+        """Start only the standalone containers, on a node that is not ready. The holds stay, so no task leaves its data."""
+        try:
+            start_containers(self._host)
+        except SwarmError as error:
+            self._host.warn(f"The standalone containers may still be stopped. {error}")
 
     def resume(self) -> None:
         """Wait until all that ran before runs again, and release the holds. Raises SwarmError for what does not run."""

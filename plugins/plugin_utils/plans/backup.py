@@ -23,7 +23,7 @@ def plan(play: Play) -> Plan:
     """
     handovers: list[Json] = []
     methods: dict[str, str] = {}
-    leader = "stop" if play.check else "refuse"
+    leader = "stop" if play.check or play.options["leader"] == "stop" else "refuse"
     answer = Plan(facts={"handovers": handovers, "methods": methods, "leader": leader, "copies": copy_plan(play)})
     for choice in _choices(play):
         swarm = choice.swarm
@@ -56,6 +56,7 @@ def report(play: Play) -> Plan:
         outcome, failed = outcomes.get(swarm.host or "", Answer()), line in answer.failures
         problem = line.partition(": FAILED: ")[2] if failed else outcome["problem"]
         entry: Json = {"cluster_id": swarm.cluster_id, "host": swarm.host, "good": not problem, "problem": problem}
+        entry["collected"] = _collected(outcome)
         results.append({**entry, **part({} if failed else outcome, "archive", "checksum", "size", "downtime")})
         if failed:
             retry += swarm.infos
@@ -73,6 +74,12 @@ def report(play: Play) -> Plan:
     if retry:
         answer.failures.append(f"To back up these swarms only, run the same command with --limit '{','.join(retry)}'")
     return answer
+
+
+def _collected(outcome: Answer) -> str | None:
+    """The path of the first good copy in a directory of the controller."""
+    copies = outcome.get("copies") or ()
+    return next((copy["path"] for copy in copies if copy["to"] == "controller" and not copy["problem"]), None)
 
 
 def _managers(play: Play) -> dict[str, Answer]:

@@ -3,3 +3,4 @@ backup_hosts: []
 backup_method: auto
 backup_allow_control_plane_outage: false
 backup_keep: 14
+backup_leader: step_down

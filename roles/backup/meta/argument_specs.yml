@@ -33,3 +33,18 @@ argument_specs:
           - One to which the next adds nothing, because nobody has changed the swarm since, is not kept beside it.
         type: raw
         default: 14
+      backup_leader:
+        description:
+          - What a cold backup does when it has to take the leader of several managers.
+          - V(step_down) hands the leadership over first. V(stop) stops the leader, which blocks the management API for
+            10 to 20 seconds.
+          - V(refuse) never stops the leader. The backup of that swarm is hot with O(backup_method=auto), and fails
+            with O(backup_method=cold).
+        type: str
+        choices: [refuse, step_down, stop]
+        default: step_down
+      backup_settle_timeout:
+        description:
+          - Seconds to wait before the backup for a leader, a reachable majority, and no node in state C(unknown).
+            Defaults to C(swarm_wait_timeout).
+        type: int

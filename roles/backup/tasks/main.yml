@@ -1,4 +1,10 @@
 ---
+- name: Read the escrow with unlock_key_escrow_tasks
+  ansible.builtin.include_role:
+    name: quorate.swarm.unlock_key_escrow
+    tasks_from: load
+  when: unlock_key_escrow_tasks | default('', true) | length > 0
+
 - name: Find out the state of every manager
   quorate.swarm.swarm_info:
     gather: "{{ ['nodes', 'identity'] + ([] if backup_method == 'hot' else ['workloads', 'start']) }}"
@@ -33,6 +39,7 @@
     leader: "{{ __backup_plan.leader }}"
     allow_control_plane_outage: "{{ backup_allow_control_plane_outage }}"
     keep: "{{ backup_keep }}"
+    settle_timeout: "{{ backup_settle_timeout | default(omit) }}"
     escrow_cluster_id: "{{ __backup_plan.steps[inventory_hostname] }}"
   register: __backup_made
   ignore_unreachable: true
@@ -45,6 +52,7 @@
     tasks_from: copy
   vars:
     swarm_copied: "{{ __backup_made.archive }}"
+    __swarm_copied_checksum: "{{ __backup_made.checksum | default('') }}"
     swarm_copy_plan: "{{ __backup_plan.copies }}"
   when:
     - __backup_plan.copies | length > 0

@@ -1,2 +1,3 @@
 --- # written from meta/argument_specs.yml by make generate
 copy_archive_archive: ""
+copy_archive_checksum: ""

@@ -27,4 +27,15 @@
     operation: copy_archive
     phase: report
     seen: [__copy_archive_info, swarm_copies_taken, swarm_copies_made]
+  register: __copy_archive_report
+  run_once: true
+
+- name: Set copy_archive_result
+  ansible.builtin.set_fact:
+    copy_archive_result: "{{ __copy_archive_report.steps[inventory_hostname] }}"
+
+- name: Fail when any copy failed
+  ansible.builtin.fail:
+    msg: "{{ __copy_archive_report.problems | join('\n') }}"
+  when: __copy_archive_report.problems | length > 0
   run_once: true

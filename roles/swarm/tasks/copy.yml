@@ -14,13 +14,14 @@
 - name: Make each copy, read it back, and remove older ones
   quorate.swarm.swarm_archive_copy:
     archive: "{{ item.path }}"
-    checksum: "{{ item.checksum }}"
+    checksum: "{{ item.checksum if item.item.recipients else __swarm_copied_checksum | default(item.checksum, true) }}"
     remote_src: "{{ item.remote_src }}"
     place: "{{ item.item.place }}"
   loop: "{{ swarm_copies_taken.results }}"
   loop_control:
     label: "{{ item.item.target }}"
   delegate_to: "{{ item.item.host or inventory_hostname }}"
+  become: "{{ item.item.become | default(omit) }}"
   register: swarm_copies_made
   ignore_errors: true # noqa ignore-errors -- likewise
   ignore_unreachable: true

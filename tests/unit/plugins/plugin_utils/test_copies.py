@@ -38,7 +38,8 @@ def test_a_copy_to_a_host() -> None:
 @pytest.mark.parametrize(
     ("copy", "target", "host"),
     [
-        ("~/a", "~/a on the controller", "localhost"),
+        ("~/a", f"{Path.home()}/a on the controller", "localhost"),
+        ("./a/", f"{Path.cwd()}/a on the controller", "localhost"),
         ({"host": "localhost", "directory": "/a"}, "/a on the controller", "localhost"),
         (RESTIC, "restic repository /srv/restic", ""),
         ({**RESTIC, "host": "localhost"}, "restic repository /srv/restic on the controller", "localhost"),
@@ -71,7 +72,8 @@ def test_options_of_a_place() -> None:
     ("copies", "words"),
     [
         ([3], "copy 1 goes: it is neither a path nor a dictionary"),
-        (["/a", "b"], "copy 2 goes: its directory is 'b'"),
+        ([{**STORE, "become": "root"}], "become is 'root'"),
+        (["/a", {**STORE, "directory": "b"}], "copy 2 goes: its directory is 'b'"),
         ([{"directory": "/a"}], "no host is named"),
         ([{**STORE, "host": "gone"}], "no host gone in the inventory"),
         ([{**STORE, "keep": 3}], "a directory has no keep"),
@@ -106,3 +108,12 @@ def test_what_a_killed_run_has_left_on_the_controller_is_removed_a_day_later(
     monkeypatch.setattr(C, "DEFAULT_LOCAL_TMP", str(new))
     assert Path(module.stage()).parent == new
     assert sorted(old.iterdir()) == [left[2], left[0]]
+
+
+@pytest.mark.parametrize(
+    ("host", "given", "become"), [("store", "no", False), ("store", True, True), ("localhost", True, False)]
+)
+def test_become_is_for_the_task_and_timeout_for_the_module(host, given, become):
+    copy = {**RESTIC, "host": host, "become": given, "timeout": 5}
+    assert plan(copy)[0]["become"] is become
+    assert module.place_options(copy) == {**RESTIC, "timeout": 5}

@@ -17,6 +17,7 @@ import pytest
 import requests.exceptions
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive import file as archive_file
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Impact
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import (
     BadArchive,
@@ -34,6 +35,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import (
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.host.daemon import Daemon
 from ansible_collections.quorate.swarm.plugins.module_utils.operations import backup as module
+from ansible_collections.quorate.swarm.plugins.module_utils.operations import own_workloads
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import seal, wal
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import store as raft_store
 from ansible_collections.quorate.swarm.plugins.module_utils.state import certificates
@@ -62,6 +64,8 @@ OPTIONS = {
     "keep": None,
     "escrowed_fingerprints": None,
     "wait_timeout": 20,
+    "settle_timeout": None,
+    "peer_docker_host": None,
     "dead_man_timeout": 180,
 }
 PEER = "tcp://192.0.2.1:2376"
@@ -1015,3 +1019,27 @@ def test_an_engine_with_a_damaged_log_is_not_stopped(world, monkeypatch):
     with pytest.raises(Refused, match="would not start again: the raft store is damaged.*the checksum is wrong"):
         world.make()
     assert world.host.effects == []
+
+
+def test_data_of_tasks_that_a_released_hold_has_started_is_checked_too(world, monkeypatch):
+    def release(*args, **options):
+        refusal = Refused("stop m2", "db would start on an empty volume")
+        monkeypatch.setattr(Impact, "refusal", lambda *args, **options: refusal)
+        return ["Released db"]
+
+    monkeypatch.setattr(module, "release_leftovers", release)
+    assert "db would start on an empty volume" in str(refused(world, Refused))
+
+
+def test_standalone_containers_are_started_when_the_manager_does_not_come_back(world, monkeypatch):
+    monkeypatch.setattr(own_workloads, "start_containers", lambda host: world.effects.append("containers"))
+    world.host.state.before["copy"] = lambda: setattr(world.host, "unknown", 10_000)
+    with pytest.raises(SwarmError, match="ready and reachable after its start"):
+        world.make()
+    assert world.effects == [*COLD, "containers"]
+
+
+def test_settle_timeout_limits_the_wait_before_the_backup(world):
+    world.host.change(lambda store: store["nodes"][3]["Status"].update(State="unknown"))
+    error = str(refused(world, Unsettled, settle_timeout=7))
+    assert "not within 7 s" in error and "give settle_timeout more seconds" in error

@@ -34,6 +34,7 @@ def play_of(infos: dict[str, Any], *, check: bool = False, **options: Any) -> Pl
     defaults = {
         "hosts": [],
         "method": "cold",
+        "leader": "step_down",
         "allow_control_plane_outage": False,
         "swarm_copies": [],
         "swarm_metrics_directory": "",
@@ -161,6 +162,7 @@ def test_a_copy_that_failed_is_a_failure_that_names_the_archive_and_is_not_made_
     assert "It is kept as /srv/a.tar.gz on m2" in line
     assert answer.stats
     assert (answer.stats["good"], answer.stats["retry"]) == (False, [])
+    assert answer.stats["swarms"][0]["collected"] == "/srv/b/a.tar.gz"
     (file,) = answer.facts["metrics"]
     assert 'target="/srv/a on w1"} 0' in file["text"]
 
@@ -248,3 +250,21 @@ def test_an_engine_that_would_not_start_again_is_not_stopped():
     infos = with_workloads(fleet(m2=broken))
     assert auto(infos)[0] == {"m3": "cold"}
     assert "would not start again: live-restore is enabled" in told(infos, {}, hosts=["m2"]).failures[0]
+
+
+# backup_leader
+
+
+def test_refuse_never_stops_the_leader():
+    assert taken(fleet(), hosts=["m1"], leader="refuse") == []
+    assert "set backup_leader to step_down or stop" in told(fleet(), {}, hosts=["m1"], leader="refuse").failures[0]
+    busy_followers = with_workloads(fleet(), [database()], running("db", "m2", "m3"))
+    assert taken(busy_followers, leader="refuse") == ["m2"]
+    assert auto(busy_followers, leader="refuse")[0] == {"m2": "hot"}
+    assert taken({"r1": LEADING}, leader="refuse") == ["r1"]
+
+
+@pytest.mark.parametrize("infos", [fleet(), {"m1": fleet()["m1"]}])
+def test_stop_needs_no_handover(infos):
+    answer = backup.plan(play_of(infos, hosts=["m1"], leader="stop"))
+    assert (answer.steps, answer.facts["leader"], answer.facts["handovers"]) == ({"m1": "blue"}, "stop", [])

@@ -13,31 +13,37 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import copy_archive
 from ansible_collections.quorate.swarm.tests.unit.hosts import UNREACHABLE, play
 
-GOOD = {"archives": [{"path": "/srv/a", "good": True}, {"path": "/srv/b", "good": True}], "directory": "/srv"}
+GOOD = {"archives": [{"path": "/srv/a", "good": True}, {"path": "/srv/b", "good": True}]}
 
 
 def test_the_newest_archive_is_copied_to_all_places() -> None:
     asked = play({"m1": GOOD}, swarm_copies=["/copies", {"host": "m1", "directory": "/more"}])
     answer = copy_archive.plan(asked)
     assert answer.steps == {"m1": "/srv/a"}
-    assert answer.lines == ["/srv/a on m1 is copied to /copies on the controller and /more on m1"]
+    assert answer.lines == ["Will copy /srv/a from m1 to /copies on the controller and /more on m1"]
     made = {"m1": {"results": [{}, {"unreachable": True, "msg": "timed out"}]}}
     said: dict[str, Any] = {**asked.said, "copies_taken": {"m1": {"results": [{}, {}]}}, "copies_made": made}
     report = copy_archive.report(dataclasses.replace(asked, said=said))
     assert report.lines == ["copied to /copies on the controller"]
-    assert report.failures[0].startswith("Could not copy a to /more on m1: timed out. It is kept as /srv/a on m1; ")
+    assert [(copy["to"], copy["path"]) for copy in report.steps["m1"]] == [
+        ("controller", "/copies/a"),
+        ("host", "/more/a"),
+    ]
+    assert report.facts["problems"][0].startswith(
+        "Could not copy a to /more on m1: timed out. It is kept as /srv/a on m1; "
+    )
 
 
 @pytest.mark.parametrize(
     ("info", "copies", "words"),
     [
         (GOOD, [], "no place is named. Set swarm_copies"),
-        ({"archives": [], "directory": "/srv"}, ["/a"], "there is none in /srv on m1"),
+        ({"archives": []}, ["/a"], "there is none in /srv on m1"),
         ({"archives": [{"path": "a", "good": False, "problem": "it is cut short"}]}, ["/a"], "it is cut short"),
         (UNREACHABLE, ["/a"], "m1: Failed to connect"),
     ],
 )
 def test_what_is_refused(info: dict[str, Any], copies: list[Any], words: str) -> None:
     with pytest.raises(Refused) as refused:
-        copy_archive.plan(play({"m1": info}, swarm_copies=copies))
+        copy_archive.plan(play({"m1": info}, swarm_copies=copies, swarm_backup_directory="/srv"))
     assert words in str(refused.value)

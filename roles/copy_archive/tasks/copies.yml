@@ -1,0 +1,33 @@
+---
+- name: Warn that this entry point is deprecated
+  ansible.builtin.debug:
+    msg: >-
+      {{ lookup('quorate.swarm.deprecated', 'The entry point copies of quorate.swarm.copy_archive',
+                use='its entry point main') }}
+    verbosity: 1
+
+- name: Find out where the archive goes
+  quorate.swarm.swarm_plan:
+    operation: copy_archive
+    phase: delegated_plan
+  register: __copy_archive_plan
+
+- name: Copy it
+  ansible.builtin.include_role:
+    name: quorate.swarm.swarm
+    tasks_from: copy
+  vars:
+    swarm_copied: "{{ copy_archive_archive }}"
+    __swarm_copied_checksum: "{{ copy_archive_checksum | default('') }}"
+    swarm_copy_plan: "{{ __copy_archive_plan.copies }}"
+
+- name: Report what became of each copy
+  quorate.swarm.swarm_plan:
+    operation: copy_archive
+    phase: delegated_report
+    seen: [swarm_copies_taken, swarm_copies_made]
+  register: __copy_archive_report
+
+- name: Set copy_archive_result
+  ansible.builtin.set_fact:
+    copy_archive_result: "{{ __copy_archive_report.steps[inventory_hostname] }}"

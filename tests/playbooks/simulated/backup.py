@@ -99,4 +99,4 @@ def swarm_backup_info(call: Call) -> Json:
         except Failed as error:
             answer.update(good=False, problem=str(error), error=error.answer["error"])
         archives.append(answer)
-    return {"changed": False, "archives": archives}
+    return {"changed": False, "archives": archives, "directory": directory}

@@ -178,6 +178,9 @@ def tell(host: Host) -> dict[str, t.Any]:
     params = host.params
     wanted = parse_object_names(params["objects"])
     since = parse_time(params["since"]) if params["since"] else ""
+    if since and params["compared_with"]:
+        host.warn("The time limit is ignored: the differences from an archive have no time.")
+        since = ""
     keys = parse_unlock_keys(params["unlock_keys"])
     if params["archive"]:
         told = read_archive(host, params["archive"], keys)

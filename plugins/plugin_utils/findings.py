@@ -33,10 +33,6 @@ _DAY = 86400
 _RENEWED_BEFORE = 0.2
 #: Less room than this, and the raft log cannot grow by its next segments of 64 MB.
 _NO_ROOM = 256 << 20
-#: A manager that joins gets the raft snapshot as a whole.
-_LARGE = 256 << 20
-#: The root CA lives for 20 years, and all nodes have to be up when it is renewed.
-_ROOT_CA = 90 * _DAY
 _RESTART = "quorate.swarm.health -e health_remedy=restart -e health_confirmed=true"
 _FIX_FIRST = "Fix engine_cannot_start first: a restart will not help"
 
@@ -406,7 +402,7 @@ def _certificates(scene: Scene) -> Found:
     life = cluster.get("node_certificate_expiry", 90 * _DAY * 10**9) / 10**9
     wanted = min(scene.options["certificate_days"] * _DAY, life * _RENEWED_BEFORE)
     ends = [("certificate", host, disk["certificate_expires"], wanted) for host, disk in scene.on_disk()]
-    ends.append(("root_ca", "", cluster.get("root_ca_expires"), _ROOT_CA))
+    ends.append(("root_ca", "", cluster.get("root_ca_expires"), scene.options["root_ca_days"] * _DAY))
     for kind, host, end, least in ends:
         if not end:
             continue
@@ -428,8 +424,8 @@ def _disks(scene: Scene) -> Found:
         if free is not None and free < least:
             seen = f"{_mib(free)} are free where {disk['path']} is, {_mib(least)} are wanted"
             yield Finding("disk_space", "error" if free < _NO_ROOM else "warning", seen, host)
-        if snapshot > _LARGE:
-            seen = f"its raft snapshot has {_mib(snapshot)}, at most {_mib(_LARGE)} are wanted"
+        if snapshot > scene.options["snapshot_size"]:
+            seen = f"its raft snapshot has {_mib(snapshot)}, at most {_mib(scene.options['snapshot_size'])} are wanted"
             yield Finding("snapshot_large", "warning", seen, host)
 
 

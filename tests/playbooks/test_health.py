@@ -20,7 +20,7 @@ def test_lost_managers_are_brought_back_or_replaced(site: Site, remedy: str, man
     for arguments, status in ((["--check"], 2), (["health_confirmed=no"], 2)):
         run = site.play("health", f"health_remedy={remedy}", *arguments)
         assert run.status == status
-        assert f"would be {remedy}" in run.output
+        assert f"will be {remedy}" in run.output
         assert site.everything() == before
     run = site.play("health", f"health_remedy={remedy}", "health_confirmed=yes")
     assert (run.status == 0) is (remedy == "restart"), run.output

@@ -342,7 +342,7 @@ def test_an_engine_that_was_stopped_is_restarted(scene: Scene) -> None:
     wait_until_healthy(scene["m1"])
     scene["m3"].ssh("systemctl stop docker.socket docker.service")
     run, dummy = scene.run(fails=True, health_remedy="restart", handed_over=False)
-    assert "Checked, and nothing changed. m3 would be restarted." in " ".join(run.readable().split())
+    assert "m3 will be restarted." in " ".join(run.readable().split())
     assert remedied(scene, "restart") == {}
     wait_until_healthy(scene["m1"])
 

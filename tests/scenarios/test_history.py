@@ -36,7 +36,7 @@ def test_what_was_done_is_told(lab_factory: LabFactory, module: RunModule, playb
 
     run = playbook(lab, "history", {"history_objects": ["service"], "history_since": "1h"})
     told_lines = [line.split() for line in run.told("Tell it")]
-    assert [words[2:5] for words in told_lines if words[0][:2] == "20"] == [
+    assert [words[1:4] for words in told_lines if words[0][:2] == "20"] == [
         ["created", "service", "web"],
         ["changed", "service", "web"],
         ["REMOVED", "service", "web"],

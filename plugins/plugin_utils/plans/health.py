@@ -31,6 +31,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import SIT
 
 #: What has no place in the statistics of a workflow, because it can be long.
 _LONG = ("nodes", "services", "archives", "unlock_keys", "profile")
+#: Seconds before managers that disagree are asked again. A leader that was cut off notices it after 14.
+_ELECTION = 15
 #: How each remedy is called when it is done.
 _DONE = {"restart": "restarted", "reboot": "rebooted", "replace": "replaced"}
 
@@ -40,7 +42,7 @@ def plan(play: Play) -> Plan:
 
     As facts: C(again), those whose managers do not agree yet, and C(awaited), the nodes for which they wait then;
     C(archives); and C(escrow), with the ID of the swarm whose unlock key each host looks at. C(more) is whether there is
-    any but for the archives.
+    any but for the archives. With C(again) come C(pause) and C(settle_timeout), the seconds to wait before and while asking.
     """
     unmet_expectations({}, play.options["swarm_expect"])  # what makes no sense is an error before anything is done
     able = {host: info for host, info in play.infos.items() if not info.is_silent}
@@ -48,16 +50,19 @@ def plan(play: Play) -> Plan:
     archives = managers if not play.options["archives_on"] else play.hosts[:1]
     answer = Plan(facts={"again": [], "awaited": [], "archives": archives, "escrow": {}})
     for swarm in fleet.swarms_of(play.infos):
-        doubts = [*_disagreements(swarm), *_in_transit(swarm)]
+        doubts = [*_disagreements(swarm), *_in_transit(swarm)] if play.options["settle_timeout"] > 0 else []
         asked = [host for host in swarm.infos if host in able]
         if doubts:
-            answer.lines.append(f"swarm {swarm.cluster_id} is asked again in some seconds: {'; '.join(doubts)}")
+            answer.lines.append(f"swarm {swarm.cluster_id} will be asked again: {'; '.join(doubts)}")
             answer.facts["again"] += asked
             running = ("manager", *fleet.LEADERLESS)
             answer.facts["awaited"] += [able[host].node_id for host in asked if able[host].state in running]
         if play.has_escrow:
             speakers = asked if doubts else [swarm.host] if swarm.host else []
             answer.facts["escrow"].update(dict.fromkeys(speakers, swarm.cluster_id))
+    if answer.facts["again"]:
+        pause = min(_ELECTION, play.options["settle_timeout"])
+        answer.facts.update(pause=pause, settle_timeout=play.options["settle_timeout"] - pause)
     answer.facts["more"] = bool(answer.facts["again"] or answer.facts["escrow"])
     return answer
 
@@ -113,7 +118,8 @@ def judge(play: Play) -> Plan:
     """Make one verdict a swarm.
 
     As facts: C(swarms), each with its findings and what a report shows of it; C(others), hosts in none of them, with
-    C(host), C(state) and C(problem); C(worst), the worst severity, or None; and C(metrics), for a site that wants them.
+    C(host), C(state) and C(problem); C(worst), the worst severity, or None; C(unsettled), why the verdict may change by
+    itself; and C(metrics), for a site that wants them.
     """
     infos = _latest(play)
     archives = collections.defaultdict(list)
@@ -132,6 +138,7 @@ def judge(play: Play) -> Plan:
     if not swarms or any(other["problem"] for other in others):
         severities.append("error")
     facts = {"swarms": swarms, "others": others, "worst": min(severities, key=SEVERITIES.index, default=None)}
+    facts["unsettled"] = [reason for swarm in found for reason in (*_disagreements(swarm), *_in_transit(swarm))]
     wanted = play.options["swarm_metrics_directory"]
     facts["metrics"] = [metrics_of_health(swarm, play.now) for swarm in swarms] if wanted else []
     return Plan(facts=facts)
@@ -150,6 +157,7 @@ def _verdict(scene: Scene) -> Json:
     return {
         "cluster_id": scene.swarm.cluster_id,
         "host": scene.swarm.host,
+        "hosts": sorted(scene.swarm.infos),
         "worst": found[0].severity if found else None,
         "findings": [finding.as_dict(scene.swarm.cluster_id) for finding in found],
         "summary": f"swarm {scene.swarm.cluster_id}: {', '.join(parts) or 'healthy'}; {state}",
@@ -162,6 +170,7 @@ def _verdict(scene: Scene) -> Json:
         "members": [_member(scene, node_id, host) for node_id, host in sorted({**scene.hosts, **managers}.items())],
         "nodes": view.get("nodes") or [],
         "services": view.get("services") or [],
+        "services_below": sum(finding.id == "service_below_replicas" for finding in found),
         "profile": dataclasses.asdict(scene.profile),
         "archives": [archive for archive in scene.archives if archive["manifest"]],
         "unlock_keys": (scene.key or {}).get("escrow") or [],
@@ -182,6 +191,7 @@ def _member(scene: Scene, node_id: str, host: str) -> Json:
         "leader": bool(node and node.manager and node.manager.leader),
         "availability": node.availability if node else None,
         "zone": node.labels.get(scene.options["swarm_zone_label"]) if node else None,
+        "engine_version": node.engine_version if node else None,
         "state_size": info.disk.get("size"),
         **part(info.disk, "certificate_expires", "free", "snapshot_size"),
         "raft_index": (info.disk.get("raft") or {}).get("commit_index"),
@@ -189,7 +199,7 @@ def _member(scene: Scene, node_id: str, host: str) -> Json:
 
 
 def report(play: Play) -> Plan:
-    """Report how each swarm is, and fail by the severity that the operator has chosen."""
+    """Report how each swarm is, and fail by the severity that the operator has chosen. Facts: those of judge()."""
     result = play.result("result")
     fatal = {"never": (), "warning": SEVERITIES[:2]}.get(play.options["fail_on"], SEVERITIES[:1])
     answer = Plan()
@@ -210,10 +220,23 @@ def report(play: Play) -> Plan:
     calm = [other for other in result["others"] if not other["problem"]]
     answer.lines += [f"host {other['host']}: nothing to judge, {Answer(other).why}" for other in calm]
     answer.failures += problems if fatal else []
-    swarms = [{name: value for name, value in swarm.items() if name not in _LONG} for swarm in result["swarms"]]
-    told = {"worst": result["worst"], "others": result["others"], "lines": answer.lines, "failures": answer.failures}
-    answer.stats = {"swarms": swarms, **told}
+    answer.facts = part(result, "swarms", "others", "worst", "unsettled", "metrics")
+    answer.stats = {
+        "swarms": [_statistic(swarm) for swarm in result["swarms"]],
+        **part(result, "worst", "others", "unsettled"),
+        "lines": answer.lines,
+        "failures": answer.failures,
+    }
     return answer
+
+
+def _statistic(swarm: Info) -> Json:
+    """A swarm without its long lists, with nodes and services as counts."""
+    return {
+        **{name: value for name, value in swarm.items() if name not in _LONG},
+        "nodes": dict(collections.Counter(node["state"] for node in swarm["nodes"])),
+        "services": len(swarm["services"]),
+    }
 
 
 def remedy(play: Play) -> Plan:
@@ -228,7 +251,7 @@ def remedy(play: Play) -> Plan:
             _plan_remedies(play, swarm, infos, answer)
     names = [step["name"] for steps in answer.steps.values() for step in steps]
     if names:
-        answer.intent = f"{', '.join(names)} would be {_DONE[how]}."
+        answer.intent = f"{', '.join(names)} will be {_DONE[how]}."
     if play.check:
         answer.steps = {}
     return answer
@@ -249,7 +272,7 @@ def _plan_remedies(play: Play, swarm: Info, infos: Answers, answer: Plan) -> Non
         if refusal and not problem:
             problem = f"{refusal.cause}. {refusal.remedy}"
         if problem:
-            answer.lines.append(f"{name} is not {_DONE[how]}: {problem}")
+            answer.lines.append(f"{name} will not be {_DONE[how]}: {problem}")
             continue
         taken.add(replacement)
         answer.lines += impact.lines()

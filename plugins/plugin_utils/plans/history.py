@@ -10,6 +10,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.object_names import suggestion
 from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Info, Plan, Play
 
@@ -61,7 +62,7 @@ def report(play: Play) -> Plan:
             other = _archive_name(play.options["compared_with"], play.said.get("other_taken", {}).get(host))
             limits = _limits(told) if not other else [] if told["events"] else ["There is no difference."]
             head = f"{what}, {f'beside {other}, ' if other else ''}read on {host}:"
-            answer.lines += [head, *_table(told["events"]), *limits]
+            answer.lines += [head, *_table(told["events"]), *_unmatched(told), *limits]
             events += [{"source": what, **event} for event in told["events"]]
     answer.failures += decided["unread"]
     answer.facts["json_lines"] = "".join(f"{json.dumps(event)}\n" for event in events)
@@ -72,17 +73,17 @@ def _archive_name(given: str, fetched: Info | None) -> str:
     """The archive as the operator named it, with C(latest) resolved."""
     return (
         f"{fetched['name']} of swarm {fetched['cluster_id']}"
-        if given == "latest" and fetched and "name" in fetched
+        if given.strip().lower() == "latest" and fetched and "name" in fetched
         else given
     )
 
 
 def _table(events: t.Sequence[Info]) -> t.Iterator[str]:
     """A line for each change, and one for each further field that it changed."""
-    rows: list[tuple[str, ...]] = [("time (UTC)", "what", "kind", "name", "")]
+    rows: list[tuple[str, ...]] = [("time", "what", "kind", "name", "")]
     for event in events:
         first, *others = _details(event) or [""]
-        rows.append((_time(event["time"]), _DONE[event["action"]], event["kind"][:-1], event["name"], first))
+        rows.append((event["time"], _DONE[event["action"]], event["kind"][:-1], event["name"], first))
         rows += [("", "", "", "", detail) for detail in others]
     if not any(event["time"] for event in events):  # they were compared
         rows = [row[1:] for row in rows]
@@ -94,7 +95,7 @@ def _table(events: t.Sequence[Info]) -> t.Iterator[str]:
 def brief(event: Info) -> list[str]:
     """A change as a row of a table: when it was, what was done, to what, and to which fields."""
     what = f"{event['kind'][:-1]} {event['name']}"
-    return [_time(event["time"]), _DONE[event["action"]], what, "; ".join(_details(event))]
+    return [event["time"], _DONE[event["action"]], what, "; ".join(_details(event))]
 
 
 def _details(event: Info) -> list[str]:
@@ -105,7 +106,7 @@ def _details(event: Info) -> list[str]:
         if not event["until"]:
             return ["or later"]
         is_soon = moment(event["until"]) - moment(event["time"]) <= _SOON
-        return [] if is_soon else [f"or later, before {_time(event['until'])}"]
+        return [] if is_soon else [f"or later, before {event['until']}"]
     if event["changes"] is None:
         return ["perhaps only its state: what it was before is not in the log"]
     return [f"{field}: {_change(*map(_text, pair))}" for field, pair in event["changes"].items()]
@@ -123,8 +124,9 @@ def _text(value: t.Any) -> str:
     return text if len(text) <= _LONGEST else f"{text[: _LONGEST - 3]}..."
 
 
-def _time(text: str) -> str:
-    return text.replace("T", " ").rstrip("Z")
+def _unmatched(told: Info) -> t.Iterator[str]:
+    for entry in told.get("unmatched") or ():
+        yield f"history_objects: {entry['name']} matches nothing in this log. {suggestion(entry['nearest'])}".strip()
 
 
 def _limits(told: Info) -> t.Iterator[str]:
@@ -134,7 +136,7 @@ def _limits(told: Info) -> t.Iterator[str]:
     if told["older"]:
         yield f"{told['older']} older changes are left out: see history_newest and history_since."
     yield (
-        f"The log tells what happened from {_time(told['read_since'])} to {_time(told['read_until'])}, and not who did it. "
+        f"The log tells what happened from {told['read_since']} to {told['read_until']}, and not who did it. "
         "For what was before, set swarm_archive to an archive."
     )
     removed = [event for event in told["events"] if event["action"] == "remove" and event["kind"] in _COME_BACK]

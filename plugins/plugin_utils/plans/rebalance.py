@@ -18,7 +18,7 @@ def plan(play: Play) -> Plan:
         raise Refused("rebalance services", "none were chosen", remedy)
     swarms = [swarm for swarm in swarms_of(play.infos) if not swarm.problem]
     return Plan(
-        lines=[f"swarm {swarm.cluster_id}: {swarm.host} looks for uneven services" for swarm in swarms],
+        lines=[f"swarm {swarm.cluster_id}: {swarm.host} will look for uneven services" for swarm in swarms],
         steps={str(swarm.host): swarm.cluster_id for swarm in swarms},
     )
 
@@ -45,4 +45,5 @@ def _spreads(result: Answer) -> str:
         elif entry["outcome"] != "failed":
             same.append(f"{entry['name']} {outcome}")
     changed += [f"not touched: {', '.join(same)}"] if same else []
+    changed += [f"no service has the label {label}" for label in result.get("unmatched_labels") or ()]
     return "; ".join(changed) or ("" if result.cause else "none of its services was chosen")

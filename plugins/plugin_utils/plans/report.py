@@ -21,8 +21,6 @@ _DAY = 86400
 _BACKUP_DAYS, _TICKS = 30, (30, 21, 14, 7, 0)
 #: Days after which the bar of a certificate is full.
 _CERTIFICATE_DAYS = 90
-#: Archives in a table. The picture has all of the last thirty days.
-_ARCHIVES = 10
 #: Tables with more rows are folded.
 _LONG = 15
 _VERDICTS = {"error": "✕ not healthy", "warning": "! needs attention"}
@@ -38,6 +36,7 @@ def plan(play: Play) -> Plan:
             str(options["names"].get(swarm["cluster_id"], "")),
             play.now,
             play.said.get("history", {}).get(swarm["host"], Answer()),
+            options["archives"],
         )
         for swarm in result["swarms"]
     ]
@@ -47,10 +46,10 @@ def plan(play: Play) -> Plan:
         parts = [_part("Hosts", ("host", "state", "problem"), rows)]
         head = _head("Hosts in no swarm", "error" if is_bad else None)
         cards.append({**head, "zones": [], "slots": [], "lines": [], "parts": parts})
-    page = {**_head("Docker Swarm", result["worst"]), "time": moment_text(play.now), "cards": cards}
+    page = {**_head(options["title"], result["worst"]), "time": moment_text(play.now), "cards": cards}
     files = [f"{options['directory']}/quorate-swarm.{kind}" for kind in ("html", "md")]
     return Plan(
-        lines=[f"{page['verdict']}: see {files[0]} on {options['host']}"],
+        lines=[f"{page['verdict']}. Will write {files[0]} on {options['host']}"],
         facts={"page": page},
         stats={"good": result["worst"] != "error", "host": options["host"], "files": files},
     )
@@ -60,7 +59,7 @@ def _head(name: str, worst: str | None) -> Json:
     return {"name": name, "class": worst or "healthy", "verdict": _VERDICTS.get(worst or "", "✓ healthy")}
 
 
-def _card(swarm: Info, name: str, now: float, history: Answer) -> Json:
+def _card(swarm: Info, name: str, now: float, history: Answer, listed_archives: int) -> Json:
     """What is shown of a swarm."""
     quorum, services = swarm["quorum"], swarm["services"]
     jobs = [service for service in services if service["mode"].endswith("_job")]  # their tasks are meant to end
@@ -93,10 +92,8 @@ def _card(swarm: Info, name: str, now: float, history: Answer) -> Json:
         running.append([service["name"], service["mode"].replace("_", " "), _bad(tasks) if service in below else tasks])
     parts = [
         _part("What to do", ("severity", "object", "what", "remedy"), todo),
-        _backups(swarm, now),
-        _part(
-            "Last changes", ("time (UTC)", "what", "object", "fields"), map(brief, reversed(history.get("events", ())))
-        ),
+        _backups(swarm, now, listed_archives),
+        _part("Last changes", ("time", "what", "object", "fields"), map(brief, reversed(history.get("events", ())))),
         _certificates(swarm, now),
         _part("Unlock keys in the escrow", ("fingerprint", "created", "age", "retired"), keys),
         _part("Nodes", ("node", "role", "state", "availability", "address", "engine"), nodes),
@@ -129,7 +126,8 @@ def managers_by_zone(members: t.Sequence[Info]) -> list[Json]:
     return [{"name": name or nowhere, "managers": managers} for name, managers in zones.items()]
 
 
-def _backups(swarm: Info, now: float) -> Json:
+def _backups(swarm: Info, now: float, listed: int) -> Json:
+    """The newest archives as a table, below a picture of all of the last thirty days."""
     archives = sorted(swarm["archives"], key=lambda entry: str(entry["manifest"]["created"]), reverse=True)
     marks = [_mark(days, "tick", f"-{days} d" if days else "now") for days in _TICKS]
     rows = []
@@ -137,20 +135,18 @@ def _backups(swarm: Info, now: float) -> Json:
         created = entry["manifest"]["created"]
         age = now - moment(created)
         size = f"{entry['size'] / 1e6:.1f} MB" if entry["size"] >= 1e6 else f"{entry['size'] / 1e3:.0f} kB"
-        made = (created[:16].replace("T", " "), f"{_days(age)} ago", entry["manifest"]["node"]["hostname"])
+        made = (created, f"{_days(age)} ago", entry["manifest"]["node"]["hostname"])
         rows.append([*made, size, entry["path"], _bad("" if entry["good"] else entry["problem"])])
         if age <= _BACKUP_DAYS * _DAY:
             marks.append(_mark(age / _DAY, *(("good", "●") if entry["good"] else ("bad", "✕")), title=created))
-    notes = [f"and {len(rows) - _ARCHIVES} older ones"] if len(rows) > _ARCHIVES else []
+    notes = [f"and {len(rows) - listed} older ones"] if len(rows) > listed else []
     if swarm["reaches_back_to"]:
-        since, until = (
-            text[:16].replace("T", " ") for text in (swarm["reaches_back_to"], swarm["newest_archive"]["created"])
-        )
-        notes.append(f"A restore can go back to any moment from {since} to {until} UTC.")
+        since, until = swarm["reaches_back_to"], swarm["newest_archive"]["created"]
+        notes.append(f"A restore can go back to any moment from {since} to {until}.")
     columns = ("made", "age", "of", "size", "archive", "problem")
     if not rows:
         return _part("Backups", columns, rows, notes=["✕ no archive was found"])
-    return _part("Backups", columns, rows[:_ARCHIVES], marks=marks, notes=notes)
+    return _part("Backups", columns, rows[:listed], marks=marks, notes=notes)
 
 
 def _mark(days: float, style: str, text: str, *, title: str = "") -> Json:

@@ -2,11 +2,16 @@
 health_fault_tolerance: 1
 health_managers_drained: false
 health_certificate_days: 14
+health_root_ca_days: 90
 health_trust_days: 0
 health_free_space: 1073741824
+health_snapshot_size: 268435456
+health_backup_level: manifest
 health_backup_hours: 0
 health_archives_on: ""
 health_fail_on: error
+health_settle_timeout: 60
+health_ask_timeout: 60
 health_remedy: none
 health_confirmed: false
 health_reboot_command: ""

@@ -22,6 +22,10 @@ argument_specs:
             that they are renewed in time.
         type: float
         default: 14
+      health_root_ca_days:
+        description: Days for which the root CA certificate must remain valid.
+        type: float
+        default: 90
       health_trust_days:
         description:
           - Days that the root CA, and with it the join tokens, and the unlock key may be old. 0 for no limit. The age
@@ -32,6 +36,15 @@ argument_specs:
         description: Bytes that must be free where the state directory is.
         type: int
         default: 1073741824
+      health_snapshot_size:
+        description: Maximum size of a raft snapshot in bytes. A joining manager receives the whole snapshot.
+        type: int
+        default: 268435456
+      health_backup_level:
+        description: How archives are checked. V(manifest) reads the manifest, V(files) verifies every file.
+        type: str
+        choices: [manifest, files]
+        default: manifest
       health_backup_hours:
         description: Hours that the newest good archive of each swarm may be old. 0 for no limit.
         type: float
@@ -47,6 +60,14 @@ argument_specs:
         type: str
         choices: [error, warning, never]
         default: error
+      health_settle_timeout:
+        description: Seconds to wait for managers that disagree, as during an election. With 0 they are asked once.
+        type: int
+        default: 60
+      health_ask_timeout:
+        description: Seconds after which a host that does not answer, such as a frozen one, counts as unreachable.
+        type: int
+        default: 60
       health_remedy:
         description:
           - What to do about managers that their swarm does not reach, one after the other, in swarms with a quorum.

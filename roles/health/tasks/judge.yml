@@ -1,7 +1,12 @@
 ---
 - name: Ask every host what it sees
   quorate.swarm.swarm_info:
-    gather: [nodes, services, networks, disk, addresses, start, workloads]
+    gather: >-
+      {{ ['nodes', 'services', 'networks', 'disk', 'addresses', 'start', 'workloads']
+         + (['tasks'] if health_managers_drained | bool else []) }}
+    settle_timeout: "{{ [30, health_ask_timeout | int // 2] | min }}"
+  vars:
+    __swarm_answer_timeout: "{{ health_ask_timeout }}"
   register: __health_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- a host that cannot answer is judged with its swarm
@@ -20,9 +25,9 @@
 
 - name: List the archives
   quorate.swarm.swarm_backup_info:
-    level: manifest
-  delegate_to: "{{ health_archives_on or inventory_hostname }}"
-  become: "{{ health_archives_on != 'localhost' }}"
+    level: "{{ health_backup_level }}"
+  delegate_to: "{{ lookup('quorate.swarm.setting', 'health_archives_on') or inventory_hostname }}"
+  become: "{{ lookup('quorate.swarm.setting', 'health_archives_on') != 'localhost' }}"
   register: __health_archives
   ignore_unreachable: true
   failed_when: false # a manager without archives has none; one swarm without any is a finding

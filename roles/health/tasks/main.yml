@@ -1,4 +1,10 @@
 ---
+- name: Read the escrow with unlock_key_escrow_tasks
+  ansible.builtin.include_role:
+    name: quorate.swarm.unlock_key_escrow
+    tasks_from: load
+  when: unlock_key_escrow_tasks | default('', true) | length > 0
+
 - name: Look at every swarm, and judge it
   ansible.builtin.import_tasks: judge.yml
 
@@ -6,6 +12,11 @@
   ansible.builtin.include_tasks: remedy.yml
   when: health_remedy != 'none'
   run_once: "{{ health_remedy == 'none' }}"
+
+- name: Keep what each host has reported
+  ansible.builtin.set_fact:
+    health_info: "{{ __health_again if inventory_hostname in __health_plan.again else __health_info }}"
+    health_archives: "{{ __health_archives.archives | default([]) }}"
 
 - name: Write the metrics
   ansible.builtin.include_role:
@@ -21,11 +32,11 @@
     operation: health
     phase: report
     seen: [health_result]
-  register: __health_report
+  register: health_result
   run_once: true
 
 - name: Fail when a swarm is not healthy
   ansible.builtin.fail:
-    msg: "{{ __health_report.failures | join('\n') }}"
-  when: __health_report.failures | length > 0
+    msg: "{{ health_result.failures | join('\n') }}"
+  when: health_result.failures | length > 0
   run_once: true

@@ -1,7 +1,7 @@
 ---
-- name: Wait for the end of an election # a leader that was cut off notices it after 14 seconds
+- name: Wait for the end of an election
   ansible.builtin.wait_for:
-    timeout: 15
+    timeout: "{{ __health_plan.pause }}"
   delegate_to: localhost
   vars:
     ansible_become: false
@@ -9,11 +9,16 @@
   run_once: true
   when: __health_plan.again | length > 0
 
-# All wait up to 30 seconds for the same nodes. One that had answered earlier would see another swarm than the last one.
+# All wait for the same nodes. One that had answered earlier would see another swarm than the last one.
 - name: Ask the hosts again whose managers did not agree
   quorate.swarm.swarm_info:
-    gather: [nodes, services, networks, disk, addresses, start, workloads]
+    gather: >-
+      {{ ['nodes', 'services', 'networks', 'disk', 'addresses', 'start', 'workloads']
+         + (['tasks'] if health_managers_drained | bool else []) }}
     await_nodes: "{{ __health_plan.awaited }}"
+    settle_timeout: "{{ __health_plan.settle_timeout }}"
+  vars:
+    __swarm_answer_timeout: "{{ __health_plan.settle_timeout + health_ask_timeout | int }}"
   register: __health_again
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- likewise

@@ -1,4 +1,10 @@
 ---
+- name: Read the escrow with unlock_key_escrow_tasks
+  ansible.builtin.include_role:
+    name: quorate.swarm.unlock_key_escrow
+    tasks_from: load
+  when: unlock_key_escrow_tasks | default('', true) | length > 0
+
 - name: Find out the state of every manager
   quorate.swarm.swarm_info:
     gather: [nodes, identity]
@@ -77,7 +83,7 @@
 - name: Write it for other programs
   ansible.builtin.copy:
     content: "{{ __history_report.json_lines }}"
-    dest: "{{ history_file }}"
+    dest: "{{ lookup('quorate.swarm.setting', 'history_file') }}"
     mode: "0600"
   delegate_to: localhost
   vars:

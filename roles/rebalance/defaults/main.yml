@@ -2,3 +2,4 @@
 rebalance_services: []
 rebalance_labels: []
 rebalance_method: force_update
+rebalance_minimum_moves: 1

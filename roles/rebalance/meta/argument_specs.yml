@@ -25,3 +25,7 @@ argument_specs:
         type: str
         choices: [force_update, scale]
         default: force_update
+      rebalance_minimum_moves:
+        description: Rebalance a service only if at least this many of its tasks are on the wrong node.
+        type: int
+        default: 1

@@ -15,9 +15,10 @@
 
 - name: Rebalance the services of each swarm from there
   quorate.swarm.swarm_rebalance:
-    services: "{{ rebalance_services }}"
+    services: "{{ lookup('quorate.swarm.setting', 'rebalance_services') }}"
     labels: "{{ rebalance_labels }}"
     method: "{{ rebalance_method }}"
+    minimum_moves: "{{ rebalance_minimum_moves }}"
   register: __rebalance_outcome
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- told at the end, with the other swarms

@@ -2,3 +2,5 @@
 report_directory: ""
 report_host: localhost
 report_names: {}
+report_title: "Docker Swarm"
+report_archives: 10

@@ -23,3 +23,11 @@ argument_specs:
         description: A name for each cluster ID, which is shown instead.
         type: dict
         default: {}
+      report_title:
+        description: Title of the page.
+        type: str
+        default: Docker Swarm
+      report_archives:
+        description: How many archives of each swarm the table lists. The picture shows all of the last thirty days.
+        type: int
+        default: 10

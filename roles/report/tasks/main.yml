@@ -25,7 +25,7 @@
 - name: Write the report
   ansible.builtin.template:
     src: "page.{{ item }}.j2"
-    dest: "{{ report_directory }}/quorate-swarm.{{ item }}"
+    dest: "{{ lookup('quorate.swarm.setting', 'report_directory') }}/quorate-swarm.{{ item }}"
     mode: "0644"
   loop: [html, md]
   delegate_to: "{{ report_host }}"

@@ -106,7 +106,7 @@ def info(run_module: RunModule, **options: Any) -> dict[str, Any]:
 def test_recorded_states(
     api: FakeApi, run_module: RunModule, version: str, recording: str, state: str, is_leader: bool | None
 ) -> None:
-    api.answers = recorded(version, recording)
+    api.answers = {"/version": recorded(version, "leader")["/version"], **recorded(version, recording)}
     result = info(run_module)
     assert result["state"] == state
     assert state in STATES
@@ -116,6 +116,8 @@ def test_recorded_states(
     assert not METHODS & set(all_keys(result))
     assert not any(secret in json.dumps(result) for secret in ("SWMTKN", "SWMKEY", "c2hvd24="))
     assert result["engine"]["version"].startswith(version)
+    assert result["engine"]["api_version"] == {"20.10": "1.41", "28.5": "1.51"}[version]
+    assert result["node"]["is_manager"] is (state not in ("worker", "inactive"))
     knows_nodes = state == "manager" or recording == "quorum_lost_unnoticed"
     assert all((result[part] is not None) is knows_nodes for part in ("nodes", "managers", "quorum"))
     assert all((result[part] is not None) is (state == "manager") for part in ("cluster", *LISTS[1:]))

@@ -747,7 +747,7 @@ def test_nothing_is_done_without_a_quorum(how: str) -> None:
 def test_nothing_is_done_in_doubt(finding: str) -> None:
     answer = remedied("restart", member("m2", reachable=False, state="daemon_down"), findings=(finding,))
     assert not allowed(answer)
-    assert answer.lines == [f"m2 is not restarted: the state of its swarm is not certain: {finding}"]
+    assert answer.lines == [f"m2 will not be restarted: the state of its swarm is not certain: {finding}"]
 
 
 @pytest.mark.parametrize(
@@ -770,7 +770,7 @@ def test_what_helps_in_which_state(how: str, state: str, helps: bool) -> None:
 def test_a_manager_that_is_no_host_of_the_play_can_only_be_replaced() -> None:
     lost = member("m2", reachable=False, host=False, state=None)
     assert [allowed(remedied(how, lost)) for how in REMEDIES] == [False, False, True]
-    assert remedied("replace", lost).intent == "m2 (id-m2) would be replaced."
+    assert remedied("replace", lost).intent == "m2 (id-m2) will be replaced."
 
 
 def replacements(nodes: Sequence[dict[str, Any]]) -> dict[str, str]:
@@ -788,7 +788,7 @@ def test_check_mode_tells_what_would_be_done_and_does_nothing() -> None:
     given = played(healthy(), remedy="restart", said={"result": {"m1": {"swarms": []}}})
     lost: Any = judge(unreachable("m3", m3=away("m3", "daemon_down")))
     answer = health.remedy(dataclasses.replace(given, said={**given.said, "result": {"m1": lost}}, check=True))
-    assert (answer.steps, answer.intent) == ({}, "m3 would be restarted.")
+    assert (answer.steps, answer.intent) == ({}, "m3 will be restarted.")
 
 
 def test_the_command_of_a_host_switches_it_off_and_on() -> None:
@@ -855,7 +855,7 @@ def test_a_reachable_manager_that_stays_down_is_restarted_but_never_rebooted_or_
     verdict = judge(infos)
     assert named(verdict) == [("manager_stays_down", "error", "m2")]
     assert verdict["unsettled"] == ["m2 is reachable, but down"]
-    assert [remedy_for(infos, how).intent for how in REMEDIES] == ["m2 would be restarted.", "", ""]
+    assert [remedy_for(infos, how).intent for how in REMEDIES] == ["m2 will be restarted.", "", ""]
 
 
 def test_a_manager_that_stays_down_is_not_restarted_while_the_quorum_needs_it() -> None:
@@ -863,7 +863,7 @@ def test_a_manager_that_stays_down_is_not_restarted_while_the_quorum_needs_it() 
     infos["m1"]["nodes"][1]["state"] = "down"
     answer = remedy_for(infos, "restart")
     assert not allowed(answer)
-    assert "m2 is not restarted: the swarm would lose its quorum" in answer.lines[-1]
+    assert "m2 will not be restarted: the swarm would lose its quorum" in answer.lines[-1]
 
 
 def test_a_service_with_local_data_is_reported_until_it_is_pinned_or_declared() -> None:
@@ -893,3 +893,25 @@ def test_a_restart_holds_local_data_and_a_replacement_is_refused_for_it() -> Non
     assert not allowed(replace)
     assert re.search("db .*dbdata.* m3.*swarm_allow_empty_volumes", replace.lines[0])
     assert remedy_for(infos, "replace", swarm_allow_empty_volumes=True).steps
+
+
+def test_the_limits_for_the_root_ca_and_the_snapshot_are_options():
+    infos = healthy()
+    infos["m2"]["state_directory"]["snapshot_size"] = 2 << 20
+    assert named(judge(infos)) == []
+    assert "at most 1 MiB" in str(judge(infos, snapshot_size=1 << 20)["lines"])
+    assert [finding[0][:7] for finding in named(judge(infos, root_ca_days=20 * 365))] == ["root_ca"]
+
+
+@pytest.mark.parametrize(("seconds", "waits"), [(60, (15, 45)), (5, (5, 0)), (0, (None, None))])
+def test_the_settle_timeout_limits_the_second_look(seconds, waits):
+    infos = everywhere(lambda nodes: nodes["w1"].update(state="unknown"))
+    facts = health.plan(played(infos, settle_timeout=seconds)).facts
+    assert (facts.get("pause"), facts.get("settle_timeout")) == waits
+    assert bool(facts["again"]) is bool(seconds)
+
+
+def test_the_statistic_counts_nodes_and_services():
+    (swarm,) = health.report(played(healthy(), said={"result": {"m1": judge(healthy())}})).stats["swarms"]
+    assert (swarm["nodes"], swarm["services"], swarm["services_below"]) == ({"ready": 4}, 1, 0)
+    assert swarm["hosts"] == ["m1", "m2", "m3"]

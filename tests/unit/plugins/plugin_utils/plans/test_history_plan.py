@@ -83,18 +83,18 @@ def test_each_changed_field_has_a_line() -> None:
     ).lines
     assert lines[:-2] == [
         "swarm blue, read on m1:",
-        "time (UTC)           what     kind     name",
-        "2026-01-31 02:03:04  changed  service  web       replicas: 3 -> 2",
-        "                                                 args: set to a b",
-        "                                                 labels.stage: no longer test",
-        "                                                 env.TOKEN: changed",
-        f"                                                 image: (empty) -> {'x' * 57}...",
-        "2026-01-31 02:03:04  changed  service  api       perhaps only its state: what it was before is not in the log",
-        "2026-01-31 02:03:04  REMOVED  secret   password",
-        "2026-01-31 02:03:04  REMOVED  config   site      or later, before 2026-01-31 03:03:10",
-        "2026-01-31 02:03:04  REMOVED  network  front     or later",
+        "time                  what     kind     name",
+        "2026-01-31T02:03:04Z  changed  service  web       replicas: 3 -> 2",
+        "                                                  args: set to a b",
+        "                                                  labels.stage: no longer test",
+        "                                                  env.TOKEN: changed",
+        f"                                                  image: (empty) -> {'x' * 57}...",
+        "2026-01-31T02:03:04Z  changed  service  api       perhaps only its state: what it was before is not in the log",
+        "2026-01-31T02:03:04Z  REMOVED  secret   password",
+        "2026-01-31T02:03:04Z  REMOVED  config   site      or later, before 2026-01-31T03:03:10Z",
+        "2026-01-31T02:03:04Z  REMOVED  network  front     or later",
     ]
-    assert "from 2026-01-01 00:00:00 to 2026-01-31 04:00:00, and not who did it" in lines[-2]
+    assert "from 2026-01-01T00:00:00Z to 2026-01-31T04:00:00Z, and not who did it" in lines[-2]
     assert lines[-1].endswith("such as with -e bring_back=network/front")
 
 

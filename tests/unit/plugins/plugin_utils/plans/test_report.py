@@ -284,8 +284,8 @@ def test_the_last_changes_and_how_far_a_restore_goes_back() -> None:
     newest = {"created": "2026-11-25T03:00:00Z"}
     found = page(archives=[archive(newest["created"])], newest_archive=newest, reaches_back_to="2026-11-20T03:00:00Z")
     assert rows(found, "Last changes") == [
-        ["2026-11-24 11:00:00", "REMOVED", f"secret {HOSTILE}", "or later"],
-        ["2026-11-24 10:00:00", "changed", "service web", "replicas: 2 -> 3"],
+        ["2026-11-24T11:00:00Z", "REMOVED", f"secret {HOSTILE}", "or later"],
+        ["2026-11-24T10:00:00Z", "changed", "service web", "replicas: 2 -> 3"],
     ]
     (notes,) = [part["notes"] for part in found["cards"][0]["parts"] if part["title"] == "Backups"]
-    assert notes == ["A restore can go back to any moment from 2026-11-20 03:00 to 2026-11-25 03:00 UTC."]
+    assert notes == ["A restore can go back to any moment from 2026-11-20T03:00:00Z to 2026-11-25T03:00:00Z."]

@@ -1,0 +1,26 @@
+---
+argument_specs:
+  main: &write
+    short_description: Write the result of a run as Prometheus metrics (deprecated)
+    description:
+      - Writes one file per swarm for the textfile collector of node_exporter.
+      - Deprecated. Set C(swarm_metrics_directory) instead, or use M(quorate.swarm.swarm_metrics).
+    options:
+      metrics_directory:
+        description: The directory of the textfile collector. It must exist.
+        type: path
+        required: true
+      metrics_host:
+        description: The inventory host that has this directory.
+        type: str
+        default: localhost
+      metrics_kind:
+        description: The kind of run, V(health), V(backup) or V(verify).
+        type: str
+        choices: [health, backup, verify]
+        required: true
+      metrics_result:
+        description: The result of the run.
+        type: dict
+        default: {}
+  write: *write

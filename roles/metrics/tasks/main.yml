@@ -1,0 +1,3 @@
+---
+- name: Write the metrics
+  ansible.builtin.import_tasks: write.yml

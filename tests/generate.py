@@ -97,7 +97,7 @@ def main() -> int:
     for role in sorted(path.parents[1] for path in (ROOT / "roles").glob("*/meta/argument_specs.yml")):
         specs = yaml.safe_load((role / "meta/argument_specs.yml").read_text())["argument_specs"]
         options = {name: option for entry_point in specs.values() for name, option in entry_point["options"].items()}
-        files[role / "meta/main.yml"] = metadata(specs["main"]["short_description"])
+        files[role / "meta/main.yml"] = metadata(specs.get("main", next(iter(specs.values())))["short_description"])
         files[role / "defaults/main.yml"] = defaults(role.name, options)
         files[role / "README.md"] = with_table(role / "README.md", table(options))
     page = ROOT / "docs/known_defects.md"

@@ -17,6 +17,7 @@ from ansible.utils.vars import load_extra_vars
 
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import unquoted
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.conversions import Given
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.old_names import OLD_NAMES, OldName, deprecation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import spec_of
@@ -125,6 +126,8 @@ class Settings:
         return converted
 
     def _parsed(self, name: str, value: t.Any) -> t.Any:
+        if name in ("swarm_archive", "history_compared_with") and unquoted(value).lower() == "latest":
+            return "latest"
         if spec_of(name).get("type") == "list" and name not in _VERBATIM_LISTS:
             return parse_list(value, names=name.endswith(_LISTS_OF_NAMES))
         if value and (

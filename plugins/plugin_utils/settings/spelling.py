@@ -72,7 +72,9 @@ def suggestion(name: str, roles: tuple[str, ...]) -> str:
     known = _variables_of(roles)
     if name in known or name.startswith(("_", "ansible_")):
         return ""
-    meant = next((new for candidate, new in known.items() if is_near_miss(name, candidate)), "")
+    # Short old names are too generic to compare with: backup_directories belongs to other roles.
+    candidates = (each for each, new in known.items() if each == new or each.count("_") > 1)
+    meant = next((known[each] for each in candidates if is_near_miss(name, each)), "")
     return meant if meant and not _is_ours(name) else ""
 
 

@@ -54,7 +54,8 @@ def described(copy: t.Any) -> Json:
     given = {name: value for name, value in copy.items() if value is not None and value not in ("", [], {})}
     if given.get("host") == "localhost":
         for name in given.keys() & {"directory", "repository_file", "password_file"}:
-            given[name] = parse_path(str(given[name]))
+            if not str(given[name]).startswith(("/", "~")):  # others stay as typed: they are labels of metrics
+                given[name] = parse_path(str(given[name]))
     return given
 
 

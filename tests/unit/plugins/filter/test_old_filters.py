@@ -42,6 +42,7 @@ REWORDED = {
 }
 #: Calls whose old result was corrected on purpose.
 CORRECTED = {
+    "what_makes_no_sense_is_refused[copies4-its directory is 'a']",  # relative paths on the controller work now
     "a_name_that_nobody_has_excuses_nobody",  # an unknown name in lost is now a reason of its own
     "the_new_copy_stays_even_if_it_is_older_than_the_others",  # an old copy no longer supersedes newer ones
 }

@@ -38,7 +38,7 @@ def test_a_copy_to_a_host() -> None:
 @pytest.mark.parametrize(
     ("copy", "target", "host"),
     [
-        ("~/a", f"{Path.home()}/a on the controller", "localhost"),
+        ("~/a", "~/a on the controller", "localhost"),
         ("./a/", f"{Path.cwd()}/a on the controller", "localhost"),
         ({"host": "localhost", "directory": "/a"}, "/a on the controller", "localhost"),
         (RESTIC, "restic repository /srv/restic", ""),

@@ -23,7 +23,7 @@ options:
   wait_notice:
     description: Seconds after which a step that is still running is printed.
     type: float
-    default: 5
+    default: 10
     env:
       - name: QUORATE_SUMMARY_WAIT_NOTICE
     ini:

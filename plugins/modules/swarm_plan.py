@@ -63,6 +63,11 @@ steps:
   description: What each host does next, by its name in the inventory.
   returned: when a decision was made
   type: dict
+already_printed:
+  description: The numbers, from 0, of the lines of the error message that were also printed as part of the report.
+  returned: when the task fails and there are such lines
+  type: list
+  elements: int
 confirmation_required:
   description: All checks passed, and the task failed only because the operation is not confirmed.
   returned: when the operation is not confirmed

@@ -21,11 +21,22 @@ extends_documentation_fragment:
   - quorate.swarm.escrow
   - quorate.swarm.escrow.unlock_keys
   - quorate.swarm.timeouts.wait
+  - quorate.swarm.timeouts.dead_man
   - quorate.swarm.attributes
 requirements:
   - PyNaCl, to try the keys
   - cryptography, to read the cluster ID in the node certificate
+attributes:
+  idempotent:
+    details:
+      - After RV(outcome=locked_again), the next run unlocks the manager again.
 options:
+  restart_if_stuck:
+    description:
+      - Restart the engine if there is no quorum after O(wait_timeout) and the unlock blocks the engine, see RV(stuck).
+      - The restart takes 90 seconds and leaves the manager locked. It is refused if the engine could not start again.
+    type: bool
+    default: false
   wait_timeout:
     description:
       - Seconds to wait for a leader after the manager was unlocked. With three managers that were unlocked together, it took up
@@ -58,6 +69,7 @@ outcome:
     - V(unlocked) - it was locked, and is a manager with a leader now. In check mode, a key fits.
     - V(unlocked_without_quorum) - it took the key and waits for other managers. Unlock those too.
     - V(already_unlocked) - it was not locked. Nothing was done.
+    - V(locked_again) - there was no quorum in time, and O(restart_if_stuck) restarted the engine.
   returned: success
   type: str
 state:
@@ -68,7 +80,7 @@ stuck:
   description:
     - Whether the engine is held up by an unlock that waits for a quorum. Requests to init, join or leave a swarm hang then, and a
       stop takes 90 seconds. The quorum frees the engine; to stop waiting for it, restart the engine with
-      M(quorate.swarm.swarm_engine).
+      O(restart_if_stuck) or M(quorate.swarm.swarm_engine).
   returned: success
   type: bool
 quorum:
@@ -91,17 +103,31 @@ recovered:
   returned: always
   type: bool
 cluster_id: {description: ID of the swarm., returned: always, type: str}
-steps: {description: "The steps that were taken, as C(step) and C(seconds).", returned: always, type: list, elements: dict}
+kek_version: {description: Version index at which this manager adopted its unlock key., returned: always, type: int}
+steps:
+  description: The steps that were taken.
+  returned: always
+  type: list
+  elements: dict
+  contains:
+    step: {description: Name of the step., type: str}
+    seconds: {description: Its duration., type: float}
+error: {description: "Kind of the error, see the notes.", returned: failure, type: str}
+error_details: {description: Facts about the error., returned: failure, type: dict}
 """
 
-from ..module_utils.argspec import DAEMON, DOCKER, ESCROW, UNLOCK_KEYS
+from ..module_utils.argspec import DAEMON, DEAD_MAN, DOCKER, ESCROW, UNLOCK_KEYS
 from ..module_utils.module import run
 from ..module_utils.operations.unlock import unlock
 
+ARGUMENTS = {
+    "restart_if_stuck": {"type": "bool", "default": False},
+    "wait_timeout": {"type": "int", "default": 30},
+}
+
 
 def main() -> None:
-    wait = {"wait_timeout": {"type": "int", "default": 30}}
-    run(unlock, {**DOCKER, **DAEMON, **ESCROW, **UNLOCK_KEYS, **wait})
+    run(unlock, {**DOCKER, **DAEMON, **ESCROW, **UNLOCK_KEYS, **DEAD_MAN, **ARGUMENTS})
 
 
 if __name__ == "__main__":

@@ -21,6 +21,7 @@ extends_documentation_fragment:
   - quorate.swarm.daemon
   - quorate.swarm.escrow
   - quorate.swarm.escrow.unlock_keys
+  - quorate.swarm.timeouts.settle
   - quorate.swarm.attributes
 requirements:
   - PyNaCl, to try keys on the key file
@@ -28,17 +29,36 @@ attributes:
   idempotent:
     support: partial
     details:
-      - Not with O(rotate=true), which rotates the key each time.
+      - Not with O(rotate=always), which rotates the key each time.
 options:
   autolock:
     description: Whether managers have to be unlocked after a start. By default it stays as it is.
     type: bool
   rotate:
     description:
-      - Replace the unlock key by a new one. It is an error while autolock is off.
+      - V(always) or V(true) replaces the unlock key, V(never) or V(false) keeps it, and V(older_than) replaces it once it is
+        O(older_than) days old.
+      - A rotation is an error while autolock is off.
       - Autolock that is switched on in the same call comes with a new key, which is not rotated.
-    type: bool
-    default: false
+    type: raw
+    default: never
+  older_than:
+    description: Age in days at which the key is rotated. Required with O(rotate=older_than).
+    type: float
+  created:
+    description:
+      - When the current key was created, such as V(2026-01-31T02:03:04Z). The escrow records this time, the engine does not.
+      - Without it, O(rotate=older_than) treats the key as old.
+    type: str
+  known_keys:
+    description: Deprecated. Use O(unlock_keys) instead.
+    type: list
+    elements: str
+    default: []
+  wait_timeout:
+    description: Seconds to wait until the key file of this manager is sealed with the current key.
+    type: int
+    default: 30
   current_fingerprint:
     description:
       - Fingerprint of the key that you keep. Nothing is changed when the current key is another one.
@@ -51,7 +71,8 @@ options:
     description:
       - V(true) keeps a copy of the key file beside the state directory, sealed as it is, before anything is changed. If the new
         key is lost before anybody kept it, M(quorate.swarm.swarm_unlock) finds it with this copy and the old key.
-      - V(false) removes the copy when RV(key_file.proven=true), and O(unlock_keys) has the current key.
+      - V(false) removes the copy when RV(key_file.proven=true). If O(unlock_keys) or an escrow is given, one of them must
+        also have the current key.
       - By default neither is done.
     type: bool
   return_key:
@@ -112,6 +133,7 @@ key_file:
   type: dict
   contains:
     sealed: {description: Whether it is sealed by an unlock key., type: bool}
+    kek_version: {description: Version index at which this manager adopted its unlock key., type: int}
     opened_by:
       description: Fingerprints of the keys that open it, of the current one and O(unlock_keys).
       type: list
@@ -120,19 +142,38 @@ key_file:
       description: It opens with the current key and with none of O(unlock_keys); with autolock off, it is not sealed.
       type: bool
 cluster_id: {description: ID of the swarm., returned: success, type: str}
-steps: {description: "The steps that were taken, as C(step) and C(seconds).", returned: success, type: list, elements: dict}
+node_id: {description: ID of this manager., returned: success, type: str}
+unreachable_managers:
+  description: Names of the managers that the swarm cannot reach. They need the previous key when they return.
+  returned: success
+  type: list
+  elements: str
+steps:
+  description: The steps that were taken.
+  returned: success
+  type: list
+  elements: dict
+  contains:
+    step: {description: Name of the step., type: str}
+    seconds: {description: Its duration., type: float}
+error: {description: "Kind of the error, see the notes.", returned: failure, type: str}
+error_details: {description: Facts about the error., returned: failure, type: dict}
 """
 
 import typing as t
 
-from ..module_utils.argspec import DAEMON, DOCKER, ESCROW, UNLOCK_KEYS
+from ..module_utils.argspec import DAEMON, DOCKER, ESCROW, SETTLE, UNLOCK_KEYS
 from ..module_utils.errors import Refused
 from ..module_utils.module import Host, run
 from ..module_utils.operations.unlock_key import look_after_key
 
 ARGUMENTS: dict[str, t.Any] = {
     "autolock": {"type": "bool"},
-    "rotate": {"type": "bool", "default": False},
+    "rotate": {"type": "raw", "default": "never"},
+    "older_than": {"type": "float"},
+    "created": {"type": "str"},
+    "known_keys": {"type": "list", "elements": "str", "default": [], "no_log": True},
+    "wait_timeout": {"type": "int", "default": 30},
     "current_fingerprint": {"type": "str"},
     "keep_key_file": {"type": "bool", "no_log": False},
     "return_key": {"type": "bool", "default": False, "no_log": False},
@@ -140,6 +181,8 @@ ARGUMENTS: dict[str, t.Any] = {
 
 
 def change(host: Host) -> dict[str, t.Any]:
+    if host.params["known_keys"]:
+        host.warn("known_keys is deprecated. Use unlock_keys instead.")
     returns_key = host.params["return_key"]
     if returns_key and not host.module.no_log and not host.params["escrow_cluster_id"]:
         raise Refused("return the unlock key", "this task would show it", "Set no_log to true for it")
@@ -151,7 +194,7 @@ def change(host: Host) -> dict[str, t.Any]:
 
 
 def main() -> None:
-    run(change, {**DOCKER, **DAEMON, **ESCROW, **UNLOCK_KEYS, **ARGUMENTS})
+    run(change, {**DOCKER, **DAEMON, **ESCROW, **SETTLE, **UNLOCK_KEYS, **ARGUMENTS})
 
 
 if __name__ == "__main__":

@@ -9,7 +9,6 @@ import contextlib
 import dataclasses
 import fcntl
 import json
-import os
 import re
 import subprocess
 import typing as t
@@ -21,12 +20,17 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadEscrow, WrongKey
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
+from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow_mirror import Mirror
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.vault_file import VaultFile
 
 SCHEMA = 1
 #: Seconds to wait for another run that changes the escrow, and for the program.
 TIMEOUT = 30
 
+_STORES = ("swarm_escrow_file", "swarm_escrow_program", "unlock_key_escrow_tasks")
+_ROLES = Path(__file__).resolve().parents[2] / "roles"
 _KEY = re.compile(r"SWMKEY-1-[\w+/]*")
 _CLUSTER_ID = re.compile(r"[a-z0-9]{25}")
 _TIME = re.compile(r"\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}Z")
@@ -73,7 +77,7 @@ def load(text: str | None) -> list[Entry]:
         return []
     attempted, remedy = "read the escrow", "Look at it, and take a copy from before somebody changed it"
     try:
-        content = json.loads(text)
+        content = _in_current_layout(json.loads(text))
         found = [dict(entry) for entry in content["unlock_keys"]]
     except (KeyError, RecursionError, TypeError, ValueError):
         raise BadEscrow(attempted, "its content is not JSON with a list of unlock keys", remedy) from None
@@ -91,13 +95,27 @@ def load(text: str | None) -> list[Entry]:
             cause = "it does not have all of cluster_id, key, created and retired, and nothing else but the fingerprint"
             raise BadEscrow(f"{attempted}, entry {place} of {len(found)}", cause, remedy)
         entries.append(entry)
+    return in_order(entries)
+
+
+def in_order(entries: t.Iterable[Entry]) -> list[Entry]:
+    """Return the entries that are not retired before the others, newest first."""
     return sorted(entries, key=lambda entry: (entry.retired is None, entry.created), reverse=True)
+
+
+def _in_current_layout(content: t.Any) -> t.Any:
+    """Convert what the task files for AWX (a list) and HashiCorp Vault (C(entries)) have stored."""
+    if isinstance(content, list):
+        return {"schema": SCHEMA, "unlock_keys": content}
+    if isinstance(content, dict) and "entries" in content:
+        return {"schema": SCHEMA, "unlock_keys": content["entries"], **content}
+    return content
 
 
 def dump(entries: t.Iterable[Entry], *, over: str | None = None) -> str:
     """Write the content of an escrow. A store that refuses to write over a newer text finds the C(version) of the old one."""
     content: dict[str, t.Any] = {"schema": SCHEMA, "unlock_keys": [dataclasses.asdict(entry) for entry in entries]}
-    version = json.loads(over).get("version") if over else None
+    version = _in_current_layout(json.loads(over)).get("version") if over else None
     return json.dumps({**content, **({} if version is None else {"version": version})}, indent=2) + "\n"
 
 
@@ -214,22 +232,62 @@ def _marked(held: t.Iterable[Entry], some: t.Container[Entry], retired: str | No
     return [dataclasses.replace(entry, retired=retired) if entry in some else entry for entry in held]
 
 
+class MirroredEscrow(Escrow):
+    """The escrow of unlock_key_escrow_tasks. Changes reach the store when the calling role saves the mirror."""
+
+    def __init__(self, mirror: Mirror) -> None:
+        super().__init__(mirror.file)
+        self._mirror = mirror
+
+    def entries(self, cluster_id: str = "") -> list[Entry]:
+        self._mirror.require_usable(cluster_id)
+        return super().entries(cluster_id)
+
+    def add(self, cluster_id: str, keys: t.Sequence[str], *, in_use: bool = False, check: bool = False) -> bool:
+        if not check:
+            self._mirror.mark_unsaved(cluster_id)
+        return super().add(cluster_id, keys, in_use=in_use, check=check)
+
+    def retire(self, cluster_id: str, fingerprints: t.Sequence[str], *, check: bool = False) -> bool:
+        if not check:
+            self._mirror.mark_unsaved(cluster_id)
+        return super().retire(cluster_id, fingerprints, check=check)
+
+
 def escrow_of(settings: t.Mapping[str, t.Any], vault_secrets: t.Sequence[tuple[str, t.Any]]) -> Escrow | None:
     """Return the escrow of a site by its variables, None where it has none. Raises BadEscrow when two are set.
 
     The vault secrets of the run are pairs of vault ID and secret.
     """
-    file, program = (str(settings.get(f"swarm_escrow_{name}") or "") for name in ("file", "program"))
-    if file and program:
-        raise BadEscrow("find the escrow", "both swarm_escrow_file and swarm_escrow_program are set", "Set one of them")
-    path = Path(os.path.abspath(os.path.expanduser(file or program)))
-    if file:
-        return Escrow(VaultFile(path, vault_secrets))
-    return Escrow(Program(path)) if program else None
+    given = [name for name in _STORES if settings.get(name)]
+    if not given:
+        return None
+    if len(given) > 1:
+        raise BadEscrow("find the escrow", f"both {given[0]} and {given[1]} are set", "Set one of them")
+    path = Path(parse_path(settings[given[0]]))
+    if given[0] == "unlock_key_escrow_tasks":
+        return MirroredEscrow(Mirror(str(path)))
+    if given[0] == "swarm_escrow_program":
+        return Escrow(Program(path))
+    file = VaultFile(path, vault_secrets, str(settings.get("unlock_key_escrow_vault_id") or ""))
+    file.warn_if_missing()
+    return Escrow(file)
 
 
 def escrow_of_task(action: ActionBase, task_vars: t.Mapping[str, t.Any]) -> Escrow | None:
     """Return the escrow of the site for an action plugin, None where there is none. Raises BadEscrow as escrow_of() does."""
-    names = ("swarm_escrow_file", "swarm_escrow_program")
+    names = ("swarm_escrow_program", "unlock_key_escrow_tasks", "unlock_key_escrow_vault_id")
     settings = {name: action._templar.template(task_vars[name]) for name in names if name in task_vars}
-    return escrow_of(settings, list(action._loader._vault.secrets or []))
+    settings["swarm_escrow_file"] = Settings.of(action, task_vars).get("swarm_escrow_file")
+    escrow = escrow_of(settings, list(action._loader._vault.secrets or []))
+    if isinstance(escrow, MirroredEscrow):
+        _refuse_unsaved_write(action._task)
+    return escrow
+
+
+def _refuse_unsaved_write(task: t.Any) -> None:
+    """Only the roles of this collection save the mirror. A key that any other task put there would be lost."""
+    writes = task.action.endswith("swarm_unlock_key") or task.args.get("keys") or task.args.get("retire")
+    if writes and not Path(task.get_path()).resolve().is_relative_to(_ROLES):
+        remedy = "Use the role quorate.swarm.rotate_unlock_key or quorate.swarm.unlock_key_escrow, or swarm_escrow_program"
+        raise BadEscrow("write the escrow", "a module cannot run unlock_key_escrow_tasks", remedy)

@@ -8,6 +8,7 @@ written, and never by two runs at once.
 from __future__ import annotations
 
 import contextlib
+import difflib
 import fcntl
 import os
 import time
@@ -17,6 +18,7 @@ from pathlib import Path
 from ansible import constants
 from ansible.errors import AnsibleError
 from ansible.parsing.vault import VaultLib, match_encrypt_secret, parse_vaulttext_envelope
+from ansible.utils.display import Display
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadEscrow
 from ansible_collections.quorate.swarm.plugins.module_utils.host.disk import sync_directory
@@ -27,12 +29,27 @@ Secrets = t.Sequence[t.Tuple[str, t.Any]]
 class VaultFile:
     """One encrypted file. Its directory has to be there; the file need not be.
 
-    It is encrypted by the secret that has encrypted it before, else by the one that ansible-vault would take.
+    It is encrypted by the secret of C(vault_id), else by the one that has encrypted it before, else by the one that ansible-vault would take.
     """
 
-    def __init__(self, path: Path, secrets: Secrets) -> None:
+    def __init__(self, path: Path, secrets: Secrets, vault_id: str = "") -> None:
         self.path = Path(os.path.realpath(path))  # replacing a symbolic link would leave two escrows
         self._secrets = secrets
+        self._vault_id = vault_id
+
+    def warn_if_missing(self) -> None:
+        """Warn of what may be a mistyped path. It is no error, because the first key creates the file."""
+        if os.path.exists(self.path):
+            return
+        try:
+            names = [name for name in os.listdir(self.path.parent) if not name.endswith((".lock", ".partial"))]
+            similar = difflib.get_close_matches(self.path.name, names, n=1)
+            hint = f"Did you mean {self.path.with_name(similar[0])}?" if similar else "The first key will create it."
+        except FileNotFoundError:
+            hint = "Its directory does not exist either."
+        except OSError:
+            return  # read() reports this
+        Display().warning(f"The escrow file {self.path} does not exist, so the escrow has no keys. {hint}")
 
     @contextlib.contextmanager
     def locked(self, *, timeout: float) -> t.Iterator[None]:
@@ -116,10 +133,10 @@ class VaultFile:
         """The vault ID to write into the file, and its secret."""
         attempted = f"encrypt {self.path}"
         known, current = self._known_ids(attempted), self._read_bytes()
-        if current:
+        if current and self._vault_id in ("", parse_vaulttext_envelope(current)[3]):
             # By its ID alone it could get another password: a run may have several of one ID.
             return str(parse_vaulttext_envelope(current)[3]), self._decrypt(current)[1]
-        wanted = constants.DEFAULT_VAULT_ENCRYPT_IDENTITY
+        wanted = self._vault_id or constants.DEFAULT_VAULT_ENCRYPT_IDENTITY
         if wanted and wanted not in dict(self._secrets):
             cause = f"this run has no vault secret with the ID {wanted} (vault IDs: {known})"
             raise BadEscrow(attempted, cause, f"Give it with --vault-id {wanted}@...")

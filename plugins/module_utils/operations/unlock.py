@@ -11,6 +11,8 @@ import typing as t
 from ..engine.client import PATIENT, QUICK
 from ..engine.model import LocalState
 from ..engine.quorum import QuorumHealth, majority
+from ..engine.standalone import start_containers
+from ..engine.startable import require_startable
 from ..engine.survey import DECISIVE, survey
 from ..errors import EngineError, NotAManager, Refused, SwarmError, Unreachable, Unsettled, WrongKey
 from ..module import Host
@@ -18,6 +20,7 @@ from ..state import kept_key, node_keys
 from ..state.facts import read_state
 from ..state.layout import NODE_KEY
 from ..wait import wait_for
+from .restart import restart_engine
 
 _UNLOCK = "unlock this manager"
 #: States of a manager that is unlocked, and whose swarm has no leader that is known to it.
@@ -52,6 +55,7 @@ def unlock(host: Host) -> dict[str, t.Any]:
         cluster_id=None,
         quorum=quorum_numbers(None),
         unlock_key_fingerprint=None,
+        kek_version=None,
         recovered=False,
     )
     key = _find_key(host)
@@ -70,8 +74,25 @@ def unlock(host: Host) -> dict[str, t.Any]:
     waits = found.state in _WITHOUT_QUORUM
     if found.error is not None and not waits and found.state != "worker":
         raise found.error
+    stuck = waits and _is_stuck(host)
+    if stuck and host.params["restart_if_stuck"]:
+        _restart(host)
+        return {"changed": True, "outcome": "locked_again", "stuck": host.check}
     outcome = "already_unlocked" if key is None else "unlocked_without_quorum" if waits else "unlocked"
-    return {"changed": key is not None, "outcome": outcome, "stuck": waits and _is_stuck(host)}
+    return {"changed": key is not None, "outcome": outcome, "stuck": stuck}
+
+
+def _restart(host: Host) -> None:
+    """Free an engine that waits for a quorum. Its manager is locked afterwards."""
+    require_startable(host)
+    if host.check:
+        return
+    with host.steps.step("restart"):
+        restart_engine(host)
+    host.known["state"] = host.engine.local_state().state
+    containers = start_containers(host)
+    for name, reason in {**containers.waiting, **containers.failed}.items():
+        host.warn(f"The container {name} is not running after the restart: {reason}")
 
 
 def _find_key(host: Host) -> bytes | None:
@@ -93,6 +114,7 @@ def _find_key(host: Host) -> bytes | None:
     facts = read_state(directory, live=True)
     host.known.update(
         cluster_id=local.cluster_id or facts.cluster_id,
+        kek_version=facts.kek_version,
         quorum=quorum_numbers(None, len(facts.known_managers)),
     )
     if local.state != "locked":

@@ -7,15 +7,19 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible.module_utils.parsing.convert_bool import boolean
+
 from ..engine.survey import survey
 from ..errors import QuorumLost, Refused, Unsettled
 from ..host.critical import uninterrupted
 from ..module import Host
+from ..moment import days_since
+from ..parsing.times import parse_time
 from ..state import kept_key, node_keys
 from ..state.layout import NODE_KEY
 from ..wait import wait_for, watch
 
-#: Seconds in which a manager has a new key, and its key file has followed. In a healthy swarm both take less than one.
+#: Seconds in which the engine reports a new key. In a healthy swarm it takes less than one.
 _SOON = 30.0
 _ATTEMPTED = {
     "enable": "switch autolock on",
@@ -23,6 +27,27 @@ _ATTEMPTED = {
     "rotate": "rotate the unlock key",
     "none": "look at the unlock key",
 }
+
+
+def rotation_policy(rotate: object) -> str:
+    """Return C(never), C(always) or C(older_than) for one of these words or a boolean. Raises Refused."""
+    word = str(rotate).strip().lower()
+    if word in ("never", "always", "older_than"):
+        return word
+    try:
+        return "always" if rotate is not None and boolean(word) else "never"
+    except TypeError:
+        remedy = "Use never, always, older_than, true or false"
+        raise Refused(_ATTEMPTED["rotate"], f"rotate is {word!r}", remedy) from None
+
+
+def is_due(policy: str, *, older_than: float | None, created: str | None) -> bool:
+    """Whether a policy asks for a new key now. A key of unknown age counts as old. Raises Refused."""
+    if policy != "older_than":
+        return policy == "always"
+    if older_than is None:
+        raise Refused(_ATTEMPTED["rotate"], "no age is given", "Set older_than to a number of days")
+    return not created or days_since(parse_time(created)) >= older_than
 
 
 def decide(*, autolock: bool, wanted: bool | None, rotate: bool) -> str:
@@ -80,8 +105,12 @@ def look_after_key(host: Host) -> tuple[dict[str, t.Any], str]:
             run gets then.
     """
     params, wanted = host.params, host.params["autolock"]
-    known_keys = node_keys.parse_unlock_keys(params["unlock_keys"])
-    found = survey(host.engine)
+    unknown = ("cluster_id", "node_id", "autolock", "previous_fingerprint", "unlock_key_fingerprint")
+    host.known.update(dict.fromkeys(unknown), unreachable_managers=[], steps=host.steps.taken)
+    policy = rotation_policy(params["rotate"])
+    due = is_due(policy, older_than=params["older_than"], created=params["created"])
+    known_keys = node_keys.parse_unlock_keys([*params["unlock_keys"], *params["known_keys"]])
+    found = survey(host.engine, timeout=params["settle_timeout"])
     found.require_manager()
     cluster = host.engine.cluster()
     key = _current_key(host) if cluster.autolock else ""
@@ -89,17 +118,19 @@ def look_after_key(host: Host) -> tuple[dict[str, t.Any], str]:
     unreachable = [node.name for node in found.nodes if node.manager is not None and not node.manager.reachable]
     host.known.update(
         cluster_id=cluster.id,
+        node_id=found.local.node_id if found.local else None,
+        unreachable_managers=unreachable,
         autolock=cluster.autolock,
         previous_fingerprint=fingerprint,
         unlock_key_fingerprint=fingerprint,
     )
-    if params["rotate"] and not (cluster.autolock if wanted is None else wanted):
+    if policy != "never" and not (cluster.autolock if wanted is None else wanted):
         raise Refused(
             _ATTEMPTED["rotate"],
             "autolock is off, so there is no unlock key; an engine that is asked all the same says yes and does nothing",
             "Set autolock to true, or rotate to false",
         )
-    change = decide(autolock=cluster.autolock, wanted=wanted, rotate=params["rotate"])
+    change = decide(autolock=cluster.autolock, wanted=wanted, rotate=due)
     require_kept(change=change, current=fingerprint, named=params["current_fingerprint"], unreachable=unreachable)
     _key_file(host, key, known_keys, timeout=0)  # whatever fails here would fail after the change too
     copied = params["keep_key_file"] is True and not host.check and kept_key.keep(host.state.path)
@@ -109,8 +140,9 @@ def look_after_key(host: Host) -> tuple[dict[str, t.Any], str]:
             current = _change(host, change, key)
         host.known.update(autolock=bool(current), unlock_key_fingerprint=_fingerprint(current))
     with host.steps.step("look at the key file"):
-        key_file = _key_file(host, current, known_keys, timeout=_SOON)
-    kept = not current or node_keys.parse_unlock_key(current) in known_keys
+        key_file = _key_file(host, current, known_keys, timeout=params["wait_timeout"])
+    checks_keys = params["unlock_keys"] or params["escrow_cluster_id"]
+    kept = not current or not checks_keys or node_keys.parse_unlock_key(current) in known_keys
     drop = params["keep_key_file"] is False and not host.check and key_file["proven"] and kept
     dropped = drop and kept_key.discard(host.state.path)
     changed = change != "none" or copied or dropped
@@ -152,7 +184,7 @@ def _key_file(host: Host, key: str, known: t.Sequence[bytes], *, timeout: float)
     """What the key file of this manager says about the unlock key that it needs. It is looked at until it proves the key, or
     the time is up.
 
-    Returns: C(sealed), C(opened_by), the fingerprints of the keys that open it when it is sealed, and C(proven): it is
+    Returns: C(sealed), C(kek_version), C(opened_by), the fingerprints of the keys that open it when it is sealed, and C(proven): it is
         sealed by the current key and by no other one, or open when there is none.
     """
     current = [node_keys.parse_unlock_key(key)] if key else []
@@ -164,6 +196,7 @@ def _key_file(host: Host, key: str, known: t.Sequence[bytes], *, timeout: float)
         opened_by = [node_keys.fingerprint(each) for each in tried if node_keys.opens(node_key, each)]
         return {
             "sealed": node_key.sealed,
+            "kek_version": node_key.kek_version,
             "opened_by": opened_by,
             "proven": node_key.sealed == bool(key) and opened_by == expected,
         }

@@ -64,7 +64,7 @@ def plan(play: Play) -> Plan:
         raise Refused(_ATTEMPTED, "there is no escrow that keeps the unlock key", "Set swarm_escrow_file")
     if renewed:
         answer.intent = (
-            f"Swarm {' and '.join(renewed)} would get a new root CA, new join tokens and, with autolock, a new unlock key. From "
+            f"Swarm {' and '.join(renewed)} will get a new root CA, new join tokens and, with autolock, a new unlock key. From "
             "then on no host joins with an old token, so scripts and templates need the new ones; and archives from before "
             "need the unlock keys from before, which the escrow keeps."
         )

@@ -16,19 +16,23 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet
+from ansible_collections.quorate.swarm.plugins.plugin_utils.delegated_rotation import delegated
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Answers, Info, Plan, Play, part
+
+#: Seconds to wait for a leader, and for a manager to adopt a new key.
+WAIT = 60
 
 
 def plan(play: Play) -> Plan:
     """Give each manager that takes part the ID of its swarm if it puts the current key into the escrow, else an empty text."""
     if not play.has_escrow:
         raise Refused("rotate the unlock key", "there is no escrow that keeps it", "Set swarm_escrow_file")
-    answer = Plan()
+    answer = Plan(facts={"timeout": play.options["swarm_wait_timeout"] or WAIT})
     for rotation in _rotations(play):
         swarm = rotation.swarm
         if not rotation.problem:
             answer.steps.update({host: swarm.cluster_id if host == swarm.host else "" for host in rotation.hosts})
-            answer.lines.append(f"swarm {swarm.cluster_id}: {', '.join(rotation.hosts)} show that they have its key")
+            answer.lines.append(f"swarm {swarm.cluster_id}: will check the key on {', '.join(rotation.hosts)}")
     return answer
 
 
@@ -80,6 +84,12 @@ def report(play: Play) -> Plan:
     ]
     answer.stats = {"good": not answer.failures, "swarms": shown}
     return answer
+
+
+delegated_plan = delegated(plan)
+delegated_change = delegated(change)
+delegated_retire = delegated(retire)
+delegated_report = delegated(report)
 
 
 @dataclasses.dataclass
@@ -156,13 +166,21 @@ def _follow(rotation: Rotation, play: Play) -> str:
     if host in made:
         rotation.change = made[host].get("change")
         rotation.current = made[host].get("unlock_key_fingerprint", rotation.current)
+        if made[host].cause and not rotation.change:
+            rotation.current = rotation.current or rotation.previous
         rotation.older += [rotation.previous] if rotation.previous and rotation.change in ("disable", "rotate") else []
-    cause = made.get(host, Answer()).cause or retired.get(host, Answer()).cause
+    cause = made.get(host, Answer()).cause or retired.get(host, Answer()).cause or _save_error(rotation, play)
     if cause:
         return f"{_what(rotation)}: {cause}"
     proves = "proof" in play.said and not play.check
     unproven = _unproven(play.said["proof"], rotation.hosts, rotation.current) if proves else []
     return f"{_what(rotation)}, but not proven: {'; '.join(unproven)}; fix this, then run again" if unproven else ""
+
+
+def _save_error(rotation: Rotation, play: Play) -> str:
+    """Why the task file of an escrow did not store the last change; empty if it did, or if there is none."""
+    saves = play.said.get("unlock_key_escrow_saved", {})
+    return next((save.cause for host, save in saves.items() if host in rotation.swarm.infos and save.get("failed")), "")
 
 
 def _unproven(answers: Answers, hosts: t.Iterable[str], current: str | None) -> list[str]:
@@ -193,19 +211,19 @@ def _step(play: Play, rotation: Rotation) -> tuple[Info, str]:
         "current_fingerprint": current or "",
     }
     if wanted != (current is not None):
-        return step, f"autolock is switched {'on' if wanted else 'off'}"
+        return step, f"will switch autolock {'on' if wanted else 'off'}"
     if current is None:
-        return {}, "autolock is off, and stays off"
+        return {}, "autolock will stay off"
     policy = options["policy"] if options["autolock"] == "unchanged" else "never"
     if options["only"]:
         policy = "always" if options["only"][rotation.swarm.cluster_id] in ("", current) else "never"
-    elif rotation.interrupted:
-        return {}, f"its key {current} is that of a rotation that was interrupted, which is finished now"
+    elif rotation.interrupted and options.get("resume", True):
+        return {}, f"will finish the interrupted rotation to the key {current}"
     # A key that the escrow has not had before is taken for an old one.
     age = (play.now - moment(rotation.created)) / 86400 if rotation.created else float("inf")
     if policy == "never" or (policy == "older_than" and age < options["older_than"]):
-        return {}, f"its key {current} stays"
-    return {**step, "rotate": True}, f"its key {current} is rotated"
+        return {}, f"will keep the key {current}"
+    return {**step, "rotate": True}, f"will rotate the key {current}"
 
 
 def _what(rotation: Rotation, *, check: bool = False) -> str:

@@ -18,7 +18,7 @@ def plan(play: Play) -> Plan:
     """Give each manager without a quorum the ID of its swarm, whose keys it gets from the escrow."""
     found = {host: info for host, info in sorted(play.infos.items()) if info.state in ("locked", *LEADERLESS)}
     locked = ", ".join(host for host, info in found.items() if info.state == "locked")
-    lines = [f"These are locked, and get the key that fits them: {locked}"] if locked else []
+    lines = [f"Will unlock {locked}"] if locked else []
     if play.options["restart_if_stuck"]:
         lines += [f"If its engine has to be restarted, {line}" for line in _restart_impact(found)]
     return Plan(lines=lines, steps={host: info.cluster_id for host, info in found.items()})

@@ -11,14 +11,14 @@ argument_specs:
       - Run it on all managers of all swarms in one play without C(serial). It needs an escrow, see
         P(quorate.swarm.swarm#role).
     options:
-      rotate_unlock_key_policy:
+      rotate_unlock_key_policy: &policy
         description:
           - V(always) rotates the key, V(older_than) does so when the escrow knows it for
             O(rotate_unlock_key_older_than) days, V(never) only puts it into the escrow and proves it.
         type: str
         choices: [always, older_than, never]
         default: always
-      rotate_unlock_key_older_than:
+      rotate_unlock_key_older_than: &older_than
         description: Days after which a key is rotated with O(rotate_unlock_key_policy=older_than).
         type: int
         default: 90
@@ -29,7 +29,7 @@ argument_specs:
             archive.
         type: dict
         default: {}
-      rotate_unlock_key_autolock:
+      rotate_unlock_key_autolock: &autolock
         description:
           - V(enabled) switches autolock on where it is off, V(disabled) switches it off where it is on. Neither
             rotates.
@@ -37,7 +37,7 @@ argument_specs:
         type: str
         choices: [unchanged, enabled, disabled]
         default: unchanged
-      rotate_unlock_key_missing_managers:
+      rotate_unlock_key_missing_managers: &missing_managers
         description:
           - Managers that are not there and should not keep the rotation from happening. They come back with their old
             key, which stays marked as needed until a later run proves that they have the new one.
@@ -45,3 +45,13 @@ argument_specs:
         type: list
         elements: str
         default: []
+  delegated:
+    short_description: Rotate the unlock key of this host's swarm (deprecated)
+    description:
+      - Runs on one manager, and reaches the other managers of its swarm by delegation.
+      - This entry point is deprecated. Use the main one with C(rotate_unlock_key_only) instead.
+    options:
+      rotate_unlock_key_policy: *policy
+      rotate_unlock_key_older_than: *older_than
+      rotate_unlock_key_autolock: *autolock
+      rotate_unlock_key_missing_managers: *missing_managers

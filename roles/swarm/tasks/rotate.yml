@@ -14,14 +14,30 @@
   register: __rotate_unlock_key_plan
   run_once: true
 
+- name: Read the escrow with unlock_key_escrow_tasks
+  ansible.builtin.include_role:
+    name: quorate.swarm.unlock_key_escrow
+    tasks_from: load
+  when: unlock_key_escrow_tasks | default('', true) | length > 0
+
 - name: See on every manager that it has the current key, and put that into the escrow
   quorate.swarm.swarm_unlock_key:
     keep_key_file: true
     escrow_cluster_id: "{{ __rotate_unlock_key_plan.steps[inventory_hostname] }}"
+    settle_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
+    wait_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
   register: __rotate_unlock_key_before
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- judged by the next task
   when: inventory_hostname in __rotate_unlock_key_plan.steps
+
+- name: Save the current key with unlock_key_escrow_tasks
+  ansible.builtin.include_role:
+    name: quorate.swarm.unlock_key_escrow
+    tasks_from: save
+  vars:
+    __unlock_key_escrow_caller_reports: true
+  when: unlock_key_escrow_tasks | default('', true) | length > 0
 
 - name: Decide what becomes of each key
   quorate.swarm.swarm_plan:
@@ -37,6 +53,8 @@
     autolock: "{{ __rotate_unlock_key_step.autolock }}"
     rotate: "{{ __rotate_unlock_key_step.rotate }}"
     current_fingerprint: "{{ __rotate_unlock_key_step.current_fingerprint }}"
+    settle_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
+    wait_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
   register: __rotate_unlock_key_made
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- told at the end, with the other swarms
@@ -44,10 +62,20 @@
   vars:
     __rotate_unlock_key_step: "{{ __rotate_unlock_key_change.steps[inventory_hostname] }}"
 
+- name: Save the new key with unlock_key_escrow_tasks
+  ansible.builtin.include_role:
+    name: quorate.swarm.unlock_key_escrow
+    tasks_from: save
+  vars:
+    __unlock_key_escrow_caller_reports: true
+  when: unlock_key_escrow_tasks | default('', true) | length > 0
+
 - name: Prove on every manager that it has the new key, and no longer an old one
   quorate.swarm.swarm_unlock_key:
     keep_key_file: false
     escrow_cluster_id: "{{ __rotate_unlock_key_change.proofs[inventory_hostname] }}"
+    settle_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
+    wait_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
   register: __rotate_unlock_key_proof
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- a manager that proves nothing is reported, and needs its old key
@@ -69,12 +97,20 @@
   ignore_errors: true # noqa ignore-errors -- told at the end
   when: inventory_hostname in __rotate_unlock_key_older.steps
 
+- name: Save the retired keys with unlock_key_escrow_tasks
+  ansible.builtin.include_role:
+    name: quorate.swarm.unlock_key_escrow
+    tasks_from: save
+  vars:
+    __unlock_key_escrow_caller_reports: true
+  when: unlock_key_escrow_tasks | default('', true) | length > 0
+
 - name: Report what became of the key of each swarm
   quorate.swarm.swarm_plan:
     operation: rotate_unlock_key
     phase: report
     seen: [__rotate_unlock_key_info, __rotate_unlock_key_before, __rotate_unlock_key_made, __rotate_unlock_key_proof,
-           __rotate_unlock_key_retired]
+           __rotate_unlock_key_retired, __unlock_key_escrow_saved]
   register: __rotate_unlock_key_report
   run_once: true
 

@@ -14,6 +14,12 @@
   register: __unlock_plan
   run_once: true
 
+- name: Read the escrow with unlock_key_escrow_tasks
+  ansible.builtin.include_role:
+    name: quorate.swarm.unlock_key_escrow
+    tasks_from: load
+  when: unlock_key_escrow_tasks | default('', true) | length > 0
+
 # No more than these seconds here, so that managers beyond the number of forks get their turn: a quorum may need them.
 - name: Unlock every manager
   quorate.swarm.swarm_unlock:

@@ -9,6 +9,7 @@ import time
 
 from simulated_swarm import Json
 
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.unlock_key import rotation_policy
 from simulated.call import STEPS, Call, Failed
 from simulated.facts import fingerprint, new_key, root_ca_of
 
@@ -48,6 +49,7 @@ def unlock_facts(call: Call, key: str | None) -> Json:
             "reachable": sum(members.values()) if led else None,
         },
         "unlock_key_fingerprint": fingerprint(key or ""),
+        "kek_version": 0,
         "recovered": False,
         "cluster_id": cluster or None,
         "steps": STEPS,
@@ -61,7 +63,7 @@ def swarm_unlock_key(call: Call) -> Json:
     change = "none"
     if wanted is not None and wanted != bool(before):
         change = "enable" if wanted else "disable"
-    elif before and options["rotate"]:
+    elif before and rotation_policy(options["rotate"]) != "never":
         change = "rotate"
     after = {"none": before, "disable": ""}.get(change, new_key(before, swarm["index"]))
     if options["keep_key_file"] and before:
@@ -83,10 +85,15 @@ def swarm_unlock_key(call: Call) -> Json:
         **({"unlock_key": key or swarm["former_key"]} if options["return_key"] else {}),
         "key_file": {
             "sealed": bool(key),
+            "kek_version": 0,
             "opened_by": [fingerprint(key)] if key else [],
             "proven": True,
         },
         "cluster_id": call.host["cluster"],
+        "node_id": call.host["node"],
+        "unreachable_managers": [
+            world.host_of(node) or node for node, is_up in world.members(call.host["cluster"]).items() if not is_up
+        ],
         "steps": STEPS,
     }
 

@@ -91,3 +91,16 @@ def test_documentation_is_that_of_the_options() -> None:
     fields = ("type", "elements", "default")
     plain = {name: {k: v for k, v in option.items() if k in fields} for name, option in documented.items()}
     assert plain == {name: {k: v for k, v in option.items() if k in fields} for name, option in ARGUMENTS.items()}
+
+
+def test_a_mistyped_file_is_named_with_the_one_that_exists(tmp_path, monkeypatch):
+    run(tmp_path / "unlock_keys.json", cluster_id=CLUSTER, keys=KEYS)
+    warnings = []
+    monkeypatch.setattr("ansible.utils.display.Display.warning", lambda self, text: warnings.append(text))
+    run(tmp_path / "unlock_keys.json")
+    assert warnings == []
+    run(tmp_path / "unlock-keys.json")
+    run(tmp_path / "nowhere/unlock_keys.json")
+    assert f"{tmp_path}/unlock-keys.json does not exist" in warnings[0]
+    assert f"Did you mean {tmp_path}/unlock_keys.json?" in warnings[0]
+    assert "Its directory does not exist either" in warnings[1]

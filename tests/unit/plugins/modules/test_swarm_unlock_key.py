@@ -214,3 +214,48 @@ def test_what_cannot_be_looked_at_afterwards_is_not_changed(
     result = run_module(module.main, rotate=True, state_directory=str(tmp_path / "elsewhere"))
     assert (result["failed"], result["error"]) == (True, "refused")
     assert host.effects == []
+
+
+@pytest.mark.parametrize(
+    ("options", "change"),
+    [
+        *(({"rotate": value}, "rotate") for value in ("always", "Always", True, "true", "yes", 1)),
+        *(({"rotate": value}, "none") for value in ("never", False, "False", "no", 0, None)),
+        ({"rotate": "older_than", "older_than": 90, "created": "2001-01-31T02:03:04Z"}, "rotate"),
+        ({"rotate": "older_than", "older_than": 90, "created": "91d"}, "rotate"),
+        ({"rotate": "older_than", "older_than": 90, "created": "89d"}, "none"),
+        ({"rotate": "older_than", "older_than": 90}, "rotate"),
+    ],
+)
+def test_rotate_takes_a_policy_or_a_boolean(host, run_module, options, change):
+    assert run_module(module.main, **options)["change"] == change
+    assert host.effects == (["update swarm"] if change == "rotate" else [])
+
+
+@pytest.mark.parametrize(
+    ("options", "cause"),
+    [
+        ({"rotate": "sometimes"}, "never, always, older_than"),
+        ({"rotate": "older_than"}, "Set older_than"),
+        ({"rotate": "older_than", "older_than": 1, "created": "last spring"}, "last spring"),
+    ],
+)
+def test_an_unclear_policy_changes_nothing(host, run_module, options, cause):
+    assert cause in run_module(module.main, **options)["msg"]
+    assert host.effects == []
+
+
+def test_known_keys_are_tried_until_wait_timeout(host, run_module, clock):
+    host.change(lambda store: store.update(unlock_key=OTHER_UNLOCK_KEY))
+    lose(host)
+    result = run_module(module.main, known_keys=[UNLOCK_KEY], wait_timeout=7, settle_timeout=0)
+    assert result["key_file"]["opened_by"] == [FINGERPRINT]
+    assert (result["node_id"], result["unreachable_managers"]) == ("id-m2", ["m3"])
+    assert sum(clock.pauses) == pytest.approx(7)
+
+
+def test_without_keys_or_escrow_the_proof_alone_removes_the_key_file_copy(host, run_module):
+    run_module(module.main, keep_key_file=True)
+    assert not run_module(module.main, keep_key_file=False, escrow_cluster_id="blue")["changed"]
+    assert run_module(module.main, keep_key_file=False)["changed"]
+    assert not (host.state.path.parent / "quorate-swarm-node.key").exists()

@@ -176,7 +176,7 @@ def test_an_entry_shows_no_key() -> None:
         ("", "not JSON"),
         ("[" * 100000, "not JSON"),
         ("SWMKEY-1-x", "not JSON"),
-        ("[]", "a list of unlock keys"),
+        ("[1]", "a list of unlock keys"),
         ('{"unlock_keys": 1}', "a list of unlock keys"),
         ('{"schema": 1, "unlock_keys": [1]}', "a list of unlock keys"),
         ('{"unlock_keys": []}', "schema"),

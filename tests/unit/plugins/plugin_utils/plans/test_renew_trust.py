@@ -45,7 +45,7 @@ def test_an_old_swarm_is_renewed_after_a_yes() -> None:
     answer = renew_trust.plan(asked(looked()))
     assert answer.steps == {"m1": "blue"}
     assert answer.facts == {"unlock_keys": {"blue": ""}, "former": dict.fromkeys(HOSTS, "old")}
-    assert "Swarm blue (m1, m2, m3, w1) would get a new root CA" in answer.intent
+    assert "Swarm blue (m1, m2, m3, w1) will get a new root CA" in answer.intent
     assert "no host joins with an old token" in answer.intent
 
 

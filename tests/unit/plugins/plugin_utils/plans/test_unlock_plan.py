@@ -55,7 +55,7 @@ def test_managers_without_a_quorum_get_the_keys_of_their_swarm() -> None:
     infos = {**locked("m1", "m2"), "m3": led("m3"), "r1": info("r1", "unsettled", of="red"), "x": UNREACHABLE}
     answer = unlock.plan(seen(infos))
     assert answer.steps == {"m1": "blue", "m2": "blue", "r1": "red"}
-    assert answer.lines == ["These are locked, and get the key that fits them: m1, m2"]
+    assert answer.lines == ["Will unlock m1, m2"]
 
 
 def test_a_quorum_is_waited_for_where_there_can_be_one() -> None:

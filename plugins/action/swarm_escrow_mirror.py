@@ -1,0 +1,61 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Connects unlock_key_escrow_tasks to this run's mirror of the escrow; documented as the module of the same name."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible.errors import AnsibleActionFail
+from ansible.plugins.action import ActionBase
+
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
+from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow import TIMEOUT, Entry, dump, in_order, load, without_keys
+from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow_entries import stored_entries
+from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow_mirror import Mirror
+
+ARGUMENTS: dict[str, t.Any] = {
+    "step": {"type": "str", "required": True, "choices": ["load", "begin_save", "save"]},
+    "cluster_id": {"type": "str", "default": ""},
+    "held": {"type": "list", "elements": "dict"},
+    "problem": {"type": "str", "default": ""},
+}
+
+
+class ActionModule(ActionBase):
+    """Runs on the controller, without a connection to the host of the task."""
+
+    _requires_connection = False
+
+    def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> dict[str, t.Any]:
+        result: dict[str, t.Any] = super().run(tmp, task_vars)
+        dummy, args = self.validate_argument_spec(argument_spec=ARGUMENTS)
+        if args["held"] is not None and not self._task.no_log:
+            raise AnsibleActionFail("held contains unlock keys: set no_log to true for this task")
+        try:
+            mirror = Mirror(parse_path(self._templar.template(task_vars.get("unlock_key_escrow_tasks"))))
+            if args["step"] == "begin_save":
+                return {**result, "due": mirror.begin_save(args["cluster_id"])}
+            if args["held"] is not None:
+                held = stored_entries(args["held"])
+                entries = [entry for entry in _merge(mirror, held) if entry.cluster_id == args["cluster_id"]]
+                result["entries"] = [dataclasses.asdict(entry) for entry in entries]
+                result["unsaved"] = [dataclasses.asdict(entry) for entry in entries if entry not in held]
+            mirror.record(args["step"], args["cluster_id"], without_keys(args["problem"]))
+        except SwarmError as error:
+            return {**result, **failure(error)}
+        return result
+
+
+def _merge(mirror: Mirror, held: list[Entry]) -> list[Entry]:
+    """Add the keys that the mirror lacks. Its own entries win, because a store such as AWX returns an old state."""
+    with mirror.file.locked(timeout=TIMEOUT):
+        entries = load(mirror.file.read())
+        known = {(entry.cluster_id, entry.key) for entry in entries}
+        new = [entry for entry in held if (entry.cluster_id, entry.key) not in known]
+        if new:
+            mirror.file.replace(dump(entries + new))
+    return in_order(entries + new)

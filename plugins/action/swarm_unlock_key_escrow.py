@@ -1,0 +1,78 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The deprecated interface to an escrow file; documented as the module of the same name."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+from pathlib import Path
+
+from ansible.errors import AnsibleActionFail
+from ansible.plugins.action import ActionBase
+from ansible.utils.display import Display
+
+from ansible_collections.quorate.swarm.plugins.module_utils.argspec import register_secret
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
+from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow import Entry, dump, load
+from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow_entries import merge_entries, stored_entries
+from ansible_collections.quorate.swarm.plugins.plugin_utils.vault_file import VaultFile
+
+ARGUMENTS: dict[str, t.Any] = {
+    "path": {"type": "path"},
+    "vault_id": {"type": "str", "default": ""},
+    "held": {"type": "list", "elements": "dict"},
+    "entries": {"type": "list", "elements": "dict", "default": []},
+    "cluster_id": {"type": "str", "default": ""},
+    "fingerprint": {"type": "str", "default": ""},
+    "return_keys": {"type": "bool", "default": False},
+    "lock_timeout": {"type": "int", "default": 30},
+}
+
+
+class ActionModule(ActionBase):
+    """Runs on the controller, without a connection to the host of the task."""
+
+    _requires_connection = False
+
+    def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> dict[str, t.Any]:
+        result: dict[str, t.Any] = super().run(tmp, task_vars)
+        stores = [["path", "held"]]
+        dummy, args = self.validate_argument_spec(ARGUMENTS, mutually_exclusive=stores, required_one_of=stores)
+        if task_vars.get("ansible_collection_name") != "quorate.swarm":  # the role has its own warning
+            Display().warning("quorate.swarm.swarm_unlock_key_escrow is deprecated. Use quorate.swarm.swarm_escrow instead.")
+        if args["return_keys"] and not self._task.no_log:
+            raise AnsibleActionFail("return_keys returns unlock keys: set no_log to true for this task")
+        try:
+            before, after = self._merge(args)
+        except SwarmError as error:
+            return {**result, **failure(error)}
+        for entry in after:
+            register_secret(entry.key)
+        show: t.Callable[[Entry], object] = dataclasses.asdict if args["return_keys"] else Entry.shown
+        written = [show(entry) for entry in after if entry not in before]
+        selected = [
+            show(entry)
+            for entry in after
+            if args["cluster_id"] in ("", entry.cluster_id) and args["fingerprint"] in ("", entry.fingerprint)
+        ]
+        return {**result, "changed": bool(written), "entries": selected, "written": written}
+
+    def _merge(self, args: dict[str, t.Any]) -> tuple[list[Entry], list[Entry]]:
+        """Add the entries of the task. Returns the content of the store before and afterwards."""
+        if args["held"] is not None:
+            held = stored_entries(args["held"])
+            return held, merge_entries(held, args["entries"])
+        file = VaultFile(Path(parse_path(args["path"])), list(self._loader._vault.secrets or []), args["vault_id"])
+        file.warn_if_missing()
+        if not args["entries"]:
+            held = load(file.read())
+            return held, held
+        with file.locked(timeout=args["lock_timeout"]):
+            held = load(file.read())
+            merged = merge_entries(held, args["entries"])
+            if merged != held and not self._task.check_mode:
+                file.replace(dump(merged))
+        return held, merged

@@ -1,0 +1,128 @@
+---
+# The steps of swarm/tasks/rotate.yml for a play with one manager, which reaches the others by delegation.
+- name: Warn that this entry point is deprecated
+  ansible.builtin.debug:
+    msg: >-
+      {{ lookup('quorate.swarm.deprecated', 'The entry point delegated of quorate.swarm.rotate_unlock_key',
+                use='its main entry point with rotate_unlock_key_only') }}
+    verbosity: 1
+
+- name: Find out the state of every manager
+  quorate.swarm.swarm_info:
+    gather: [nodes, identity]
+  register: __rotate_unlock_key_info
+  loop: >-
+    {{ ([inventory_hostname] + groups.get(lookup('quorate.swarm.setting', 'swarm_managers_group'), [])) | unique }}
+  loop_control: &each_host
+    loop_var: __rotate_unlock_key_host
+  delegate_to: "{{ __rotate_unlock_key_host }}"
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- reported at the end
+
+- name: Find the managers of this host's swarm
+  quorate.swarm.swarm_plan:
+    operation: rotate_unlock_key
+    phase: delegated_plan
+    seen: [__rotate_unlock_key_info]
+  register: __rotate_unlock_key_plan
+
+- name: Read the escrow with unlock_key_escrow_tasks
+  ansible.builtin.include_role:
+    name: quorate.swarm.unlock_key_escrow
+    tasks_from: load
+  when: unlock_key_escrow_tasks | default('', true) | length > 0
+
+- name: Check the current key on every manager, and put it into the escrow
+  quorate.swarm.swarm_unlock_key:
+    keep_key_file: true
+    escrow_cluster_id: "{{ __rotate_unlock_key_plan.steps[__rotate_unlock_key_host] }}"
+    settle_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
+    wait_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
+  register: __rotate_unlock_key_before
+  loop: "{{ __rotate_unlock_key_plan.steps | list }}"
+  loop_control: *each_host
+  delegate_to: "{{ __rotate_unlock_key_host }}"
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- reported at the end
+
+- name: Save the current key with unlock_key_escrow_tasks
+  ansible.builtin.include_role:
+    name: quorate.swarm.unlock_key_escrow
+    tasks_from: save
+  vars:
+    __unlock_key_escrow_caller_reports: true
+  when: unlock_key_escrow_tasks | default('', true) | length > 0
+
+- name: Decide whether to change the key
+  quorate.swarm.swarm_plan:
+    operation: rotate_unlock_key
+    phase: delegated_change
+    seen: [__rotate_unlock_key_info, __rotate_unlock_key_before]
+  register: __rotate_unlock_key_change
+
+- name: Change the key, and put the new one into the escrow
+  quorate.swarm.swarm_unlock_key:
+    escrow_cluster_id: "{{ __rotate_unlock_key_change.steps[__rotate_unlock_key_host].cluster_id }}"
+    autolock: "{{ __rotate_unlock_key_change.steps[__rotate_unlock_key_host].autolock }}"
+    rotate: "{{ __rotate_unlock_key_change.steps[__rotate_unlock_key_host].rotate }}"
+    current_fingerprint: "{{ __rotate_unlock_key_change.steps[__rotate_unlock_key_host].current_fingerprint }}"
+    settle_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
+    wait_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
+  register: __rotate_unlock_key_made
+  loop: "{{ __rotate_unlock_key_change.steps | list }}"
+  loop_control: *each_host
+  delegate_to: "{{ __rotate_unlock_key_host }}"
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- reported at the end
+
+- name: Save the new key with unlock_key_escrow_tasks
+  ansible.builtin.include_role:
+    name: quorate.swarm.unlock_key_escrow
+    tasks_from: save
+  vars:
+    __unlock_key_escrow_caller_reports: true
+  when: unlock_key_escrow_tasks | default('', true) | length > 0
+
+- name: Verify the new key on every manager
+  quorate.swarm.swarm_unlock_key:
+    keep_key_file: false
+    escrow_cluster_id: "{{ __rotate_unlock_key_change.proofs[__rotate_unlock_key_host] }}"
+    settle_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
+    wait_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
+  register: __rotate_unlock_key_proof
+  loop: "{{ __rotate_unlock_key_change.proofs | list }}"
+  loop_control: *each_host
+  delegate_to: "{{ __rotate_unlock_key_host }}"
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- reported at the end
+
+- name: Find the keys that are no longer needed
+  quorate.swarm.swarm_plan:
+    operation: rotate_unlock_key
+    phase: delegated_retire
+    seen: [__rotate_unlock_key_info, __rotate_unlock_key_before, __rotate_unlock_key_made, __rotate_unlock_key_proof]
+  register: __rotate_unlock_key_older
+
+- name: Mark the old keys as retired
+  quorate.swarm.swarm_escrow:
+    cluster_id: "{{ __rotate_unlock_key_older.steps[__rotate_unlock_key_host].cluster_id }}"
+    retire: "{{ __rotate_unlock_key_older.steps[__rotate_unlock_key_host].fingerprints }}"
+  register: __rotate_unlock_key_retired
+  loop: "{{ __rotate_unlock_key_older.steps | list }}"
+  loop_control: *each_host
+  ignore_errors: true # noqa ignore-errors -- reported at the end
+
+- name: Save the retired keys with unlock_key_escrow_tasks
+  ansible.builtin.include_role:
+    name: quorate.swarm.unlock_key_escrow
+    tasks_from: save
+  vars:
+    __unlock_key_escrow_caller_reports: true
+  when: unlock_key_escrow_tasks | default('', true) | length > 0
+
+- name: Report the result of the rotation
+  quorate.swarm.swarm_plan:
+    operation: rotate_unlock_key
+    phase: delegated_report
+    seen: [__rotate_unlock_key_info, __rotate_unlock_key_before, __rotate_unlock_key_made, __rotate_unlock_key_proof,
+           __rotate_unlock_key_retired, __unlock_key_escrow_saved]

@@ -5,44 +5,77 @@
 """Keeps the escrow of unlock keys in HashiCorp Vault, in one secret of a key/value engine of version 2.
 
 Set swarm_escrow_program to the path of your copy. The environment of ansible-playbook has VAULT_ADDR and VAULT_TOKEN, perhaps
-VAULT_NAMESPACE, and SSL_CERT_FILE with the certificates of an authority of your own. The token needs read, create and update.
+VAULT_NAMESPACE, and SSL_CERT_FILE with the certificates of an authority of your own. The token needs read, create and update
+on secret/data/quorate/*, and list on secret/metadata/quorate/.
+
+Secrets that the task file escrow_hashi_vault.yml has written, one for each swarm, are read too and never changed.
 """
 
 from __future__ import annotations
 
 import json
 import os
+import re
 import sys
 import urllib.error
 import urllib.request
 
-SECRET = "secret/data/quorate/unlock_keys"
+MOUNT = "secret"
+FOLDER = "quorate"
+SECRET = f"{MOUNT}/data/{FOLDER}/unlock_keys"
 
 
-def request(body=None):
-    """Ask Vault for the secret, or write it. Returns its answer."""
+def request(path, body=None):
+    """Ask Vault for a secret, or write it. Returns its answer."""
     headers = {"X-Vault-Token": os.environ["VAULT_TOKEN"], "X-Vault-Namespace": os.environ.get("VAULT_NAMESPACE", "")}
     data = None if body is None else json.dumps(body).encode()
-    url = f"{os.environ['VAULT_ADDR'].rstrip('/')}/v1/{SECRET}"
+    url = f"{os.environ['VAULT_ADDR'].rstrip('/')}/v1/{path}"
     with urllib.request.urlopen(urllib.request.Request(url, data, headers), timeout=10) as answer:
         return json.load(answer)["data"]
 
 
-def read():
-    """Print the escrow with the version of the secret; nothing when there is none yet."""
+def find(path):
+    """Return what Vault has at a path, or None."""
     try:
-        found = request()
+        return request(path)
     except urllib.error.HTTPError as error:
         if error.code == 404:
-            return
+            return None
         raise
-    print(json.dumps({**found["data"], "version": found["metadata"]["version"]}))
+
+
+def per_swarm_entries(required):
+    """Return the entries of the secrets that are named after a swarm. Unless required, the token need not be able to list."""
+    folder = f"{MOUNT}/metadata/{FOLDER}"
+    try:
+        names = (find(f"{folder}?list=true") or {}).get("keys", [])
+    except urllib.error.HTTPError as error:
+        if error.code != 403:
+            raise
+        if required:
+            sys.exit(f"{SECRET} does not exist, and the token cannot look for older keys. Allow list on {folder}/")
+        return []
+    secrets = [find(f"{MOUNT}/data/{FOLDER}/{name}") for name in names if re.fullmatch("[a-z0-9]{25}", name)]
+    return [entry for secret in secrets if secret for entry in secret["data"]["entries"]]
+
+
+def read():
+    """Print the escrow with the version of the secret."""
+    found = find(SECRET)
+    escrow = {"schema": 1, "unlock_keys": []}
+    if found:
+        escrow = {**found["data"], "version": found["metadata"]["version"]}
+    known = {(entry["cluster_id"], entry["key"]) for entry in escrow["unlock_keys"]}
+    for entry in per_swarm_entries(required=not found):
+        if (entry["cluster_id"], entry["key"]) not in known:
+            escrow["unlock_keys"].append(entry)
+    print(json.dumps(escrow))
 
 
 def write():
     """Write the escrow. Vault refuses when the secret has another version than the one that was read."""
     escrow = json.load(sys.stdin)
-    request({"options": {"cas": escrow.pop("version", 0)}, "data": escrow})
+    request(SECRET, {"options": {"cas": escrow.pop("version", 0)}, "data": escrow})
 
 
 if __name__ == "__main__":

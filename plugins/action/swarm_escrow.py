@@ -13,11 +13,15 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.swarm.plugins.module_utils.argspec import register_secret
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadEscrow, SwarmError, failure
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.keys import parse_unlock_keys
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow import Escrow, escrow_of_task
+from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow_entries import merge_entries
 
 ARGUMENTS: dict[str, t.Any] = {
     "cluster_id": {"type": "str"},
     "keys": {"type": "list", "elements": "str", "default": [], "no_log": True},
+    "entries": {"type": "list", "elements": "dict", "default": []},
     "retire": {"type": "list", "elements": "str", "default": []},
     "return_keys": {"type": "bool", "default": False, "no_log": False},
 }
@@ -36,6 +40,7 @@ class ActionModule(ActionBase):
         if (args["keys"] or args["retire"]) and not args["cluster_id"]:
             raise AnsibleActionFail("keys belong to a swarm: set cluster_id, as swarm_info returns it")
         try:
+            args["keys"] = parse_unlock_keys(self._task.args.get("keys") or [])  # as typed: Ansible has split at commas
             escrow = escrow_of_task(self, task_vars)
             changed = self._change(escrow, args)
             entries = escrow.entries(args["cluster_id"] or "") if escrow else None
@@ -48,10 +53,14 @@ class ActionModule(ActionBase):
 
     def _change(self, escrow: Escrow | None, args: dict[str, t.Any]) -> bool:
         """Put the keys into the escrow, and retire others. Returns: whether that changed anything."""
-        if not args["keys"] and not args["retire"]:
+        if not args["keys"] and not args["retire"] and not args.get("entries"):
             return False
         if escrow is None:
             raise BadEscrow("write the escrow", "the site has none", "Set swarm_escrow_file")
         check = bool(self._task.check_mode)
+        entries = merge_entries([], args.get("entries", []))
+        imported = bool(entries) and escrow.import_entries(entries, check=check)
         added = escrow.add(args["cluster_id"], args["keys"], check=check)
-        return escrow.retire(args["cluster_id"], args["retire"], check=check) or added
+        return (
+            escrow.retire(args["cluster_id"], parse_list(args["retire"], names=True), check=check) or added or imported
+        )

@@ -13,7 +13,7 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
-from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow import TIMEOUT, Entry, dump, in_order, load, without_keys
+from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow import Escrow, without_keys
 from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow_entries import stored_entries
 from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow_mirror import Mirror
 
@@ -41,21 +41,14 @@ class ActionModule(ActionBase):
                 return {**result, "due": mirror.begin_save(args["cluster_id"])}
             if args["held"] is not None:
                 held = stored_entries(args["held"])
-                entries = [entry for entry in _merge(mirror, held) if entry.cluster_id == args["cluster_id"]]
+                escrow = Escrow(mirror.file)
+                escrow.import_entries(
+                    held
+                )  # the mirror's entries win, because a store such as AWX returns an old state
+                entries = escrow.entries(args["cluster_id"])
                 result["entries"] = [dataclasses.asdict(entry) for entry in entries]
                 result["unsaved"] = [dataclasses.asdict(entry) for entry in entries if entry not in held]
             mirror.record(args["step"], args["cluster_id"], without_keys(args["problem"]))
         except SwarmError as error:
             return {**result, **failure(error)}
         return result
-
-
-def _merge(mirror: Mirror, held: list[Entry]) -> list[Entry]:
-    """Add the keys that the mirror lacks. Its own entries win, because a store such as AWX returns an old state."""
-    with mirror.file.locked(timeout=TIMEOUT):
-        entries = load(mirror.file.read())
-        known = {(entry.cluster_id, entry.key) for entry in entries}
-        new = [entry for entry in held if (entry.cluster_id, entry.key) not in known]
-        if new:
-            mirror.file.replace(dump(entries + new))
-    return in_order(entries + new)

@@ -42,7 +42,9 @@ class ActionModule(ActionBase):
         stores = [["path", "held"]]
         dummy, args = self.validate_argument_spec(ARGUMENTS, mutually_exclusive=stores, required_one_of=stores)
         if task_vars.get("ansible_collection_name") != "quorate.swarm":  # the role has its own warning
-            Display().warning("quorate.swarm.swarm_unlock_key_escrow is deprecated. Use quorate.swarm.swarm_escrow instead.")
+            Display().warning(
+                "quorate.swarm.swarm_unlock_key_escrow is deprecated. Use quorate.swarm.swarm_escrow instead."
+            )
         if args["return_keys"] and not self._task.no_log:
             raise AnsibleActionFail("return_keys returns unlock keys: set no_log to true for this task")
         try:

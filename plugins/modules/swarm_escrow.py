@@ -32,6 +32,13 @@ options:
     type: list
     elements: str
     default: []
+  entries:
+    description:
+      - Entries of another escrow to import with their times, in the form of RV(entries). Known keys stay as they are.
+      - They contain keys, so set C(no_log=true) for the task.
+    type: list
+    elements: dict
+    default: []
   retire:
     description: Fingerprints of keys that no manager needs any more. They stay in the escrow, because archives may need them.
     type: list

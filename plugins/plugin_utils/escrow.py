@@ -19,8 +19,8 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadEscrow, WrongKey
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
-from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
+from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
 from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow_mirror import Mirror
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.vault_file import VaultFile
@@ -101,6 +101,12 @@ def load(text: str | None) -> list[Entry]:
 def in_order(entries: t.Iterable[Entry]) -> list[Entry]:
     """Return the entries that are not retired before the others, newest first."""
     return sorted(entries, key=lambda entry: (entry.retired is None, entry.created), reverse=True)
+
+
+def with_unknown(held: t.Sequence[Entry], others: t.Iterable[Entry]) -> list[Entry]:
+    """Return the held entries, and those of the others whose key is not among them."""
+    known = {(entry.cluster_id, entry.key) for entry in held}
+    return in_order([*held, *(entry for entry in others if (entry.cluster_id, entry.key) not in known)])
 
 
 def _in_current_layout(content: t.Any) -> t.Any:
@@ -198,6 +204,10 @@ class Escrow:
 
         return self._change(change, check=check)
 
+    def import_entries(self, entries: t.Sequence[Entry], *, check: bool = False) -> bool:
+        """Add the entries of another escrow with their times. Known keys stay as they are. Returns and raises as add() does."""
+        return self._change(lambda held: with_unknown(held, entries), check=check)
+
     def retire(self, cluster_id: str, fingerprints: t.Sequence[str], *, check: bool = False) -> bool:
         """Note that no manager needs some keys of a swarm any more. Returns and raises as add() does."""
 
@@ -287,7 +297,9 @@ def escrow_of_task(action: ActionBase, task_vars: t.Mapping[str, t.Any]) -> Escr
 
 def _refuse_unsaved_write(task: t.Any) -> None:
     """Only the roles of this collection save the mirror. A key that any other task put there would be lost."""
-    writes = task.action.endswith("swarm_unlock_key") or task.args.get("keys") or task.args.get("retire")
+    writes = task.action.endswith("swarm_unlock_key") or any(map(task.args.get, ("keys", "entries", "retire")))
     if writes and not Path(task.get_path()).resolve().is_relative_to(_ROLES):
-        remedy = "Use the role quorate.swarm.rotate_unlock_key or quorate.swarm.unlock_key_escrow, or swarm_escrow_program"
+        remedy = (
+            "Use the role quorate.swarm.rotate_unlock_key or quorate.swarm.unlock_key_escrow, or swarm_escrow_program"
+        )
         raise BadEscrow("write the escrow", "a module cannot run unlock_key_escrow_tasks", remedy)

@@ -17,6 +17,7 @@ from pathlib import Path
 import pytest
 import yaml
 from helpers.controller import Controller, running_controller, survey_problem
+from helpers.webhook import webhook
 
 EXAMPLE = Path(__file__).resolve().parents[2] / "docs" / "examples" / "awx"
 KEPT = Path(__file__).resolve().parents[2] / "build" / "awx"
@@ -128,6 +129,24 @@ def test_workflow(declared: tuple[str, Controller]) -> None:
         "report": "report.yml",
         "notify": "notify.yml",
     }
+
+
+def test_a_failed_backup_fails_the_workflow(declared, playbook):
+    backup = {"swarms": [{"good": False, "problem": "the disk is full"}]}
+    with webhook() as (url, posted):
+        variables = {"notify_url": url, "quorate_backup": backup, "ansible_python_interpreter": sys.executable}
+        run = playbook(None, EXAMPLE / "notify.yml", variables, check_rc=False, inventory="localhost,")
+    assert posted == [{"text": "Swarm workflow failed. the disk is full"}]
+    assert declared[1].workflow_fails({"backup", "notify"} if run.rc else {"backup"})
+
+
+def test_the_inventory_gets_its_hosts_from_the_project(declared):
+    controller = declared[1]
+    (source,) = controller.named("inventory_sources").values()
+    assert source["inventory"] == controller.named("inventories")["Docker Swarm"]["id"]
+    assert (source["source"], source["source_project"]) == ("scm", controller.named("projects")["Docker Swarm"]["id"])
+    assert source["update_on_launch"]
+    assert yaml.safe_load((EXAMPLE / source["source_path"]).read_text())["swarm_managers"]["hosts"]
 
 
 def test_schedules(declared: tuple[str, Controller]) -> None:

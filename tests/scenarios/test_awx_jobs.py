@@ -11,10 +11,6 @@ import json
 import shutil
 import subprocess
 import sys
-import threading
-from collections.abc import Iterator
-from contextlib import contextmanager
-from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
 from typing import Any
 
@@ -23,6 +19,7 @@ import yaml
 from conftest import LabFactory
 from helpers.backup import archives, ask
 from helpers.runner import check_no_secret, collections_path
+from helpers.webhook import webhook
 
 from quorate_lab import Lab
 
@@ -133,7 +130,7 @@ def test_people_are_told_why_the_workflow_failed(lab: Lab, tmp_path: Path) -> No
     failures = awx.artifacts["quorate_health"]["failures"]
     assert failures
     with webhook() as (url, posted):
-        printed = awx.job(2, "notify", notify_url=url, awx_workflow_job_id=7)
+        printed = awx.job(2, "notify", fails=True, notify_url=url, awx_workflow_job_id=7)
     (text,) = [message["text"] for message in posted]
     assert text == f"Swarm workflow 7 failed. {' '.join(failures)}"
     assert url not in printed
@@ -146,31 +143,7 @@ def test_people_are_told_of_a_copy_that_failed(lab: Lab, tmp_path: Path) -> None
     (made,) = awx.artifacts["quorate_backup"]["swarms"]
     assert made["archive"]
     with webhook() as (url, posted):
-        awx.job(2, "notify", notify_url=url)
+        awx.job(2, "notify", fails=True, notify_url=url)
     (text,) = [message["text"] for message in posted]
     assert text == f"Swarm workflow failed. {made['problem']}"
     assert "restic repository /srv/not-there" in text
-
-
-@contextmanager
-def webhook() -> Iterator[tuple[str, list[dict[str, Any]]]]:
-    """An address that takes messages as a chat does, and the messages."""
-    posted: list[dict[str, Any]] = []
-
-    class Chat(BaseHTTPRequestHandler):
-        def do_POST(self) -> None:
-            posted.append(json.loads(self.rfile.read(int(self.headers["Content-Length"]))))
-            self.send_response(200)
-            self.end_headers()
-
-        def log_message(self, *_words: Any) -> None:
-            """Print nothing."""
-
-    with HTTPServer(("127.0.0.1", 0), Chat) as server:
-        thread = threading.Thread(target=server.serve_forever)
-        thread.start()
-        try:
-            yield f"http://127.0.0.1:{server.server_port}/hook/s3cr3t", posted
-        finally:
-            server.shutdown()
-            thread.join()

@@ -12,15 +12,14 @@ from __future__ import annotations
 import json
 import stat
 from collections.abc import Iterator, Mapping
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
-from threading import Thread
 from typing import Any
 
 import pytest
 from helpers.controller import running_controller
 from helpers.escrow import CLUSTER, KEYS, Escrow
 from helpers.runner import Runner
+from helpers.vault import Vault, running_vault
 
 EXAMPLES = Path(__file__).resolve().parents[2] / "docs/examples"
 
@@ -98,7 +97,7 @@ def test_what_is_wrong_is_told_and_nothing_is_changed(runner: Runner, escrow: Es
     use(runner, escrow, put(KEYS[0]))
     before = escrow.path.read_bytes()
     reasons = use(runner, escrow, put("SWMKEY-1-oops"), {**put(KEYS[1]), "cluster_id": "red"}, {"keys": KEYS})
-    expected = ("the key is malformed", "its cluster_id is not the ID of a swarm", "set cluster_id")
+    expected = ("Could not read unlock key 1 of 1", "its cluster_id is not the ID of a swarm", "set cluster_id")
     assert [text in reason for reason, text in zip(reasons, expected, strict=True)] == [True] * 3
     (reason,) = use(runner, escrow, put(KEYS[1]), swarm_escrow_program="/program")
     assert "both swarm_escrow_file and swarm_escrow_program are set" in reason
@@ -112,55 +111,20 @@ def test_what_is_wrong_is_told_and_nothing_is_changed(runner: Runner, escrow: Es
     assert escrow.path.read_bytes() == before
 
 
-class Vault(BaseHTTPRequestHandler):
-    """Answers as the key/value engine of HashiCorp Vault, version 2, does for one secret."""
-
-    versions: list[Any]
-
-    def answer(self, status: int, body: Any) -> None:
-        content = json.dumps(body).encode()
-        self.send_response(status)
-        self.send_header("Content-Length", str(len(content)))
-        self.end_headers()
-        self.wfile.write(content)
-
-    def do_GET(self) -> None:
-        if self.headers["X-Vault-Token"] != "a token":
-            self.answer(403, {"errors": ["permission denied"]})
-        elif not self.versions:
-            self.answer(404, {"errors": []})
-        else:
-            self.answer(200, {"data": {"data": self.versions[-1], "metadata": {"version": len(self.versions)}}})
-
-    def do_POST(self) -> None:
-        body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-        if self.path != "/v1/secret/data/quorate/unlock_keys" or body["options"]["cas"] != len(self.versions):
-            self.answer(400, {"errors": ["check-and-set parameter did not match the current version"]})
-            return
-        self.versions.append(body["data"])
-        self.answer(200, {"data": {"version": len(self.versions)}})
-
-    def log_message(self, format: str, *args: Any) -> None:
-        """Say nothing."""
-
-
 @pytest.fixture
-def vault() -> Iterator[str]:
-    Vault.versions = []
-    with ThreadingHTTPServer(("127.0.0.1", 0), Vault) as server:
-        Thread(target=server.serve_forever, daemon=True).start()
-        yield f"http://127.0.0.1:{server.server_address[1]}"
-        server.shutdown()
+def vault() -> Iterator[Vault]:
+    with running_vault() as running:
+        yield running
 
 
-def test_the_program_for_hashicorp_vault(runner: Runner, escrow: Escrow, vault: str) -> None:
+def test_the_program_for_hashicorp_vault(runner: Runner, escrow: Escrow, vault: Vault) -> None:
     configuration = {"swarm_escrow_file": "", "swarm_escrow_program": str(EXAMPLES / "escrow_hashi_vault.py")}
-    env = {"VAULT_ADDR": vault, "VAULT_TOKEN": "a token"}
+    env = vault.env
     outcomes = use(runner, escrow, {}, put(KEYS[0]), put(KEYS[1]), put(KEYS[1]), args=(), env=env, **configuration)
     assert outcomes[0] == []
     assert sorted(keys(outcomes[3])) == KEYS[:2]
-    assert Vault.versions[-1] == {"schema": 1, "unlock_keys": outcomes[3]}
-    assert len(Vault.versions) == 2, "a key that is there is not written again"
+    assert vault.secrets["quorate/unlock_keys"][-1] == {"schema": 1, "unlock_keys": outcomes[3]}
+    assert len(vault.secrets["quorate/unlock_keys"]) == 2, "a key that is there is not written again"
     (reason,) = use(runner, escrow, {}, args=(), env={**env, "VAULT_TOKEN": "another"}, **configuration)
     assert "Vault answered 403: " in reason
 
@@ -170,12 +134,7 @@ def test_the_program_for_awx(runner: Runner, escrow: Escrow) -> None:
     given = escrow.directory / "given"
     given.touch()
     with running_controller() as (address, controller):
-        kind = {"credential_type": {"name": "Docker Swarm escrow"}}
-        credential = controller.create("credentials", {"name": "keys", "description": "", "summary_fields": kind})
-        job = controller.create("jobs", {"name": "a job"})
-        controller.related[f"{job['url']}credentials/"] = [credential["id"]]
-        env = {"CONTROLLER_HOST": address, "CONTROLLER_OAUTH_TOKEN": "x", "JOB_ID": str(job["id"])}
-        env["SWARM_ESCROW"] = str(given)
+        credential, env = controller.job_with_escrow(address, given)
         outcomes = use(runner, escrow, {}, put(KEYS[0]), put(KEYS[1]), args=(), env=env, **configuration)
         assert outcomes[0] == []
         assert sorted(keys(outcomes[2])) == KEYS[:2]

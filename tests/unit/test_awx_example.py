@@ -65,5 +65,5 @@ def test_a_job_template_has_a_file_that_awx_finds() -> None:
 def test_a_file_imports_the_playbook_of_its_name() -> None:
     for path in EXAMPLE.glob("*.yml"):
         imported = re.findall(r"import_playbook: quorate\.swarm\.(\w+)", path.read_text(encoding="utf-8"))
-        assert imported == ([] if path.stem in ("notify", "execution-environment") else [path.stem])
+        assert imported == ([] if path.stem in ("notify", "migrate_escrow", "execution-environment") else [path.stem])
         assert all((COLLECTION / "playbooks" / f"{name}.yml").exists() for name in imported)

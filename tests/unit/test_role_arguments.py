@@ -66,7 +66,12 @@ def test_no_other_variable_is_used(role: str) -> None:
         "backup_result",
         "bring_nodes_back_problem",
         "copy_archive_result",
+        "fetch_archive_found",
+        "fetch_archive_path",
         "health_result",
+        "unlock_key_escrow",
+        "unlock_key_escrow_action",
+        "unlock_key_escrow_entries",
         "unlock_key_fingerprint",
         "verify_backup_result",
     }

@@ -22,3 +22,8 @@
             {{ failures | default(['A job ended before it found anything out; see its output.'], true) | join(' ') }}
         status_code: [200, 201, 202, 204]
       no_log: true # the address of a webhook is a secret
+
+    # AWX counts a failed job as handled when it has a failure path. Only this job can fail the workflow.
+    - name: Fail the workflow
+      ansible.builtin.fail:
+        msg: The notification was sent. This job fails so that AWX marks the workflow as failed.

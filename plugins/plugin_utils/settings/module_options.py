@@ -41,7 +41,7 @@ SITE_OPTIONS: dict[str, tuple[str, frozenset[str]]] = {
     "shared_volumes": ("swarm_shared_volumes", _WITH_VOLUMES),
     "allow_empty_volumes": ("swarm_allow_empty_volumes", _WITH_VOLUMES),
     "directory": ("swarm_backup_directory", frozenset({"backup", "backup_info"})),
-    "dead_man_timeout": ("swarm_dead_man_timeout", frozenset("backup engine recover restore".split())),
+    "dead_man_timeout": ("swarm_dead_man_timeout", frozenset("backup engine recover restore unlock".split())),
 }
 
 

@@ -4,7 +4,8 @@
 
 """A stand-in for the API of an AWX Controller, as far as the modules of awx.awx declare things in it.
 
-It keeps what it is given, and refuses what AWX refuses: surveys, recurrences and nodes of a wrong form.
+It keeps what it is given, and refuses what AWX refuses: surveys, recurrences and nodes of a wrong form, and job
+templates of a project whose first update has not finished.
 """
 
 from __future__ import annotations
@@ -12,9 +13,11 @@ from __future__ import annotations
 import itertools
 import json
 import re
+import ssl
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
 from threading import Lock, Thread
 from typing import Any
 from urllib.parse import parse_qsl, urlsplit
@@ -54,7 +57,8 @@ def survey_problem(survey: Mapping[str, Any]) -> str | None:
 class Controller:
     """What was declared: for each kind the objects by their ID."""
 
-    def __init__(self) -> None:
+    def __init__(self, api: str) -> None:
+        self.api = api
         self.objects: dict[str, dict[int, Json]] = {}
         self.surveys: dict[str, Json] = {}
         self.related: dict[str, list[int]] = {}
@@ -71,11 +75,29 @@ class Controller:
 
     def create(self, kind: str, data: Mapping[str, Any]) -> Json:
         number = next(self._ids)
-        url = f"/api/v2/{kind}/{number}/"
+        url = f"{self.api}{kind}/{number}/"
         entry = {**data, "id": number, "url": url, "type": TYPES.get(kind, kind.rstrip("s"))}
         entry["related"] = {"survey_spec": f"{url}survey_spec/"}
         self.objects.setdefault(kind, {})[number] = entry
         return entry
+
+    def job_with_escrow(self, address: str, file: Path) -> tuple[Json, dict[str, str]]:
+        """Create a job with an empty escrow credential. Returns the credential and the environment of the job."""
+        kind = {"credential_type": {"name": "Docker Swarm escrow"}}
+        credential = self.create("credentials", {"name": "keys", "description": "", "summary_fields": kind})
+        job = self.create("jobs", {"name": "a job"})
+        self.related[f"{job['url']}credentials/"] = [credential["id"]]
+        file.touch()
+        env = {"CONTROLLER_HOST": address, "CONTROLLER_OAUTH_TOKEN": "x", "JOB_ID": str(job["id"])}
+        return credential, {**env, "SWARM_ESCROW": str(file)}
+
+    def workflow_fails(self, failed: set[str]) -> bool:
+        """Whether a failed node has no path for failures: has_workflow_failed in awx/main/scheduler/dag_workflow.py."""
+        nodes = self.named("workflow_job_template_nodes")
+        return any(
+            not any(self.related.get(f"{nodes[name]['url']}{kind}_nodes/") for kind in ("failure", "always"))
+            for name in failed
+        )
 
     def answer(self, method: str, url: str, body: Any) -> tuple[int, Any]:
         """Answer a request as AWX does, with a status and a body."""
@@ -83,7 +105,9 @@ class Controller:
             path = urlsplit(url).path
             if method != "GET":
                 self.requests.append((method, path))
-            parts = path.removeprefix("/api/v2/").strip("/").split("/")
+            if not path.startswith(self.api):
+                return 404, {"detail": "Not found."}
+            parts = path.removeprefix(self.api).strip("/").split("/")
             if len(parts) == 1:
                 return (
                     self._list(parts[0], dict(parse_qsl(urlsplit(url).query)))
@@ -96,6 +120,8 @@ class Controller:
             if len(parts) == 2:
                 if method == "PATCH":
                     entry.update(body)
+                if parts[0] == "project_updates":  # an update ends only for a client that waits for it
+                    entry["status"] = "running" if entry["status"] == "pending" else "successful"
                 return 200, entry
             if parts[2] == "survey_spec":
                 return self._survey(entry["url"], method, body)
@@ -116,6 +142,13 @@ class Controller:
     def _add(self, kind: str, body: Json) -> tuple[int, Any]:
         if kind == "schedules" and not RULE.fullmatch(body.get("rrule", "")):
             return 400, {"rrule": ["not a rule that AWX takes"]}
+        if kind == "projects":
+            update = self.create("project_updates", {"status": "pending"})
+            body = {**body, "scm_revision": "", "summary_fields": {"current_update": update}}
+        if kind == "job_templates":  # JobOptionsSerializer.validate in awx/api/serializers.py
+            update = self.objects["projects"][body["project"]]["summary_fields"]["current_update"]
+            if update["status"] != "successful":
+                return 400, {"playbook": ["Playbook not found for project."]}
         if kind == "credentials":
             shown = ("username", "become_method", "vault_id", "host", "verify_ssl")
             inputs = body.get("inputs") or {}
@@ -140,9 +173,9 @@ class Controller:
 
 
 @contextmanager
-def running_controller() -> Iterator[tuple[str, Controller]]:
+def running_controller(api: str = "/api/v2/", tls: ssl.SSLContext | None = None) -> Iterator[tuple[str, Controller]]:
     """Run the stand-in as long as the `with` block lasts; yields its address and what it keeps."""
-    controller = Controller()
+    controller = Controller(api)
 
     class Handler(BaseHTTPRequestHandler):
         def _serve(self) -> None:
@@ -167,10 +200,12 @@ def running_controller() -> Iterator[tuple[str, Controller]]:
             """Say nothing."""
 
     server = ThreadingHTTPServer(("127.0.0.1", 0), Handler)
+    if tls:
+        server.socket = tls.wrap_socket(server.socket, server_side=True)
     thread = Thread(target=server.serve_forever, daemon=True)
     thread.start()
     try:
-        yield f"http://127.0.0.1:{server.server_address[1]}", controller
+        yield f"{'https' if tls else 'http'}://127.0.0.1:{server.server_address[1]}", controller
     finally:
         server.shutdown()
         server.server_close()

@@ -18,7 +18,7 @@
         scm_type: git
         scm_url: "{{ swarm_project_url }}"
         scm_update_on_launch: true
-        wait: false
+        wait: true # AWX refuses job templates until the first update has listed their playbooks
 
     - name: Declare the inventory
       awx.awx.inventory:
@@ -26,6 +26,18 @@
         organization: "{{ swarm_organization }}"
         variables:
           swarm_escrow_program: escrow.py
+
+    - name: Take the hosts of the inventory from the project
+      awx.awx.inventory_source:
+        name: Docker Swarm hosts
+        organization: "{{ swarm_organization }}"
+        inventory: "{{ swarm_inventory }}"
+        source: scm
+        source_project: Docker Swarm
+        source_path: "{{ swarm_inventory_file }}"
+        overwrite: true
+        update_on_launch: true
+      when: swarm_inventory_file | default('', true) | length > 0
 
     - name: Declare types of credentials
       awx.awx.credential_type:
@@ -78,7 +90,7 @@
           inputs:
             host: "{{ lookup('ansible.builtin.env', 'CONTROLLER_HOST') }}"
             oauth_token: "{{ lookup('ansible.builtin.env', 'CONTROLLER_OAUTH_TOKEN') }}"
-            verify_ssl: true
+            verify_ssl: "{{ lookup('ansible.builtin.env', 'CONTROLLER_VERIFY_SSL') | default(true, true) | bool }}"
         - name: Swarm notification
           type: Swarm notification
           inputs:

@@ -2,6 +2,7 @@
 # Yours to change.
 swarm_organization: Default
 swarm_inventory: Docker Swarm
+swarm_inventory_file: inventory/hosts.yml # in the project; "" if the inventory gets its hosts in another way
 swarm_project_url: https://git.example.com/infrastructure/swarm-awx.git
 swarm_report_host: web1
 swarm_report_directory: /var/www/html

@@ -56,7 +56,7 @@ def test_without_options_it_only_looks(host: FakeHost, run_module: RunModule) ->
     result = run_module(module.main, unlock_keys=[OTHER_UNLOCK_KEY])
     assert (result["changed"], result["change"], result["autolock"]) == (False, "none", True)
     assert result["unlock_key_fingerprint"] == result["previous_fingerprint"] == FINGERPRINT
-    assert result["key_file"] == {"sealed": True, "opened_by": [FINGERPRINT], "proven": True}
+    assert result["key_file"] == {"sealed": True, "kek_version": 18, "opened_by": [FINGERPRINT], "proven": True}
     assert result["cluster_id"] == "blue"
     assert "unlock_key" not in result
     assert "SWMKEY" not in json.dumps(result)

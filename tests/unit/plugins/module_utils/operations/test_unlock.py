@@ -107,7 +107,7 @@ class Machine:
 
 
 def seen_of(host: FakeHost, *keys: str, **options: Any) -> Host:
-    return host.as_seen(unlock_keys=keys, **{"wait_timeout": 30, **options})
+    return host.as_seen(unlock_keys=keys, **{"wait_timeout": 30, "restart_if_stuck": False, **options})
 
 
 def run(host: FakeHost, *keys: str, **options: Any) -> dict[str, Any]:
@@ -130,6 +130,7 @@ def expected(**more: Any) -> dict[str, Any]:
         "quorum": {"managers": 3, "majority": 2, "reachable": 3},
         "unlock_key_fingerprint": FITTING,
         "cluster_id": "blue",
+        "kek_version": 18,
         "recovered": False,
         **more,
     }

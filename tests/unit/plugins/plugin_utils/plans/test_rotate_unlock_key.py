@@ -118,7 +118,7 @@ def test_an_interrupted_rotation_is_finished_first(
         {} if interrupted or policy == "never" else {"m1": True}
     )
     assert answer.facts["proofs"] == dict.fromkeys(before, "blue")
-    assert ("was interrupted" in answer.lines[0]) is interrupted
+    assert ("will finish the interrupted rotation" in answer.lines[0]) is interrupted
 
 
 @pytest.mark.parametrize(("days", "rotates"), [(89, False), (90, True)])

@@ -1,0 +1,14 @@
+---
+# Replace these with your hosts.
+swarm_managers:
+  hosts:
+    manager1.example.com:
+    manager2.example.com:
+    manager3.example.com:
+swarm_workers:
+  hosts:
+    worker1.example.com:
+reports:
+  hosts:
+    web1: # swarm_report_host in controller/settings.yml
+      ansible_host: web1.example.com

@@ -24,9 +24,14 @@ def load(*parts: str) -> Any:
 
 
 def options_of(role: str) -> dict[str, Any]:
-    """The options of a role, of all its entry points."""
+    """The options of a role, of all its entry points, without the old names."""
     entry_points = load("roles", role, "meta", "argument_specs.yml")["argument_specs"].values()
-    return {name: option for entry_point in entry_points for name, option in entry_point["options"].items()}
+    return {
+        name: option
+        for entry_point in entry_points
+        for name, option in entry_point["options"].items()
+        if not str(option["description"]).startswith("Deprecated. Use C(")
+    }
 
 
 def code_of(role: str) -> str:

@@ -30,7 +30,7 @@ SITE_OPTIONS: dict[str, tuple[str, frozenset[str]]] = {
         "swarm_wait_timeout",
         frozenset(
             "backup backup_info bring_back ca hold maintenance member node rebalance recover restore unlock "
-            "storage_info unpark".split()
+            "unlock_key storage_info unpark".split()
         ),
     ),
     "unlock_keys": (

@@ -131,7 +131,7 @@ def test_a_new_key_that_is_not_told_is_an_error_without_a_key(host: FakeHost, ru
 
 
 def test_enable_and_disable(open_host: FakeHost, run_module: RunModule) -> None:
-    assert run_module(module.main)["key_file"] == {"sealed": False, "opened_by": [], "proven": True}
+    assert run_module(module.main)["key_file"] == {"sealed": False, "kek_version": 18, "opened_by": [], "proven": True}
     on = run_quietly(run_module, autolock=True, rotate=True, return_key=True)
     assert (on["change"], on["autolock"], on["previous_fingerprint"]) == ("enable", True, None)
     assert (on["unlock_key"], on["unlock_key_fingerprint"]) == (UNLOCK_KEY, FINGERPRINT)
@@ -250,7 +250,7 @@ def test_known_keys_are_tried_until_wait_timeout(host, run_module, clock):
     lose(host)
     result = run_module(module.main, known_keys=[UNLOCK_KEY], wait_timeout=7, settle_timeout=0)
     assert result["key_file"]["opened_by"] == [FINGERPRINT]
-    assert (result["node_id"], result["unreachable_managers"]) == ("id-m2", ["m3"])
+    assert (result["node_id"], result["unreachable_managers"]) == ("id-m2", ["m3 (id-m3)"])
     assert sum(clock.pauses) == pytest.approx(7)
 
 

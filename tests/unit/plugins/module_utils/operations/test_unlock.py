@@ -213,6 +213,7 @@ def test_a_wrong_key_never_reaches_the_engine(host: FakeHost, check: bool) -> No
     assert (asked(host), host.effects, host.tree()) == ([], [], before)
     numbers = {"managers": 3, "majority": 2, "reachable": None}
     assert without_steps(seen.known) == {
+        "kek_version": 18,
         "state": "locked",
         "cluster_id": "blue",
         "quorum": numbers,

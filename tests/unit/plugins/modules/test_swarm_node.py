@@ -290,6 +290,7 @@ def test_a_drain_is_refused_when_a_task_with_local_data_arrives_while_a_job_ends
     job = api_task("migrate", "m3", desired="complete")
     volume = {"Mounts": [{"Type": "volume", "Source": "data", "Target": "/data"}]}
     busy.services += [api_service("migrate", mode={"ReplicatedJob": {}}), api_service("store", container=volume)]
+    api.answers["/volumes"] = [200, {"Volumes": []}]
     earlier = [*busy.tasks, job]
     later = [*busy.tasks, {**job, "Status": {"State": "complete"}}, api_task("store", "m3")]
     api.answers["/tasks"] = lambda request: [200, later if clock.pauses else earlier]

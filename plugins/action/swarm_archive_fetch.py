@@ -12,14 +12,18 @@ from __future__ import annotations
 import os
 import typing as t
 
-from ansible.module_utils.common.validation import check_type_list
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.swarm.plugins.action.swarm_info import stay_user
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.choice import is_latest, is_path
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import ENCRYPTED, cluster_of_name
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.places import PLACE_ARGUMENTS
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import unquoted
 from ansible_collections.quorate.swarm.plugins.plugin_utils.copies import PLACES, place_options, stage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.presentation import printable
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 Json = t.Dict[str, t.Any]
 
@@ -32,22 +36,23 @@ class ActionModule(ActionBase):
         stay_user(self, task_vars)
         options = dict(self._task.args)
         here = self._task.delegate_to or task_vars["inventory_hostname"]
-        to, archive = options.pop("to", ""), options.get("archive") or ""
+        to, archive = options.pop("to", ""), unquoted(options.get("archive"))
         if archive and self._task.check_mode:
             named = {"name": os.path.basename(archive), "cluster_id": cluster_of_name(archive)}
-            return {**result, **named, "path": archive, "remote_src": True, "checksum": ""}
-        if "place" in options:
-            copies = check_type_list(self._templar.template(task_vars["swarm_copies"]))
-            options.update(_options_of(copies[int(options.pop("place"))]))
-        if os.sep not in archive and not PLACES & options.keys():
-            options.update(self._place(task_vars))
+            return {**result, **named, "source": archive, "path": archive, "remote_src": True, "checksum": ""}
+        try:
+            options = self._with_place(options, archive, task_vars)
+            if here == "localhost" or self._connection.transport.rpartition(".")[2] == "local":
+                options = _with_controller_paths(options, archive)
+        except SwarmError as error:
+            return {**result, **failure(error)}
         if archive:
             options["folder"] = stage() if here == "localhost" else self._make_tmp_path()
         answer: Json = self._execute_module(module_args=options, task_vars=task_vars)
         answer.pop("invocation", None)  # since ansible-core 2.22 it has the passwords
         if not archive or answer.get("failed"):
             return {**result, **answer}
-        if archive == "latest":
+        if is_latest(os.path.basename(archive)):
             self._display.display(
                 printable(f"  The latest archive of swarm {answer['cluster_id']} is {answer['name']}")
             )
@@ -67,13 +72,27 @@ class ActionModule(ActionBase):
             os.replace(f"{here}.partial", here)
         return here
 
-    def _place(self, task_vars: t.Any) -> Json:
-        """Where the site says that archives are: in its restic repository, or in its directory."""
-        names = ("swarm_archive_restic", "swarm_backup_directory")
-        restic, directory = (self._templar.template(task_vars.get(name)) for name in names)
-        if not restic:
-            return {"directory": directory or "/var/backups/quorate-swarm"}
-        return _options_of(restic)
+    def _with_place(self, options: Json, archive: str, task_vars: t.Any) -> Json:
+        """Add where the archives are: in an entry of swarm_copies, or else in the site's repository or directory."""
+        settings, options = Settings.of(self, task_vars), dict(options)
+        if "place" in options:
+            options.update(_options_of(settings.get("swarm_copies")[int(options.pop("place"))]))
+        if is_path(archive) or PLACES & options.keys():
+            return options
+        if restic := settings.get("swarm_archive_restic"):
+            return {**options, **_options_of(restic)}
+        return {**options, "directory": settings.get("swarm_backup_directory") or "/var/backups/quorate-swarm"}
+
+
+def _with_controller_paths(options: Json, archive: str) -> Json:
+    """Resolve paths as the user's shell would. The module runs in the directory of the playbook, possibly as root."""
+    resolved = {**options, "relative_to": parse_path(options.get("relative_to") or ".")}
+    if archive.startswith("~"):
+        resolved["archive"] = parse_path(archive)
+    for name in ("directory", "repository_file", "password_file"):
+        if options.get(name):
+            resolved[name] = parse_path(options[name])
+    return resolved
 
 
 def _options_of(place: t.Any) -> Json:

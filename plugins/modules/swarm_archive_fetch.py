@@ -19,8 +19,14 @@ options:
   archive:
     description:
       - Path of the archive, or its file name in O(directory) or the repository.
-      - V(latest) is the newest archive of one swarm there, see O(cluster_ids).
+      - V(latest) is the newest archive of one swarm there, see O(cluster_ids). V(/srv/backups/latest) is the newest in that directory.
+      - A copied state directory is packed into one file. A directory that contains exactly one archive stands for that archive.
     type: str
+  relative_to:
+    description:
+      - The directory at which a relative O(archive) starts. A file name is looked up there as well as in O(directory).
+      - On the controller, the default is the working directory of Ansible. Other hosts refuse a relative path without it.
+    type: path
   cluster_ids:
     description:
       - The swarms that V(latest) may refer to, by cluster ID. By default any swarm.
@@ -68,10 +74,18 @@ archives:
   returned: when no archive was asked for
   type: list
   elements: str
+renamed:
+  description: The other files in O(directory) that have a manifest. Maps the path of each to its original file name.
+  returned: when no archive was asked for
+  type: dict
+source:
+  description: The absolute path at which the archive was found, or its name in the repository.
+  returned: when an archive was asked for
+  type: str
 place: {description: "Where they are, in words.", returned: when no archive was asked for, type: str}
 name: {description: File name of the archive., returned: when an archive was asked for, type: str}
 cluster_id:
-  description: The ID of its swarm, from the file name. Empty if the file was renamed.
+  description: The ID of its swarm, from the file name or the manifest. Empty if neither can be read.
   returned: when an archive was asked for
   type: str
 path:
@@ -90,107 +104,127 @@ import shutil
 import typing as t
 from pathlib import Path
 
+from ..module_utils.archive import choice
+from ..module_utils.archive.listing import describe, renamed_archives
 from ..module_utils.archive.manifest import ENCRYPTED, cluster_of_name
-from ..module_utils.archive.places import ONE_PLACE, PLACE_ARGUMENTS, Directory, Place, place_of
-from ..module_utils.errors import CopyFailed, Refused
+from ..module_utils.archive.packing import pack
+from ..module_utils.archive.places import ONE_PLACE, PLACE_ARGUMENTS, Directory, place_of
+from ..module_utils.archive.signatures import Format, format_of
+from ..module_utils.errors import CopyFailed
 from ..module_utils.host.files import new_file, remove_leftovers, told_as
 from ..module_utils.module import Host, run
+from ..module_utils.parsing.text import unquoted
 
+REPOSITORY = "the restic repository"
 ARGUMENTS: dict[str, t.Any] = {
     "archive": {"type": "str"},
     "cluster_ids": {"type": "list", "elements": "str", "default": []},
     "place": {"type": "int"},  # for the action plugin
     "to": {"type": "str"},  # for the action plugin
     "recipients": {"type": "list", "elements": "str", "default": []},
+    "relative_to": {"type": "path"},
     "folder": {"type": "path"},
 }
-
-
-def latest(names: t.Sequence[str], cluster_ids: t.Sequence[str]) -> str:
-    """Choose the newest archive of the swarm that is meant, from names that are sorted newest first.
-
-    Raises:
-        Refused: None of the given swarms has an archive, or more than one has.
-    """
-    newest: dict[str, str] = {}
-    for name in names:
-        newest.setdefault(cluster_of_name(name), name)
-    candidates = [cluster for cluster in newest if not cluster_ids or cluster in cluster_ids]
-    if len(candidates) == 1:
-        return newest[candidates[0]]
-    if candidates:
-        cause = f"'latest' is ambiguous, because there are archives of {len(candidates)} swarms"
-    else:
-        cause = f"there is no archive of swarm {' or '.join(cluster_ids)}"
-    listing = "; ".join(f"swarm {cluster}: {name}" for cluster, name in newest.items())
-    raise Refused(
-        "choose the latest archive",
-        f"{cause}. The newest of each swarm: {listing}",
-        "Choose a swarm with -e swarm_archive_cluster_id=ID (module option cluster_ids), or name the archive",
-        newest=newest,
-    )
-
-
-def chosen(place: Place, wanted: str, cluster_ids: t.Sequence[str]) -> str:
-    """The name of the archive that is wanted. Raises CopyFailed when it is not there."""
-    names = place.archives()
-    if wanted == "latest" and names:
-        return latest(names, cluster_ids)
-    if wanted not in names:
-        raise CopyFailed(
-            f"fetch {wanted if wanted != 'latest' else 'the newest archive'}",
-            f"it is not there, but {', '.join(names[:5]) or 'no archive of a swarm'}",
-            "Give the name of one that is there",
-        )
-    return wanted
 
 
 def encrypt(host: Host, archive: Path, target: Path) -> None:
     """Encrypt an archive for its recipients. Raises CopyFailed."""
     if not shutil.which("age"):
-        raise CopyFailed(f"encrypt {archive}", "there is no age", "Install age on this host")
+        raise CopyFailed(
+            f"encrypt {archive}",
+            "there is no age",
+            "Install age on this host, or run quorate.swarm.prepare with -e prepare_programs=age",
+        )
     words = [word for recipient in host.params["recipients"] for word in ("--recipient", recipient)]
     status, dummy, said = host.run(["age", "--encrypt", *words, "--output", str(target), str(archive)])
     if status:
         raise CopyFailed(f"encrypt {archive}", said.strip(), "Correct the recipients")
 
 
-def hand_out(host: Host, place: Place, archive: Path) -> dict[str, t.Any]:
-    """Give an archive to whoever logs in, encrypted if that is wanted."""
-    folder = Path(host.params["folder"])
-    remove_leftovers(folder)
-    owner = folder.stat().st_uid
+def transfer_name(archive: Path) -> str:
+    """The name under which a file is passed on. It ends in .age if the file has to be decrypted."""
+    found = format_of(archive)
+    if found is Format.AGE and archive.suffix != ENCRYPTED:
+        return archive.name + ENCRYPTED
+    if found not in (Format.AGE, None) and archive.suffix == ENCRYPTED:
+        return archive.stem
+    return archive.name
+
+
+def transferable(host: Host, archive: Path, folder: Path) -> Path:
+    """Return a backup of this host as one file for the owner of the folder, encrypted if that is wanted."""
+    if archive.is_dir():
+        packed = folder / "swarm_directory.tar.gz"
+        for warning in pack(archive, packed):
+            host.warn(warning)
+        archive = packed
     if host.params["recipients"]:
         path = folder / f"{archive.name}{ENCRYPTED}"
         encrypt(host, archive, path)
-    elif isinstance(place, Directory) and owner == os.geteuid():
-        path = archive
-    else:
-        path = folder / archive.name
-        with new_file(path) as file:
-            place.read(archive.name, file)
+        return path
+    path = folder / transfer_name(archive)
+    if path == archive or (path.name == archive.name and folder.stat().st_uid == os.geteuid()):
+        return archive
+    with new_file(path) as file:
+        Directory(archive.parent).read(archive.name, file)
+    return path
+
+
+def hand_out(host: Host, archive: Path, source: str) -> dict[str, t.Any]:
+    """Give an archive to the user who logs in."""
+    folder = Path(host.params["folder"])
+    path = transferable(host, archive, folder)
     if path.parent == folder:
-        os.chown(str(path), owner, -1)
+        os.chown(str(path), folder.stat().st_uid, -1)
+    cluster = cluster_of_name(archive.name)
+    if not cluster and (manifest := describe(archive, quick=True).manifest):
+        cluster = manifest["cluster"]["id"]
     return {
         "changed": False,
         "name": archive.name,
-        "cluster_id": cluster_of_name(archive.name),
+        "source": source,
+        "cluster_id": cluster,
         "path": str(path),
         "checksum": Directory(path.parent).read(path.name),
     }
 
 
+def listing(host: Host) -> dict[str, t.Any]:
+    directory = host.params["directory"] or ""
+    renamed = renamed_archives(Path(directory)) if directory else {}
+    return {
+        "changed": False,
+        "archives": [str(Path(directory, name)) for name in place_of(host.params, os.environ).archives()],
+        "renamed": {str(Path(directory, name)): original for name, original in renamed.items()},
+        "place": directory or REPOSITORY,
+    }
+
+
+def from_repository(host: Host, wanted: str) -> Path:
+    place = place_of(host.params, os.environ)
+    name = choice.among(wanted, choice.newest_first(place.archives(), {}), REPOSITORY, host.params["cluster_ids"])
+    path = Path(host.params["folder"], name)
+    with new_file(path) as file:
+        place.read(name, file)
+    return path
+
+
 def fetch(host: Host) -> dict[str, t.Any]:
-    wanted, directory = host.params["archive"] or "", Path(host.params["directory"] or "")
-    archive = Path(wanted)
-    with told_as(f"fetch {archive}"):
-        if archive.is_absolute():
-            return hand_out(host, Directory(archive.parent), archive)
-        place = place_of(host.params, os.environ)
-        if wanted:
-            return hand_out(host, place, directory / chosen(place, wanted, host.params["cluster_ids"]))
-        names = [str(directory / name) for name in place.archives()]
-        return {"changed": False, "archives": names, "place": host.params["directory"] or "the restic repository"}
+    params, wanted = host.params, unquoted(host.params["archive"])
+    with told_as(f"fetch {wanted}" if wanted else "list the archives"):
+        if not wanted:
+            return listing(host)
+        remove_leftovers(Path(params["folder"]))
+        if choice.is_path(wanted):
+            archive = choice.by_path(wanted, params["relative_to"], params["cluster_ids"])
+        elif params["directory"]:
+            archive = choice.in_directory(
+                wanted, Path(params["directory"]), params["relative_to"], params["cluster_ids"]
+            )
+        else:
+            archive = from_repository(host, wanted)
+            return hand_out(host, archive, source=archive.name)
+        return hand_out(host, archive, source=str(archive))
 
 
 def main() -> None:

@@ -29,7 +29,7 @@ options:
   archive:
     description:
       - One archive to look at, instead of all in O(directory).
-      - From the level V(files) on, it may be a tar file of a state directory that somebody else made, without a manifest.
+      - From the level V(files) on, it may be a backup made by hand, without a manifest. That is a tar file, a zip file or a copy of a state directory.
     type: path
   newest:
     description: Look at so many of the newest archives in O(directory) only.
@@ -154,6 +154,7 @@ archives:
       description:
         - Signs of earlier damage, an expired node certificate, and what a restore needs besides the archive (an external CA, the
           data of cluster volumes). Only at the level V(raft).
+        - From the level V(files) on, the files outside the state directory, which are ignored.
       type: list
       elements: str
     point:
@@ -184,7 +185,7 @@ import typing as t
 from pathlib import Path
 
 from ..module_utils.archive import check
-from ..module_utils.archive.file import describe, list_archives
+from ..module_utils.archive.listing import describe, list_archives
 from ..module_utils.argspec import DAEMON, DOCKER, ESCROW, UNLOCK_KEYS, WAIT
 from ..module_utils.engine.private import require_programs
 from ..module_utils.host.data_root import state_directory

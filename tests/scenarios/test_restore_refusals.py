@@ -167,7 +167,7 @@ CHANGED: dict[str, tuple[Change, tuple[str, ...]]] = {
     "certificate-missing": (leave_out(CRT), NO_CRT),
     "raft-missing": (leave_out("swarm/raft"), NO_RAFT),
     "parent-path": (add(file_member("../evil", b"evil")), ("member ../evil", *LEADS_ELSEWHERE)),
-    "absolute-path": (add(file_member("/etc/evil", b"evil")), ("member /etc/evil", *LEADS_ELSEWHERE)),
+    "absolute-path": (add(file_member("/../evil", b"evil")), ("member /../evil", *LEADS_ELSEWHERE)),
     "symbolic-link": (
         add(special_member("swarm/link", tarfile.SYMTYPE, "/etc/shadow")),
         ("member swarm/link is a symbolic link", *NO_PLAIN_FILE),
@@ -186,7 +186,7 @@ CHANGED: dict[str, tuple[Change, tuple[str, ...]]] = {
         add(file_member("swarm/more", b"")),
         ("member swarm/more is not in its manifest", USE_ANOTHER),
     ),
-    "manifest-missing": (without_manifest, (f"its first member is not {MANIFEST}", "set allow_missing_manifest")),
+    "manifest-missing": (without_manifest, (f"it has no {MANIFEST}", "set allow_missing_manifest")),
     "by-hand-certificate-missing": (lambda members: without_manifest(leave_out(CRT)(members)), NO_CRT),
     "by-hand-raft-missing": (lambda members: without_manifest(leave_out("swarm/raft")(members)), NO_RAFT),
     "by-hand-parent-path": (

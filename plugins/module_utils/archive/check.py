@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Verify an archive level by level, and say what each level has found.
 
-It may be one that somebody made with tar. What is wrong with it is raised as open_archive() does.
+It may be one that somebody made by hand. What is wrong with it is raised as open_archive() does.
 """
 
 from __future__ import annotations
@@ -18,9 +18,10 @@ from ..errors import SwarmError
 from ..host.disk import require_room
 from ..state.directory import StateDir
 from ..state.inventory import inventory_of_store, uncommitted_facts
-from . import file as archive_file
+from . import verification
 from .drill import Drill, folder_beside
-from .opened import Opened, open_archive
+from .listing import Listed
+from .opened import Opened, naming_the_archive, open_archive
 
 #: Verifies an archive, and tells what is known of it then.
 Verify = t.Callable[[Path], t.Dict[str, t.Any]]
@@ -37,7 +38,7 @@ _UNKNOWN = (
 )
 
 
-def entry_of(listed: archive_file.Listed, verify: Verify | None, *, allow_foreign: bool) -> dict[str, t.Any]:
+def entry_of(listed: Listed, verify: Verify | None, *, allow_foreign: bool) -> dict[str, t.Any]:
     """Describe one archive as swarm_backup_info does, with what its verification tells, where there is one."""
     problem = listed.problem
     found: dict[str, t.Any] = {"manifest": listed.manifest}
@@ -66,8 +67,13 @@ def contents_of(
     For C(raft), the folder is a private one on a file system with room for its state, and C(at) is as for open_archive().
     """
     if level == "files":
-        archive = archive_file.verify(path, allow_missing_manifest=True)
-        return {"manifest": archive.manifest, **({} if archive.manifest else {"unknown": list(_UNKNOWN)})}
+        archive = verification.verify(path, allow_missing_manifest=True)
+        result: dict[str, t.Any] = {"manifest": archive.manifest}
+        if not archive.manifest:
+            result["unknown"] = list(_UNKNOWN)
+        if archive.warnings:
+            result["warnings"] = archive.warnings
+        return result
     with opened(path, unlock_keys=unlock_keys, at=at, folder=folder) as found:
         return _told(found)
 
@@ -132,5 +138,7 @@ def _told(found: Opened) -> dict[str, t.Any]:
 def opened(path: Path, *, unlock_keys: t.Collection[bytes], folder: Path, at: str | None = None) -> t.Iterator[Opened]:
     """Open an archive in a folder of its own, which is removed at the end. See open_archive()."""
     with tempfile.TemporaryDirectory(prefix="quorate-swarm-", dir=folder) as work:
-        archive = archive_file.verify(path, allow_missing_manifest=True, room=shutil.disk_usage(work).free)
-        yield open_archive(archive, Path(work, "swarm"), unlock_keys=unlock_keys, at=at)
+        archive = verification.verify(path, allow_missing_manifest=True, room=shutil.disk_usage(work).free)
+        found = open_archive(archive, Path(work, "swarm"), unlock_keys=unlock_keys, at=at)
+        with naming_the_archive(archive, found.copy):
+            yield found

@@ -11,12 +11,11 @@ import typing as t
 
 from ..errors import BadArchive
 from ..version import COLLECTION_VERSION
-from .tar_stream import is_normal
+from .reader import is_normal
 
 SCHEMA = 1
 MEMBER = "manifest.json"
 STATE = "swarm/"
-LARGEST = 16 << 20
 #: What is added to the name of an archive that was encrypted with age.
 ENCRYPTED = ".age"
 

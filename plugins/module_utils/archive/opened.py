@@ -10,6 +10,7 @@ is in the raft store, and so the node certificate is issued again. Nothing else 
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import time
 import typing as t
@@ -23,7 +24,8 @@ from ..state import certificates, node_keys
 from ..state.facts import StateFacts, check_state, manifest_of, read_state
 from ..state.inventory import require_manifest
 from ..state.layout import NODE_CERTIFICATE, NODE_KEY
-from .file import ArchiveFacts, extract
+from .extraction import extract
+from .verification import ArchiveFacts
 
 
 @dataclasses.dataclass(frozen=True)
@@ -70,8 +72,34 @@ def open_archive(
         MissingLibrary: A library that is needed is not installed.
         Refused: The archive does not reach back to that moment.
     """
-    attempted = f"verify the archive {archive.path}"
     extract(archive, copy)
+    with naming_the_archive(archive, copy):
+        found = _open_copy(archive, copy, unlock_keys, at)
+    warnings = (*archive.warnings, *(_in_archive(text, archive, copy) for text in found.facts.warnings))
+    return dataclasses.replace(found, facts=dataclasses.replace(found.facts, warnings=warnings))
+
+
+@contextlib.contextmanager
+def naming_the_archive(archive: ArchiveFacts, copy: Path) -> t.Iterator[None]:
+    """Make errors name a file as ARCHIVE:MEMBER, because the extracted copy is gone when the user reads them."""
+    try:
+        yield
+    except SwarmError as error:
+        texts = error.attempted, error.cause, error.remedy
+        error.attempted, error.cause, error.remedy = (_in_archive(text, archive, copy) for text in texts)
+        if "path" in error.details:
+            error.details["path"] = _in_archive(error.details["path"], archive, copy)
+        if isinstance(error, BadArchive) and str(archive.path) not in str(error):
+            error.attempted += f" in {archive.path}"
+        raise
+
+
+def _in_archive(text: str, archive: ArchiveFacts, copy: Path) -> str:
+    return text.replace(f"{copy}/", f"{archive.path}:{archive.prefix}")
+
+
+def _open_copy(archive: ArchiveFacts, copy: Path, unlock_keys: t.Collection[bytes], at: str | None) -> Opened:
+    attempted = f"verify the archive {archive.path}"
     wanted = (archive.manifest or {}).get("unlock_key_fingerprint")
     node_key = node_keys.parse_node_key((copy / NODE_KEY).read_bytes())
     key = node_keys.fitting_key(node_key, unlock_keys, attempted=f"open the archive {archive.path}", wanted=wanted)

@@ -14,7 +14,7 @@ import time
 import typing as t
 from pathlib import Path
 
-from ..archive import file as archive_file
+from ..archive import former_snapshot, pruning, verification, writing
 from ..archive.manifest import archive_name
 from ..archive.retention import rules_of
 from ..engine.model import Cluster, Node
@@ -295,7 +295,7 @@ class Backup:
             "size": written.size,
             "manifest": written.manifest,
             "downtime": downtime,
-            "removed": [str(path) for path in archive_file.prune(written, self.keep)],
+            "removed": [str(path) for path in pruning.prune(written, self.keep)],
         }
 
     def _inventory(self) -> Told:
@@ -384,7 +384,7 @@ class Backup:
 
     def _archive(
         self, copy: Path, facts: StateFacts | None, before: Told, *, marker: int, downtime: float
-    ) -> archive_file.ArchiveFacts:
+    ) -> verification.ArchiveFacts:
         """Check the copy, and write the archive while the manager comes back: that takes a second or more after a start.
 
         The archive gets its name at the end of the block.
@@ -398,8 +398,8 @@ class Backup:
             with contextlib.ExitStack() as unnamed:
                 with self.steps.step("write and verify the archive"):
                     manifest = self._manifest(facts)
-                    archive_file.take_former_snapshot(self.directory, copy, manifest)
-                    archive = archive_file.new_archive(state_dir=copy, destination=self.directory, facts=manifest)
+                    former_snapshot.take_former_snapshot(self.directory, copy, manifest)
+                    archive = writing.new_archive(state_dir=copy, destination=self.directory, facts=manifest)
                     written = unnamed.enter_context(archive)
                 # The copy has to hold what the swarm says it consists of, object by object.
                 trouble = self._resume()

@@ -12,7 +12,7 @@ import dataclasses
 import typing as t
 from pathlib import Path
 
-from ..archive import file as archive_file
+from ..archive import verification
 from ..archive.opened import Opened, open_archive
 from ..engine.model import host_of, version_tuple
 from ..engine.survey import Survey, survey
@@ -111,7 +111,7 @@ class Restore(ForceNewCluster):
         params = self.params
         keys = node_keys.parse_unlock_keys(params["unlock_keys"])
         with self.steps.step("verify the archive"):
-            archive = archive_file.verify(
+            archive = verification.verify(
                 Path(params["archive"]), allow_missing_manifest=params["allow_missing_manifest"], room=self.state.room()
             )
         self.require_replaceable()

@@ -27,6 +27,7 @@ _IN_ACTION = dict(
 _ACTIONS = {1: "create", 2: "update", 3: "remove"}
 _ROLES = {0: "worker", 1: "manager"}
 _PREDEFINED = "com.docker.swarm.predefined"
+_END_OF_YEAR_9999 = 253_402_300_799
 _UNLOCK_KEYS = b"swarm-manager"
 
 
@@ -164,6 +165,8 @@ def cluster_of(message: Region) -> Cluster:
 def time_of(message: Region) -> str:
     """When an object was written: Meta{updated_at=3} in its field 2, a google.protobuf.Timestamp{seconds=1}."""
     seconds = message.part(2).part(3).integer(1)
+    if seconds > _END_OF_YEAR_9999:
+        raise ProtobufError("a timestamp is out of range")
     return moment_text(seconds) if seconds else ""
 
 

@@ -1,10 +1,11 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Verify archives, up to a swarm that comes back from them where nobody notices."""
+"""Verify archives, up to a test restore in an isolated engine."""
 
 from __future__ import annotations
 
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.choice import newest_first
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import cluster_of_name
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.metrics import verify_metrics
@@ -20,7 +21,8 @@ def plan(play: Play) -> Plan:
             continue  # the role is not run there
         if listed.cause:
             raise Refused("list the archives", f"{host}: {listed.cause}")
-        answer.steps[host] = _newest(listed["archives"], play.options["newest"])
+        archives = newest_first(listed["archives"], listed.get("renamed") or {})
+        answer.steps[host] = _newest(archives, play.options["newest"])
         if not answer.steps[host]:
             cause = f"there is none in {listed['place']} on {play.options['swarm_archive_on'] or host}"
             remedy = "Set swarm_backup_directory, swarm_archive_on or swarm_archive"
@@ -28,11 +30,11 @@ def plan(play: Play) -> Plan:
     return answer
 
 
-def _newest(paths: list[str], count: int) -> list[str]:
+def _newest(originals: dict[str, str], count: int) -> list[str]:
     """The first so many archives of each swarm; all of them for 0."""
     by_swarm: dict[str, list[str]] = {}
-    for path in paths:
-        by_swarm.setdefault(cluster_of_name(path), []).append(path)
+    for path, original in originals.items():
+        by_swarm.setdefault(cluster_of_name(original), []).append(path)
     return [path for archives in by_swarm.values() for path in archives[: count or None]]
 
 

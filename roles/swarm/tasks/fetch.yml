@@ -10,26 +10,30 @@
   quorate.swarm.swarm_info:
     gather: [identity]
     settle_timeout: 0
-  loop: "{{ [inventory_hostname] | union([swarm_archive_on | default('')] | difference(['', 'localhost'])) }}"
+  loop: >-
+    {{ [inventory_hostname]
+       | union([lookup('quorate.swarm.setting', 'swarm_archive_on', default='')] | difference(['', 'localhost'])) }}
   loop_control:
     loop_var: swarm_asked_host
   delegate_to: "{{ swarm_asked_host }}"
   register: __swarm_identities
   failed_when: false # a host that only stores or verifies archives needs no Docker
   when:
-    - swarm_fetched | default(swarm_archive) == 'latest'
+    - swarm_fetched | default(lookup('quorate.swarm.setting', 'swarm_archive')) | trim | basename | lower == 'latest'
     - swarm_fetched_for is not defined
 
 - name: Take the archive from where it is
   quorate.swarm.swarm_archive_fetch:
-    archive: "{{ swarm_fetched | default(swarm_archive) }}"
+    archive: "{{ swarm_fetched | default(lookup('quorate.swarm.setting', 'swarm_archive')) }}"
     cluster_ids: >-
       {{ [swarm_archive_cluster_id] if swarm_archive_cluster_id | default('')
          else swarm_fetched_for if swarm_fetched_for is defined
          else __swarm_identities.results | default([]) | map(attribute='state_directory.cluster_id', default='')
               | select | unique | list }}
     to: "{{ inventory_hostname }}"
-  delegate_to: "{{ swarm_archive_on | default(swarm_fetched_from | default('localhost')) or inventory_hostname }}"
+  delegate_to: >-
+    {{ lookup('quorate.swarm.setting', 'swarm_archive_on', default=swarm_fetched_from | default('localhost'))
+       or inventory_hostname }}
   register: __swarm_archive_taken
   check_mode: false
 
@@ -37,6 +41,18 @@
   quorate.swarm.swarm_archive_copy:
     archive: "{{ __swarm_archive_taken.path }}"
     remote_src: "{{ __swarm_archive_taken.remote_src }}"
-    age_identity: "{{ swarm_archive_age_identity }}"
+    age_identity: "{{ lookup('quorate.swarm.setting', 'swarm_archive_age_identity') }}"
   register: swarm_archive_here
   check_mode: false
+
+- name: Record the source of the archive for error messages
+  ansible.builtin.set_fact:
+    __swarm_archive_sources: >-
+      {{ __swarm_archive_sources | default({}) | combine({swarm_archive_here.path: __swarm_archive_taken.source}) }}
+  when: swarm_archive_here.path != __swarm_archive_taken.source | default(swarm_archive_here.path)
+
+- name: Read the escrow with unlock_key_escrow_tasks
+  ansible.builtin.include_role:
+    name: quorate.swarm.unlock_key_escrow
+    tasks_from: load_archive
+  when: unlock_key_escrow_tasks | default('', true) | length > 0

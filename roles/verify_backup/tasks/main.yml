@@ -2,9 +2,9 @@
 - name: List the archives
   quorate.swarm.swarm_archive_fetch:
     archive: "" # none, but their names
-  delegate_to: "{{ swarm_archive_on | default('') or inventory_hostname }}"
+  delegate_to: "{{ lookup('quorate.swarm.setting', 'swarm_archive_on', default='') or inventory_hostname }}"
   register: __verify_backup_listed
-  when: swarm_archive | default('') | length == 0
+  when: lookup('quorate.swarm.setting', 'swarm_archive') | length == 0
 
 - name: Choose the newest ones
   quorate.swarm.swarm_plan:

@@ -14,12 +14,13 @@
         level: manifest
       register: __verify_backup_manifest
 
-    - name: Verify it
+    - name: Verify the archive
       quorate.swarm.swarm_backup_info:
         archive: "{{ swarm_archive_here.path }}"
         level: "{{ verify_backup_level }}"
         at: "{{ verify_backup_at or omit }}"
-        escrow_cluster_id: "{{ (__verify_backup_manifest.archives[0].manifest or {}).cluster.id | default('') }}"
+        # Without a manifest the swarm is not known yet, so all keys of the escrow are tried.
+        escrow_cluster_id: "{{ (__verify_backup_manifest.archives[0].manifest or {}).cluster.id | default('any') }}"
       register: __verify_backup_info
   rescue:
     - name: Note why it could not be verified

@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive import check as archive_check
-from ansible_collections.quorate.swarm.plugins.module_utils.archive import file as archive_file
+from ansible_collections.quorate.swarm.plugins.module_utils.archive import listing
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.module_utils.operations import force_new_cluster
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.restore import Restore
@@ -40,7 +40,7 @@ def at(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def test_all_of_them_are_listed() -> None:
-    listed = archive_file.list_archives(ARCHIVES)
+    listed = listing.list_archives(ARCHIVES)
     assert {archive.path.name: archive.problem for archive in listed} == dict.fromkeys(UNLOCK_KEYS)
 
 

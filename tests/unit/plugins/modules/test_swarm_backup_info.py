@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive import file as archive_file
+from ansible_collections.quorate.swarm.plugins.module_utils.archive import writing
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import EngineError, Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.state import facts as state_facts
 from ansible_collections.quorate.swarm.plugins.modules import swarm_backup_info as module
@@ -58,7 +58,7 @@ def archives(tmp_path: Path) -> list[Path]:
     for day in (1, 2, 3):
         facts = copy.deepcopy(FACTS)
         facts["created"] = f"2026-01-0{day}T00:00:00Z"
-        with archive_file.new_archive(
+        with writing.new_archive(
             state_dir=tmp_path / "state", destination=tmp_path / "backups", facts=facts
         ) as written:
             made.append(written.path)

@@ -15,7 +15,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive import check as module
-from ansible_collections.quorate.swarm.plugins.module_utils.archive import file as archive_file
+from ansible_collections.quorate.swarm.plugins.module_utils.archive import writing
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, Refused, WrongKey
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.history import history
 from ansible_collections.quorate.swarm.plugins.module_utils.state import facts as state_facts
@@ -63,7 +63,7 @@ def archive(state: RealState, directory: Path, **changes: Any) -> Path:
     }
     for name, value in changes.items():
         manifest["raft"][name] = value
-    with archive_file.new_archive(state_dir=state.path, destination=directory, facts=manifest) as written:
+    with writing.new_archive(state_dir=state.path, destination=directory, facts=manifest) as written:
         return written.path
 
 
@@ -119,9 +119,9 @@ def test_it_is_told_as_it_was_at_a_moment(folder: Path, tmp_path: Path, monkeypa
     for at, words in (
         ("2020-01-01 00:00 UTC", "the raft log reaches from 2026-"),
         ("1000000", "can be cut after the entries"),
-        ("yesterday", "is no time with a zone"),
+        ("yesterday", "no time of day and no time zone"),
         ("before secret/never", "the raft log has no such removal"),
-        ("before password", "does not say what it is"),
+        ("before password", "neither a kind nor the name of a known object"),
     ):
         with pytest.raises(Refused, match=words):
             secrets(at)

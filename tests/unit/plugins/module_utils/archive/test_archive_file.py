@@ -22,7 +22,13 @@ from typing import Any, Callable
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive import file as module
+from ansible_collections.quorate.swarm.plugins.module_utils.archive import (
+    extraction,
+    listing,
+    pruning,
+    verification,
+    writing,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, SwarmError
 
 WAL = "raft/wal-v3-encrypted/0000000000000000-0000000000000000.wal"
@@ -76,7 +82,7 @@ def state_dir(tmp_path: Path) -> Path:
 def write(state_dir: Path, destination: Path, *, created: str = FACTS["created"], node: str = "nodeid") -> Path:
     facts = copy.deepcopy(FACTS)
     facts["created"], facts["node"]["id"] = created, node
-    with module.new_archive(state_dir=state_dir, destination=destination, facts=facts) as written:
+    with writing.new_archive(state_dir=state_dir, destination=destination, facts=facts) as written:
         return written.path
 
 
@@ -159,16 +165,16 @@ def test_modes_of_archive_and_directory(archive: Path) -> None:
 
 
 def test_written_facts_are_those_of_the_finished_file(state_dir: Path, tmp_path: Path) -> None:
-    with module.new_archive(state_dir=state_dir, destination=tmp_path, facts=FACTS) as facts:
+    with writing.new_archive(state_dir=state_dir, destination=tmp_path, facts=FACTS) as facts:
         assert not facts.path.exists()
     content = facts.path.read_bytes()
     assert (facts.size, facts.sha256) == (len(content), hashlib.sha256(content).hexdigest())
-    assert facts == module.verify(facts.path)
+    assert facts == verification.verify(facts.path)
 
 
 def test_there_is_no_archive_when_what_is_done_before_it_gets_its_name_fails(state_dir: Path, tmp_path: Path) -> None:
     backups = tmp_path / "backups"
-    with pytest.raises(ConnectionError, match="as it was raised"), module.new_archive(
+    with pytest.raises(ConnectionError, match="as it was raised"), writing.new_archive(
         state_dir=state_dir, destination=backups, facts=FACTS
     ):
         raise ConnectionError("as it was raised")
@@ -201,7 +207,7 @@ def test_what_is_encrypted_takes_its_size_and_what_is_empty_next_to_nothing(stat
 def test_an_archive_is_never_overwritten(archive: Path, state_dir: Path) -> None:
     """Neither by one of the same second that is made later, nor by one that is made at the same time."""
     before = archive.read_bytes()
-    with module.new_archive(state_dir=state_dir, destination=archive.parent, facts=FACTS) as second:
+    with writing.new_archive(state_dir=state_dir, destination=archive.parent, facts=FACTS) as second:
         third = write(state_dir, archive.parent)
     assert [path.name[-9:-7] for path in (archive, second.path, third)] == ["6Z", "7Z", "8Z"]
     assert archive.read_bytes() == before
@@ -226,14 +232,14 @@ def test_links_in_the_state_are_not_followed(state_dir: Path, tmp_path: Path) ->
 def test_state_that_changes_while_it_is_read_is_not_archived(
     state_dir: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    describe = module._describe
+    describe = writing._describe
 
     def describe_then_change(directory: Path, paths: Any) -> dict[str, dict[str, Any]]:
         described = describe(directory, paths)
         (directory / WAL).write_bytes(b"WAL" * 1000 + bytes(50_000))
         return described
 
-    monkeypatch.setattr(module, "_describe", describe_then_change)
+    monkeypatch.setattr(writing, "_describe", describe_then_change)
     with pytest.raises(BadArchive, match="SHA-256"):
         write(state_dir, tmp_path / "backups")
     assert os.listdir(tmp_path / "backups") == []
@@ -259,7 +265,7 @@ def test_destination_that_is_no_directory(state_dir: Path, tmp_path: Path) -> No
 
 
 def test_verified_facts(archive: Path) -> None:
-    facts = module.verify(archive, room=1 << 20)
+    facts = verification.verify(archive, room=1 << 20)
     assert facts.manifest is not None
     assert facts.prefix == "swarm/"
     assert facts.files == {name: len(content) for name, content in STATE.items()}
@@ -304,20 +310,18 @@ def edit_manifest(edit: Callable[[Any], None]) -> Tamper:
         (drop("swarm/certificates/swarm-root-ca.crt"), "swarm-root-ca.crt is missing"),
         (drop("swarm/raft"), "no .wal file: an engine would come up active with an empty swarm"),
         (drop("swarm/state.json"), "swarm/state.json is in its manifest, but missing"),
-        (drop("manifest.json"), "first member is not manifest.json"),
-        (lambda members: members.append(members.pop(0)), "first member is not manifest.json"),
+        (drop("manifest.json"), "it has no manifest.json"),
         (append(entry("swarm/more", b"x")), "swarm/more is not in its manifest"),
-        (append(entry("more", b"x")), "more is not in its manifest"),
-        (append(entry("more", type=tarfile.DIRTYPE)), "more is outside the state directory"),
         (append(entry("manifest.json", b"{}")), "manifest.json is there twice"),
         (append(entry("swarm/state.json", b"[]")), "swarm/state.json is there twice"),
+        *((append(entry(f"swarm/{name}")), "may lead elsewhere") for name in ("a\\b", "a\nb", "a\udcff")),
+        (append(entry("swarm/x", type=tarfile.BLKTYPE)), "block device"),
+        (append(entry("swarm/x", type=tarfile.CONTTYPE)), "unknown type"),
         (append(entry("../x", b"x")), "path that may lead elsewhere"),
-        (append(entry("/etc/cron.d/x", b"x")), "path that may lead elsewhere"),
         (append(entry("swarm/x", type=tarfile.SYMTYPE, linkname="/etc")), "symbolic link"),
         (append(entry("swarm/x", type=tarfile.LNKTYPE, linkname="swarm/state.json")), "hard link"),
         (append(entry("swarm/x", type=tarfile.CHRTYPE)), "character device"),
         (append(entry("swarm/x", type=tarfile.FIFOTYPE)), "FIFO"),
-        (append(entry("swarm/x", b"", mode=0o4755)), "setuid"),
         (replace("swarm/state.json", b"{}"), "swarm/state.json does not have the SHA-256 of its manifest"),
         (replace("swarm/state.json", b"[ ]"), "swarm/state.json has 3 bytes, and 2 by its manifest"),
         (replace("manifest.json", b"{"), "manifest.json is not JSON"),
@@ -333,13 +337,13 @@ def edit_manifest(edit: Callable[[Any], None]) -> Tamper:
 )
 def test_tampered_archive_is_refused_with_its_own_message(change: Tamper, cause: str, archive: Path) -> None:
     with pytest.raises(BadArchive, match=cause) as caught:
-        module.verify(tampered(archive, change))
+        verification.verify(tampered(archive, change))
     assert "tampered.tar.gz" in str(caught.value)
     assert caught.value.remedy
 
 
 def test_repacked_archive_is_still_sound(archive: Path) -> None:
-    assert module.verify(tampered(archive, lambda members: None)).manifest
+    assert verification.verify(tampered(archive, lambda members: None)).manifest
 
 
 def test_truncated_and_flipped_archives_are_refused(archive: Path) -> None:
@@ -348,48 +352,48 @@ def test_truncated_and_flipped_archives_are_refused(archive: Path) -> None:
     for length in range(0, len(sound), 41):
         broken.write_bytes(sound[:length])
         with pytest.raises(BadArchive):
-            module.verify(broken)
+            verification.verify(broken)
     for position in range(10, len(sound), 41):
         flipped = bytearray(sound)
         flipped[position] ^= 0x04
         broken.write_bytes(flipped)
         try:
-            facts = module.verify(broken)
+            facts = verification.verify(broken)
         except BadArchive:
             continue
-        assert facts.files == module.verify(archive).files
+        assert facts.files == verification.verify(archive).files
 
 
 def test_room_is_known_before_anything_is_read(archive: Path) -> None:
     needed = sum(map(len, STATE.values()))
-    module.verify(archive, room=needed)
+    verification.verify(archive, room=needed)
     with pytest.raises(BadArchive, match=f"takes {needed} bytes, and there is room for {needed - 1}"):
-        module.verify(archive, room=needed - 1)
+        verification.verify(archive, room=needed - 1)
 
 
 def test_archive_with_members_without_end(archive: Path) -> None:
     more = [entry(f"swarm/{number}", type=tarfile.DIRTYPE) for number in range(1000)]
     with pytest.raises(BadArchive, match="more than 1000 members"):
-        module.verify(tampered(archive, append(*more)))
+        verification.verify(tampered(archive, append(*more)))
 
 
 def test_huge_manifest_is_not_read(archive: Path) -> None:
     with pytest.raises(BadArchive, match="has 16777217 bytes"):
-        module.verify(tampered(archive, replace("manifest.json", b" " * ((16 << 20) + 1))))
+        verification.verify(tampered(archive, replace("manifest.json", b" " * ((16 << 20) + 1))))
 
 
 def test_describe_reads_the_manifest_only(archive: Path) -> None:
-    listed = module.describe(tampered(archive, drop("swarm/")))
+    listed = listing.describe(tampered(archive, drop("swarm/")))
     assert listed.manifest is not None
     assert (listed.created, listed.problem) == (FACTS["created"], None)
 
 
 def test_describe_tells_the_problem(archive: Path) -> None:
-    listed = module.describe(tampered(archive, drop("manifest.json")))
+    listed = listing.describe(tampered(archive, drop("manifest.json")))
     assert listed.manifest is None
     assert listed.size == listed.path.stat().st_size
-    assert "first member is not manifest.json" in str(listed.problem)
-    missing = module.describe(archive.with_name("missing"))
+    assert "it has no manifest.json" in str(listed.problem)
+    missing = listing.describe(archive.with_name("missing"))
     assert (missing.size, missing.created) == (0, "")
     assert "No such file" in str(missing.problem)
 
@@ -416,12 +420,12 @@ def test_tar_files_made_by_hand(
     mode, *rest = arguments
     subprocess.run(["tar", mode, str(path), *rest], check=True, cwd=root)
     with pytest.raises(BadArchive, match="set allow_missing_manifest"):
-        module.verify(path)
-    facts = module.verify(path, allow_missing_manifest=True)
+        verification.verify(path)
+    facts = verification.verify(path, allow_missing_manifest=True)
     assert facts.manifest is None
     assert facts.prefix == prefix
     assert set(facts.files) == {*STATE, *UNNEEDED}
-    module.extract(facts, tmp_path / "target")
+    extraction.extract(facts, tmp_path / "target")
     assert tree(tmp_path / "target") == STATE
 
 
@@ -434,7 +438,7 @@ def by_hand(tmp_path: Path, *more: tuple[tarfile.TarInfo, bytes], without: str =
     ("without", "more", "cause"),
     [
         ("raft", [], "no .wal file"),
-        ("docker-state.json", [], "0 files docker-state.json"),
+        ("docker-state.json", [], "contains no docker-state.json"),
         ("-", [entry("old/docker-state.json", b"{}")], "2 files docker-state.json"),
         ("certificates/swarm-node.crt", [], "swarm-node.crt is missing"),
         ("-", [entry("x", type=tarfile.SYMTYPE, linkname="y")], "symbolic link"),
@@ -447,19 +451,22 @@ def test_tar_files_made_by_hand_obey_the_same_rules(
     without: str, more: list[tuple[tarfile.TarInfo, bytes]], cause: str, tmp_path: Path
 ) -> None:
     with pytest.raises(BadArchive, match=cause):
-        module.verify(by_hand(tmp_path, *more, without=without), allow_missing_manifest=True)
+        verification.verify(by_hand(tmp_path, *more, without=without), allow_missing_manifest=True)
 
 
 def test_tar_file_with_more_than_the_state_directory(tmp_path: Path) -> None:
     members = [entry("swarm/" + name, content) for name, content in STATE.items()]
     path = pack(tmp_path / "x.tar.gz", [*members, entry("etc/passwd", b"x")])
-    with pytest.raises(BadArchive, match="etc/passwd is outside the state directory"):
-        module.verify(path, allow_missing_manifest=True)
+    facts = verification.verify(path, allow_missing_manifest=True)
+    assert facts.ignored == ("etc/passwd",)
+    extraction.extract(facts, tmp_path / "target")
+    assert tree(tmp_path / "target") == STATE
+    assert sorted(os.listdir(tmp_path)) == ["target", "x.tar.gz"]
 
 
 def test_room_for_a_tar_file_made_by_hand(tmp_path: Path) -> None:
     with pytest.raises(BadArchive, match="there is room for 1000"):
-        module.verify(by_hand(tmp_path), allow_missing_manifest=True, room=1000)
+        verification.verify(by_hand(tmp_path), allow_missing_manifest=True, room=1000)
 
 
 # Extracting
@@ -469,7 +476,7 @@ def test_extracted_state_is_the_archived_one(archive: Path, tmp_path: Path) -> N
     target = tmp_path / "target"
     old = os.umask(0o077)
     try:
-        module.extract(module.verify(archive), target)
+        extraction.extract(verification.verify(archive), target)
     finally:
         os.umask(old)
     assert tree(target) == STATE
@@ -483,18 +490,18 @@ def test_extracted_state_is_the_archived_one(archive: Path, tmp_path: Path) -> N
 
 
 def test_modes_of_a_careless_tar_file_are_tightened(tmp_path: Path) -> None:
-    members = [entry(name, content, mode=0o777) for name, content in STATE.items()]
+    members = [entry(name, content, mode=0o7777) for name, content in STATE.items()]
     path = pack(tmp_path / "x.tar.gz", members)
-    module.extract(module.verify(path, allow_missing_manifest=True), tmp_path / "target")
-    assert (tmp_path / "target/certificates/swarm-node.key").stat().st_mode & 0o777 == 0o600
-    assert (tmp_path / "target/certificates/swarm-node.crt").stat().st_mode & 0o777 == 0o644
+    extraction.extract(verification.verify(path, allow_missing_manifest=True), tmp_path / "target")
+    assert (tmp_path / "target/certificates/swarm-node.key").stat().st_mode & 0o7777 == 0o600
+    assert (tmp_path / "target/certificates/swarm-node.crt").stat().st_mode & 0o7777 == 0o644
 
 
 def test_extracting_over_something_is_refused(archive: Path, tmp_path: Path) -> None:
     (tmp_path / "target").mkdir()
     (tmp_path / "target/precious").touch()
     with pytest.raises(SwarmError, match="File exists"):
-        module.extract(module.verify(archive), tmp_path / "target")
+        extraction.extract(verification.verify(archive), tmp_path / "target")
     assert (tmp_path / "target/precious").exists()
 
 
@@ -508,24 +515,31 @@ def test_extracting_over_something_is_refused(archive: Path, tmp_path: Path) -> 
     ],
 )
 def test_archive_exchanged_after_its_verification(change: Tamper, archive: Path, tmp_path: Path) -> None:
-    facts = module.verify(archive)
+    facts = verification.verify(archive)
     tampered(archive, change).rename(archive)
     with pytest.raises(BadArchive, match="changed after it had been verified"):
-        module.extract(facts, tmp_path / "target")
+        extraction.extract(facts, tmp_path / "target")
     assert not (tmp_path / "target").exists()
+
+
+def test_directory_changed_after_its_verification(state_dir: Path, tmp_path: Path) -> None:
+    facts = verification.verify(state_dir, allow_missing_manifest=True)
+    (state_dir / "state.json").write_bytes(b"{}")
+    with pytest.raises(BadArchive, match="changed after it had been verified"):
+        extraction.extract(facts, tmp_path / "target")
 
 
 def test_full_disk_leaves_no_half_extracted_state(
     archive: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    facts = module.verify(archive)
+    facts = verification.verify(archive)
 
     def full(*dummy: Any) -> None:
         raise OSError(errno.ENOSPC, "No space left on device")
 
-    monkeypatch.setattr(module, "write_with_holes", full)
+    monkeypatch.setattr(extraction, "write_with_holes", full)
     with pytest.raises(SwarmError, match="No space left"):
-        module.extract(facts, tmp_path / "target")
+        extraction.extract(facts, tmp_path / "target")
     assert not (tmp_path / "target").exists()
 
 
@@ -546,17 +560,17 @@ def test_archives_are_listed_newest_first_and_bad_ones_with_their_problem(backup
     bad.write_bytes(b"x")
     (backups / "notes.txt").touch()
     (backups / "swarm_blue_nodeid_20261106T000000Z.tar.gz").symlink_to("nowhere")
-    listed = module.list_archives(backups)
+    listed = listing.list_archives(backups)
     assert [found.created[8:13] for found in listed] == ["06T00", "05T00", "04T00", "03T12", "03T00", "02T00", "01T00"]
     assert [found.problem is None for found in listed] == [False, True, True, False, True, True, True]
     assert "not a tar file" in str(listed[3].problem)
 
 
 def test_no_directory_has_no_archives(tmp_path: Path) -> None:
-    assert module.list_archives(tmp_path / "missing") == []
+    assert listing.list_archives(tmp_path / "missing") == []
     (tmp_path / "file").touch()
     with pytest.raises(SwarmError, match="Not a directory"):
-        module.list_archives(tmp_path / "file")
+        listing.list_archives(tmp_path / "file")
 
 
 def days(paths: list[Path]) -> list[str]:
@@ -565,8 +579,8 @@ def days(paths: list[Path]) -> list[str]:
 
 def prune(backups: Path, day: int, keep: int, node: str = "nodeid") -> list[Path]:
     """Retire archives after that of a day was made."""
-    return module.prune(
-        module.verify(backups / f"swarm_blue_{node}_202611{day:02}T000000Z.tar.gz"), {"keep_last": keep}
+    return pruning.prune(
+        verification.verify(backups / f"swarm_blue_{node}_202611{day:02}T000000Z.tar.gz"), {"keep_last": keep}
     )
 
 
@@ -634,13 +648,13 @@ def test_a_partial_file_is_locked_until_it_has_its_name(
             partial.unlink()
         flock(file, how)
 
-    def verify(path: Path, **options: Any) -> module.ArchiveFacts:
+    def verify(path: Path, **options: Any) -> verification.ArchiveFacts:
         with open(path, "rb") as file, pytest.raises(BlockingIOError):
             flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
         return verified(path, **options)
 
-    verified = module.verify
+    verified = verification.verify
     monkeypatch.setattr("fcntl.flock", lock_late)
-    monkeypatch.setattr(module, "verify", verify)
+    monkeypatch.setattr(writing, "verify", verify)
     assert write(state_dir, tmp_path / "backups").exists()
     assert len(taken) == 1

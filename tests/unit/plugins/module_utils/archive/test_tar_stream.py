@@ -20,10 +20,11 @@ from typing import Callable, NamedTuple
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive import tar_stream
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.tar_stream import TarStream, is_normal
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.formats import open_reader
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.reader import DIRECTORY, is_normal
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, MissingLibrary
 
-LONG_NAME = "d/" * 60 + "f"
+LONG_NAME = "directory/" * 12 + "f"
 
 
 def tar_of(*members: tuple[tarfile.TarInfo, bytes], format: int = tarfile.GNU_FORMAT) -> bytes:
@@ -56,9 +57,9 @@ class Member(NamedTuple):
 def read(data: bytes, directory: Path) -> list[tuple[Member, bytes]]:
     path = directory / "archive"
     path.write_bytes(data)
-    with TarStream(path) as tar:
+    with open_reader(path) as tar:
         found = [
-            (Member(member.name, member.isdir(), member.size, member.mode), b"".join(tar.chunks()))
+            (Member(member.name, member.kind == DIRECTORY, member.size, member.mode), b"".join(tar.chunks()))
             for member in tar.members()
         ]
         assert tar.sha256 == hashlib.sha256(data).hexdigest()
@@ -87,14 +88,14 @@ def test_members_of_every_compression(pack: Callable[[bytes], bytes], tmp_path: 
 
 def test_content_that_is_not_asked_for_is_skipped(tmp_path: Path) -> None:
     (tmp_path / "archive").write_bytes(PLAIN)
-    with TarStream(tmp_path / "archive") as tar:
+    with open_reader(tmp_path / "archive") as tar:
         assert [member.name for member in tar.members()] == ["d", "d/empty", "d/a", "d/block"]
 
 
 def test_large_content_comes_in_pieces(tmp_path: Path) -> None:
     content = os.urandom(2 * tar_stream.CHUNK + 3)
     (tmp_path / "archive").write_bytes(gzip.compress(tar_of(plain("a", content)), 1))
-    with TarStream(tmp_path / "archive") as tar:
+    with open_reader(tmp_path / "archive") as tar:
         for dummy in tar.members():
             pieces = list(tar.chunks())
     assert [len(piece) for piece in pieces] == [tar_stream.CHUNK, tar_stream.CHUNK, 3]
@@ -126,34 +127,26 @@ def refused(data: bytes, directory: Path) -> str:
     return caught.value.cause
 
 
-@pytest.mark.parametrize(
-    ("type", "word"),
-    [
-        (tarfile.SYMTYPE, "symbolic link"),
-        (tarfile.LNKTYPE, "hard link"),
-        (tarfile.CHRTYPE, "character device"),
-        (tarfile.BLKTYPE, "block device"),
-        (tarfile.FIFOTYPE, "FIFO"),
-        (tarfile.GNUTYPE_SPARSE, "sparse file"),
-        (tarfile.CONTTYPE, "unknown type"),
-        (b"V", "unknown type"),
-    ],
-)
-def test_special_members(type: bytes, word: str, tmp_path: Path) -> None:
-    cause = refused(tar_of((info("swarm/x", type=type, linkname="y"), b"")), tmp_path)
-    assert word in cause
-    assert "swarm/x" in cause
+def sparse(extents: str) -> bytes:
+    headers = {"GNU.sparse.map": extents, "GNU.sparse.size": "6"}
+    return tar_of((info("x", 2, pax_headers=headers), b"ab"), format=tarfile.PAX_FORMAT)
 
 
-@pytest.mark.parametrize("headers", [{"GNU.sparse.major": "1", "GNU.sparse.name": "x"}, {"GNU.sparse.map": "0,1"}])
-def test_sparse_files_of_the_pax_kind(headers: dict[str, str], tmp_path: Path) -> None:
-    data = tar_of((info("x", 1, pax_headers=headers), b"z"), format=tarfile.PAX_FORMAT)
-    assert "sparse" in refused(data, tmp_path)
+def test_holes_of_a_sparse_file_are_zeros(tmp_path: Path) -> None:
+    assert read(sparse("1,1,4,1"), tmp_path)[0][1] == b"\0a\0\0b\0"
 
 
-@pytest.mark.parametrize(
-    "name", ["/etc/passwd", "../x", "swarm/../../x", "swarm//x", "swarm/./x", "a\\b", "a\nb", ".", "..", "a\udcff"]
-)
+@pytest.mark.parametrize("extents", ["4,1,1,1", "5,2", "0,-2", "-1,2", "0,0"])
+def test_impossible_sparse_map(extents: str, tmp_path: Path) -> None:
+    assert "sparse map" in refused(sparse(extents), tmp_path)
+
+
+@pytest.mark.parametrize("name", ["/swarm/x", "swarm//x", "swarm/./x"])
+def test_names_become_relative_and_normal(name: str, tmp_path: Path) -> None:
+    assert read(tar_of(plain(name, b"x")), tmp_path)[0][0].name == "swarm/x"
+
+
+@pytest.mark.parametrize("name", ["/../x", "../x", "swarm/../../x", ".", ".."])
 def test_paths_that_may_lead_elsewhere(name: str, tmp_path: Path) -> None:
     assert "may lead elsewhere" in refused(tar_of(plain(name, b"x")), tmp_path)
 
@@ -161,11 +154,6 @@ def test_paths_that_may_lead_elsewhere(name: str, tmp_path: Path) -> None:
 def test_path_of_an_extended_header_that_leads_elsewhere(tmp_path: Path) -> None:
     data = tar_of((info("x", 1, pax_headers={"path": "../x"}), b"z"), format=tarfile.PAX_FORMAT)
     assert "may lead elsewhere" in refused(data, tmp_path)
-
-
-@pytest.mark.parametrize("mode", [0o4755, 0o2755, 0o1777])
-def test_setuid_setgid_and_sticky_bits(mode: int, tmp_path: Path) -> None:
-    assert "setuid" in refused(tar_of((info("x", mode=mode), b"")), tmp_path)
 
 
 def test_directory_with_content(tmp_path: Path) -> None:
@@ -290,7 +278,7 @@ def test_damaged_zstd_is_seen(damage: Callable[[bytes], bytes], tmp_path: Path) 
 @needs_zstd
 def test_an_archive_may_be_left_in_the_middle(tmp_path: Path) -> None:
     (tmp_path / "archive").write_bytes(zstd(tar_of(plain("a", os.urandom(3_000_000)), plain("b", b""))))
-    with TarStream(tmp_path / "archive") as tar:
+    with open_reader(tmp_path / "archive") as tar:
         assert next(tar.members()).name == "a"
 
 
@@ -298,17 +286,15 @@ def test_zstd_without_the_program(tmp_path: Path, monkeypatch: pytest.MonkeyPatc
     (tmp_path / "archive").write_bytes(b"\x28\xb5\x2f\xfd" + bytes(600))
     monkeypatch.setenv("PATH", str(tmp_path))
     with pytest.raises(MissingLibrary, match="Install zstd"):
-        TarStream(tmp_path / "archive")
+        open_reader(tmp_path / "archive")
 
 
 def test_no_file(tmp_path: Path) -> None:
     with pytest.raises(BadArchive, match="No such file"):
-        TarStream(tmp_path / "missing")
-    with pytest.raises(BadArchive, match="Is a directory"):
-        TarStream(tmp_path)
+        open_reader(tmp_path / "missing")
     os.mkfifo(tmp_path / "fifo")
     with pytest.raises(BadArchive, match="not a regular file"):
-        TarStream(tmp_path / "fifo")
+        open_reader(tmp_path / "fifo")
 
 
 def test_python_without_lzma(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:

@@ -16,7 +16,7 @@ from typing import Any, Callable
 import pytest
 import requests.exceptions
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive import file as archive_file
+from ansible_collections.quorate.swarm.plugins.module_utils.archive import pruning, verification, writing
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Impact
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import (
@@ -214,13 +214,13 @@ def world(tmp_path: Path, api: FakeApi, clock: Clock, monkeypatch: pytest.Monkey
     """m2, a follower of a healthy swarm of three managers."""
     world = World(tmp_path, api)
     world.host.join()
-    new_archive = archive_file.new_archive
+    new_archive = writing.new_archive
 
     def noted(**arguments: Any) -> Any:
         world.effects.append("archive")
         return new_archive(**arguments)
 
-    monkeypatch.setattr(archive_file, "new_archive", noted)
+    monkeypatch.setattr(writing, "new_archive", noted)
     monkeypatch.setattr(wal, "newest_entry", raft_newest_entry)
     monkeypatch.setattr(raft_store, "contents", raft_contents)
     monkeypatch.setattr(raft_store, "position", raft_position)
@@ -259,7 +259,7 @@ def test_the_switch_is_armed_right_before_the_stop(world: World, monkeypatch: py
 def test_the_archive_is_what_the_result_says(world: World) -> None:
     result = world.make()
     path = Path(result["archive"])
-    verified = archive_file.verify(path)
+    verified = verification.verify(path)
     assert (verified.sha256, verified.size, verified.manifest) == (
         result["checksum"],
         result["size"],
@@ -421,7 +421,7 @@ def test_downtime_is_from_the_stop_until_the_engine_answers(
         clock.pause(100)
         return []
 
-    monkeypatch.setattr(archive_file, "prune", prune)
+    monkeypatch.setattr(pruning, "prune", prune)
     assert world.make(keep=1)["downtime"] == 3.875
 
 
@@ -430,11 +430,11 @@ def test_older_archives_are_retired_after_the_new_one_was_verified(
 ) -> None:
     asked: list[Any] = []
 
-    def prune(new: archive_file.ArchiveFacts, rules: dict[str, int]) -> list[Path]:
+    def prune(new: verification.ArchiveFacts, rules: dict[str, int]) -> list[Path]:
         asked.append((new.path.exists(), rules, list(world.effects)))
         return [Path("/old/one")]
 
-    monkeypatch.setattr(archive_file, "prune", prune)
+    monkeypatch.setattr(pruning, "prune", prune)
     assert world.make(keep=3)["removed"] == ["/old/one"]
     assert asked == [(True, {"keep_last": 3}, COLD)]
 
@@ -798,7 +798,7 @@ def test_the_archive_is_kept_when_the_manager_does_not_come_back(world: World) -
     assert f"succeeded: the archive {world.directory / archive} is good" in str(error)
     assert error.details["archive"] == str(world.directory / archive)
     assert error.details["downtime"] > 0
-    assert archive_file.verify(world.directory / archive).manifest is not None
+    assert verification.verify(world.directory / archive).manifest is not None
 
 
 @pytest.mark.parametrize(
@@ -819,7 +819,7 @@ def test_back_means_ready_and_reachable(world: World, change: Callable[[Any], An
 def test_older_archives_are_kept_when_the_manager_does_not_come_back(
     world: World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(archive_file, "prune", lambda *dummy, **dummy2: pytest.fail("an archive was removed"))
+    monkeypatch.setattr(pruning, "prune", lambda *dummy, **dummy2: pytest.fail("an archive was removed"))
     world.host.state.before["copy"] = lambda: setattr(world.host, "unknown", 10_000)
     with pytest.raises(SwarmError):
         world.make(keep=1)
@@ -915,7 +915,7 @@ def test_the_copy_is_removed_when_the_archive_cannot_be_written(world: World, mo
     def full(**dummy: Any) -> Any:
         raise SwarmError("write the archive", "No space left on device")
 
-    monkeypatch.setattr(archive_file, "new_archive", full)
+    monkeypatch.setattr(writing, "new_archive", full)
     with pytest.raises(SwarmError, match="No space left"):
         world.make()
     assert (world.leftovers(), world.host.condition, world.host.switch) == ([], "manager", None)

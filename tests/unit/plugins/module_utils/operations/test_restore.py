@@ -17,8 +17,7 @@ from typing import Any, Callable, Iterator
 import pytest
 import requests.exceptions
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive import file as archive_file
-from ansible_collections.quorate.swarm.plugins.module_utils.archive import opened
+from ansible_collections.quorate.swarm.plugins.module_utils.archive import opened, verification
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import LocalState
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.survey import Survey
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import (
@@ -739,7 +738,7 @@ def test_a_state_directory_that_cannot_be_renamed_is_refused(world: World, monke
 
 
 def test_room_is_needed_for_the_extracted_state(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
-    needed = sum(archive_file.verify(world.archive).files.values())
+    needed = sum(verification.verify(world.archive).files.values())
     monkeypatch.setattr(world.host.state, "room", lambda: needed - 1)
     refused(world, BadArchive)
     monkeypatch.setattr(world.host.state, "room", lambda: needed)

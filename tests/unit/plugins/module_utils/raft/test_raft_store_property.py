@@ -15,7 +15,7 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive import file as archive_file
+from ansible_collections.quorate.swarm.plugins.module_utils.archive import extraction, verification
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import wal
 from ansible_collections.quorate.swarm.plugins.module_utils.state import facts as state_facts
@@ -154,7 +154,7 @@ def test_damaged_archive_without_checksums(sound: Sound, damages: list[Damage]) 
     path.write_bytes(data)
     shutil.rmtree(target, ignore_errors=True)
     try:
-        archive_file.extract(archive_file.verify(path, allow_missing_manifest=True), target)
+        extraction.extract(verification.verify(path, allow_missing_manifest=True), target)
     except BadArchive:
         return
     assert inventory_if_good(sound, target) in (None, sound.inventory)

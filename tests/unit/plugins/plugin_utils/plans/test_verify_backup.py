@@ -44,6 +44,12 @@ def test_the_newest_archives_of_each_host_are_verified() -> None:
     assert verify_backup.plan(asked("listed", {}, swarm_archive="latest")).steps == {"m1": ["latest"], "m2": ["latest"]}
 
 
+def test_a_renamed_archive_is_ranked_by_its_original_name() -> None:
+    older, newer = (f"swarm_blue_m1_2026010{day}T000000Z.tar.gz" for day in (1, 2))
+    listed = {"m1": {"archives": [f"/srv/{older}"], "renamed": {"/srv/prod.tgz": newer}}, "m2": NO_ANSWER}
+    assert verify_backup.plan(asked("listed", listed, newest=1)).steps == {"m1": ["/srv/prod.tgz"]}
+
+
 def test_the_newest_archives_are_those_of_each_swarm() -> None:
     made = [("blue", 4), ("blue", 3), ("green", 2), ("green", 1)]
     archives = [f"/srv/swarm_{swarm}_m1_2026010{day}T000000Z.tar.gz" for swarm, day in made]

@@ -1,0 +1,130 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Find the archive that the user means by a path, a file name or C(latest)."""
+
+from __future__ import annotations
+
+import filecmp
+import os
+import typing as t
+from pathlib import Path
+
+from ..errors import CopyFailed, Refused
+from ..parsing.paths import parse_path
+from .directory_reader import usual_state_in
+from .listing import renamed_archives
+from .manifest import cluster_of_name, time_of_name
+from .retention import archive_copies
+
+_MOST_NAMED = 5
+
+
+def is_latest(wanted: str) -> bool:
+    return wanted.lower() == "latest"
+
+
+def is_path(wanted: str) -> bool:
+    """Whether an archive is given by its path, and not by its name in a directory or repository."""
+    return "/" in wanted or wanted.startswith("~") or wanted in (".", "..")
+
+
+def newest_first(named: t.Iterable[str], renamed: t.Mapping[str, str]) -> dict[str, str]:
+    """The original file name of each archive, by its current name or path. One that kept its name precedes its copies."""
+    originals = {**{name: os.path.basename(name) for name in named}, **renamed}
+    rank = {name: place for place, name in enumerate(archive_copies(originals.values()))}
+    return dict(sorted(originals.items(), key=lambda item: rank.get(item[1], len(rank))))
+
+
+def by_path(wanted: str, relative_to: str | None, cluster_ids: t.Sequence[str]) -> Path:
+    """Resolve the path of an archive, of a copied state, of a directory with one archive, or DIRECTORY/latest.
+
+    Raises:
+        CopyFailed: There is no such archive.
+        Refused: The path is ambiguous.
+    """
+    if relative_to and not wanted.startswith("~"):
+        wanted = os.path.join(relative_to, wanted)
+    path = Path(parse_path(parse_path(wanted, remote=True)))
+    if is_latest(path.name) and not path.exists():
+        return in_directory(path.name, path.parent, None, cluster_ids)
+    if not path.exists():
+        remedy = "Correct the path, or set swarm_archive_on to the host that has the archive"
+        raise CopyFailed(f"fetch {path}", "No such file or directory", remedy)
+    if not path.is_dir() or usual_state_in(path):
+        return path
+    names = list(_archives_in(path))
+    if len(names) > 1:
+        cause = f"it is a directory with {len(names)} archives: {_some(names)}"
+        raise Refused(f"fetch {path}", cause, f"Name one of them, or {path}/latest")
+    return path / names[0] if names else path
+
+
+def in_directory(wanted: str, directory: Path, relative_to: str | None, cluster_ids: t.Sequence[str]) -> Path:
+    """Resolve C(latest), or a file name, which may also be in C(relative_to). Raises as by_path() does."""
+    if not is_latest(wanted):
+        paths = [os.path.join(folder, wanted) for folder in (directory, relative_to) if folder]
+        found = [path for path in paths if os.path.exists(path)]
+        # The name that a backup gave an archive identifies it, wherever it is.
+        if len(found) > 1 and not time_of_name(wanted) and not _are_equal(found[0], found[1]):
+            raise Refused(f"fetch {wanted}", f"the name is ambiguous: {' and '.join(found)} differ", "Give the path")
+        if found:
+            return by_path(found[0], None, cluster_ids)
+    archives = _archives_in(directory)
+    others = sorted(path.name for path in directory.glob("[!.]*"))
+    if others and not archives:
+        cause = f"no file in {directory} has the name or the manifest of an archive. It contains {_some(others)}"
+        raise CopyFailed(f"fetch {wanted}", cause, "Give the file name of a backup that was made by hand")
+    return directory / among(wanted, archives, str(directory), cluster_ids)
+
+
+def among(wanted: str, archives: t.Mapping[str, str], where: str, cluster_ids: t.Sequence[str]) -> str:
+    """Choose from archives as newest_first() returns them. Raises as by_path() does."""
+    if not archives:
+        remedy = "Check swarm_backup_directory, swarm_archive_restic and swarm_archive_on"
+        raise CopyFailed(f"fetch {wanted}", f"not found in {where}, which contains no archives", remedy)
+    if is_latest(wanted):
+        return _latest(archives, cluster_ids)
+    if wanted not in archives:
+        cause = f"not found in {where}, which contains {_some(list(archives))}"
+        raise CopyFailed(f"fetch {wanted}", cause, "Give the name of one that is there")
+    return wanted
+
+
+def _archives_in(directory: Path) -> dict[str, str]:
+    names = os.listdir(directory) if directory.exists() else []
+    return newest_first(archive_copies(names), renamed_archives(directory))
+
+
+def _are_equal(one: str, other: str) -> bool:
+    return os.path.samefile(one, other) or filecmp.cmp(one, other, shallow=False)
+
+
+def _some(names: t.Sequence[str]) -> str:
+    more = f" and {len(names) - _MOST_NAMED} more" if len(names) > _MOST_NAMED else ""
+    return ", ".join(names[:_MOST_NAMED]) + more
+
+
+def _latest(archives: t.Mapping[str, str], cluster_ids: t.Sequence[str]) -> str:
+    """Choose the newest archive of the swarm that is meant, from names that are sorted newest first.
+
+    Raises:
+        Refused: None of the given swarms has an archive, or more than one has.
+    """
+    newest: dict[str, str] = {}
+    for name, original in archives.items():
+        newest.setdefault(cluster_of_name(original), name)
+    candidates = [cluster for cluster in newest if not cluster_ids or cluster in cluster_ids]
+    if len(candidates) == 1:
+        return newest[candidates[0]]
+    if candidates:
+        cause = f"'latest' is ambiguous, because there are archives of {len(candidates)} swarms"
+    else:
+        cause = f"there is no archive of swarm {' or '.join(cluster_ids)}"
+    listing = "; ".join(f"swarm {cluster}: {name}" for cluster, name in newest.items())
+    raise Refused(
+        "choose the latest archive",
+        f"{cause}. The newest of each swarm: {listing}",
+        "Choose a swarm with -e swarm_archive_cluster_id=ID (module option cluster_ids), or name the archive",
+        newest=newest,
+    )

@@ -1,0 +1,96 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""List archives by their manifests."""
+
+from __future__ import annotations
+
+import dataclasses
+import os
+import typing as t
+from pathlib import Path
+
+from ..errors import SwarmError
+from .formats import open_reader
+from .manifest import ENCRYPTED, STATE, archive_name, time_of_name
+from .manifest_search import ManifestSearch
+from .reader import FILE, is_macos_metadata
+
+
+@dataclasses.dataclass(frozen=True)
+class Listed:
+    """An archive of a directory: its manifest, or what is wrong with it.
+
+    One that is foreign has no manifest; something else may be wrong with it as well.
+    """
+
+    path: Path
+    size: int
+    manifest: dict[str, t.Any] | None
+    problem: SwarmError | None = None
+    is_foreign: bool = False
+
+    @property
+    def created(self) -> str:
+        """When the backup was made, ISO 8601; by the file name when the manifest cannot be read."""
+        return self.manifest["created"] if self.manifest else time_of_name(self.path.name)
+
+
+def describe(path: Path, *, quick: bool = False) -> Listed:
+    """Read an archive up to its manifest. A problem is returned, not raised.
+
+    With C(quick), give up at the first file that is no part of a swarm state: the path may be any large tar file.
+    """
+    size = 0
+    try:
+        with open_reader(path) as reader:
+            size, search = reader.size, ManifestSearch(reader)
+            for member in reader.members():
+                if is_macos_metadata(member.name):
+                    continue
+                if search.offer(member) and search.manifest:
+                    return Listed(path, size, search.manifest)
+                if quick and member.kind == FILE and STATE not in member.name:
+                    break
+            return Listed(path, reader.size, None, problem=search.not_found(), is_foreign=True)
+    except SwarmError as problem:
+        return Listed(path, size, None, problem=problem)
+
+
+def list_archives(directory: Path) -> list[Listed]:
+    """The archives of a directory by their manifests, newest first. One that cannot be read is listed with its problem.
+
+    Only files with the name of an archive are looked at. A directory that does not exist has none.
+
+    Raises:
+        SwarmError: The directory cannot be read.
+    """
+    try:
+        names = os.listdir(directory)
+    except FileNotFoundError:
+        return []
+    except OSError as error:
+        raise SwarmError(f"list the archives of {directory}", str(error), "Give a readable directory") from error
+    found = [describe(directory / name) for name in names if time_of_name(name) and not name.endswith(ENCRYPTED)]
+    return sorted(found, key=lambda listed: (listed.created, listed.path.name), reverse=True)
+
+
+def of_same_manager(directory: Path, manifest: t.Mapping[str, t.Any]) -> list[tuple[Path, dict[str, t.Any]]]:
+    """The archives of a directory that are of the manager of a manifest, newest first, each with its own manifest."""
+    return [
+        (listed.path, listed.manifest)
+        for listed in list_archives(directory)
+        if listed.manifest and all(listed.manifest[part]["id"] == manifest[part]["id"] for part in ("cluster", "node"))
+    ]
+
+
+def renamed_archives(directory: Path) -> dict[str, str]:
+    """The original name of each archive in a directory that was renamed, by its current name."""
+    found = {}
+    for path in sorted(directory.glob("[!.]*")):
+        if time_of_name(path.name) or path.suffix == ".partial" or not os.path.isfile(path):
+            continue
+        if manifest := describe(path, quick=True).manifest:
+            cluster, node = manifest["cluster"]["id"], manifest["node"]["id"]
+            found[path.name] = archive_name(cluster=cluster, node=node, created=manifest["created"])
+    return found

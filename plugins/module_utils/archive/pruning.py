@@ -1,0 +1,64 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Remove superseded archives and dead partial files from a manager's backup directory."""
+
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import time
+import typing as t
+from pathlib import Path
+
+from ..errors import SwarmError
+from .listing import of_same_manager
+from .manifest import is_unchanged, time_of_name
+from .retention import superseded_copies
+from .verification import ArchiveFacts
+
+_PARTIAL_IS_DEAD = 24 * 60 * 60
+
+
+def prune(new: ArchiveFacts, rules: t.Mapping[str, int]) -> list[Path]:
+    """Remove older archives of the same manager and method, and partial files that a killed backup left behind.
+
+    The *rules* say how many are kept, the new one included; without any, all are. One to which the new archive adds nothing
+    is not kept beside it. Archives with a problem stay.
+
+    Returns: the archives that were removed, newest first.
+
+    Raises:
+        SwarmError: The directory cannot be read, or a file cannot be removed.
+    """
+    directory, manifest = new.path.parent, new.manifest or {}
+    mine = {
+        str(path): known
+        for path, known in of_same_manager(directory, manifest)
+        if known.get("method") == manifest.get("method")
+    }
+    superseded = superseded_copies(mine, new.path.name, rules)
+    doomed = [Path(path) for path, known in mine.items() if path in superseded or is_unchanged(known, manifest)]
+    try:
+        for path in doomed:
+            path.unlink()
+        _remove_dead_partials(directory)
+    except OSError as error:
+        raise SwarmError(f"remove old archives of {directory}", str(error), "Check the permissions") from error
+    return doomed
+
+
+def _remove_dead_partials(directory: Path) -> None:
+    """Remove partial files that nobody writes any more: not locked or, where there are no locks, a day old."""
+    for path in directory.glob(".swarm_*.partial"):
+        if not time_of_name(path.name[1 : -len(".partial")]):
+            continue
+        with contextlib.suppress(FileNotFoundError), open(path, "rb") as file:
+            try:
+                fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            except BlockingIOError:
+                continue
+            except OSError:
+                if time.time() - path.lstat().st_mtime < _PARTIAL_IS_DEAD:
+                    continue
+            path.unlink()

@@ -1,0 +1,44 @@
+---
+argument_specs:
+  list:
+    short_description: List archives, or copy one to a host (deprecated)
+    description:
+      - Sets the fact C(fetch_archive_found) to the archives, newest first. They are paths, or file names for a restic
+        repository.
+      - Deprecated. Use M(quorate.swarm.swarm_archive_fetch) instead.
+    options:
+      fetch_archive_on:
+        description:
+          - Where the archives are. V(host) (that of the play), V(controller), V(restic), or the name of an inventory
+            host.
+        type: str
+        default: controller
+      fetch_archive_directory:
+        description: The directory to list.
+        type: path
+        default: ""
+      fetch_archive_restic:
+        description:
+          - The repository, with C(repository) or C(repository_file), C(password) or C(password_file), C(environment),
+            and the C(host) that runs restic, by default that of the play.
+        type: dict
+        default: {}
+  get:
+    short_description: Copy an archive to the host of the play (deprecated)
+    description:
+      - Sets the fact C(fetch_archive_path) to the path of the decrypted archive on that host.
+      - Deprecated. Use M(quorate.swarm.swarm_archive_fetch) and M(quorate.swarm.swarm_archive_copy) instead.
+    options:
+      fetch_archive_archive:
+        description: Path of the archive. For a restic repository, its file name or V(latest).
+        type: str
+        required: true
+      fetch_archive_age_identity:
+        description: A file on the controller with the age identity that decrypts the archive.
+        type: path
+        default: ""
+  forget:
+    short_description: Remove the temporary copy of an archive (deprecated)
+    description:
+      - Removes the copy that the entry point C(get) made. An archive that was on the host before stays.
+    options: {}

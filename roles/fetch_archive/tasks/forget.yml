@@ -1,0 +1,7 @@
+---
+- name: Remove the temporary copy of the archive
+  ansible.builtin.include_role:
+    name: quorate.swarm.swarm
+    tasks_from: forget
+  vars:
+    swarm_archive_here: "{{ __fetch_archive_here | default({}) }}"

@@ -145,7 +145,7 @@ def prometheus_metrics(result: Info, kind: str, *, now: float | None = None) -> 
 def _with_lists(swarm: Info) -> Info:
     if not isinstance(swarm["services"], int):
         return swarm
-    nodes = [{"state": state} for state in collections.Counter(swarm["nodes"]).elements()]
+    nodes = [{"state": state} for state, count in swarm["nodes"].items() for dummy in range(count)]
     return {**swarm, "nodes": nodes, "services": [{}] * swarm["services"]}
 
 

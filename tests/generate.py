@@ -5,6 +5,7 @@
 
 From roles/NAME/meta/argument_specs.yml, the defaults of each role, its description for Galaxy, and the table in its README.
 From plugins/module_utils/engine/releases.py, the table in docs/known_defects.md.
+From plugins/plugin_utils/settings/old_names.py, the deprecated variables in the argument specs and in docs/variables.md.
 
 Usage: .venv/bin/python tests/generate.py [--check]
 
@@ -20,6 +21,7 @@ from pathlib import Path
 from typing import Any
 
 import yaml
+from generate_old_names import old_names, old_names_table, with_old_names, without_old_names
 
 ROOT = Path(__file__).parent.parent
 WRITTEN = "--- # written from meta/argument_specs.yml by make generate\n"
@@ -94,14 +96,20 @@ def with_table(path: Path, rows: str) -> str:
 def main() -> int:
     """Write the files, or name those that are not up to date."""
     check, files = sys.argv[1:] == ["--check"], {}
+    renamed = old_names(ROOT)
     for role in sorted(path.parents[1] for path in (ROOT / "roles").glob("*/meta/argument_specs.yml")):
-        specs = yaml.safe_load((role / "meta/argument_specs.yml").read_text())["argument_specs"]
+        path = role / "meta/argument_specs.yml"
+        by_hand = without_old_names(path.read_text())
+        files[path] = with_old_names(by_hand, [row for row in renamed if row.role == role.name])
+        specs = yaml.safe_load(by_hand)["argument_specs"]
         options = {name: option for entry_point in specs.values() for name, option in entry_point["options"].items()}
         files[role / "meta/main.yml"] = metadata(specs.get("main", next(iter(specs.values())))["short_description"])
         files[role / "defaults/main.yml"] = defaults(role.name, options)
         files[role / "README.md"] = with_table(role / "README.md", table(options))
     page = ROOT / "docs/known_defects.md"
     files[page] = with_table(page, defects())
+    page = ROOT / "docs/variables.md"
+    files[page] = with_table(page, old_names_table(renamed))
     stale = [path for path, text in files.items() if not path.exists() or path.read_text() != text]
     for path in stale if not check else ():
         path.parent.mkdir(exist_ok=True)

@@ -1,6 +1,5 @@
 ---
-# The hosts of a play are chosen before the variables of the inventory are known, so a playbook that is imported is told
-# its group here. A role takes it from the inventory.
+# An imported playbook that is told its groups here need not search the inventory for them.
 
 - name: Judge the health of the swarms
   import_playbook: quorate.swarm.health

@@ -1,0 +1,67 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""For generate.py: documents the table of old variable names, in the roles' argument specs and in docs/variables.md."""
+
+from __future__ import annotations
+
+import re
+import sys
+import textwrap
+import types
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+BEGIN = "      # Deprecated names, written from settings/old_names.py by make generate\n"
+END = "      # End of the deprecated names\n"
+HEAD = "| deprecated name | replacement | if both are set |\n| --- | --- | --- |\n"
+#: The keys that the specification of copy_archive_copies was released with.
+COPY_KEYS = """to host become directory recipients repository repository_file password password_file environment initialize
+keep_last keep_hourly keep_daily keep_weekly keep_monthly""".split()
+
+
+def old_names(root: Path) -> list[Any]:
+    """The rows of the table in the working tree, which need not be installed as a collection."""
+    for name in ("ansible_collections", "ansible_collections.quorate", "ansible_collections.quorate.swarm"):
+        sys.modules[name] = types.ModuleType(name)
+        sys.modules[name].__path__ = [str(root)]
+    from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.old_names import OLD_NAMES
+
+    return sorted(OLD_NAMES, key=lambda row: row.name)
+
+
+def without_old_names(specs: str) -> str:
+    """The part of an argument_specs.yml that is written by hand."""
+    return re.sub(f"{re.escape(BEGIN)}.*?{re.escape(END)}", "", specs, flags=re.DOTALL)
+
+
+def with_old_names(specs: str, rows: list[Any]) -> str:
+    """Append the old names that it does not document itself to the options of the entry point main."""
+    options = {row.name: option_of(row) for row in rows if f" {row.name}:" not in specs}
+    main = re.search(r"^  main:\n(?:    .*\n|\n)*?    options:.*\n(?:      .*\n|\n(?=      ))*", specs, re.MULTILINE)
+    if not options or not main:
+        return specs
+    block = textwrap.indent(yaml.safe_dump(options, sort_keys=False, width=110), " " * 6)
+    return specs[: main.end()] + BEGIN + block + END + specs[main.end() :]
+
+
+def option_of(row: Any) -> dict[str, Any]:
+    """It has no default, which would count as set, and any type: the value is checked after its conversion."""
+    option: dict[str, Any] = {"description": f"Deprecated. Use C({row.new}) instead.", "type": "raw"}
+    if row.new == "swarm_unlock_keys":
+        option["no_log"] = True
+    if row.name == "copy_archive_copies":
+        keys: dict[str, Any] = {key: {"description": "As in C(swarm_copies).", "type": "raw"} for key in COPY_KEYS}
+        keys["to"]["description"] = "The kind of copy, V(controller), V(host) or V(restic)."
+        keys["password"]["no_log"] = keys["environment"]["no_log"] = True
+        option.update(type="list", elements="dict", options=keys)
+    return option
+
+
+def old_names_table(rows: list[Any]) -> str:
+    """The table in docs/variables.md."""
+    return HEAD + "".join(
+        f"| `{row.name}` | `{row.new}` | {'combined' if row.merges else 'one wins'} |\n" for row in rows
+    )

@@ -1,0 +1,61 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Misspelt variables are reported, and those of other roles are not."""
+
+from __future__ import annotations
+
+import pytest
+from ansible.errors import AnsibleLookupError
+
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import ROLES
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.spelling import check_extra_vars, suggestion
+
+ALL_ROLES = tuple(sorted(path.name for path in ROLES.iterdir()))
+
+
+@pytest.mark.parametrize(
+    ("typed", "meant"),
+    [
+        ("swarm_copys", "swarm_copies"),
+        ("swarm_copy", "swarm_copies"),
+        ("swram_copies", "swarm_copies"),
+        ("SWARM_COPIES", "swarm_copies"),
+        ("swarm_escrow_fille", "swarm_escrow_file"),
+        ("swarm_escrowfile", "swarm_escrow_file"),
+        ("swarm_manager_group", "swarm_managers_group"),
+        ("swarm_group_managers", "swarm_managers_group"),
+        ("swarm_backup_dir", "swarm_backup_directory"),
+        ("swarm_backup_keep", "backup_keep"),
+        ("swarm_advertise_adress", "swarm_advertise_address"),
+        ("restore_time", "restore_at"),
+        ("restore_confirm", "restore_confirmed"),
+        ("bring_back_confirm", "bring_back_confirmed"),
+        ("verify_backup_hosts", "verify_backup_host"),
+        ("backup_colect_to", "swarm_copies"),
+    ],
+)
+def test_a_near_miss_gets_a_suggestion(typed, meant):
+    assert suggestion(typed, ALL_ROLES) == meant
+
+
+@pytest.mark.parametrize(
+    "name",
+    """backup_user backup_path backup_dir backup_hour backup_key backup_directories backup_result restore_db restore_port
+    restore_as health_check_url health_info swarm_port swarm_managers swarm_copied swarm_archive_here docker_swarm_interface
+    awx_job_id tower_user_name quorate_backup backup_collect_to swarm_copies""".split(),
+)
+def test_other_variables_get_none(name):
+    assert suggestion(name, ALL_ROLES) == ""
+
+
+@pytest.mark.parametrize(
+    "inventory",
+    [{"swarm_unrelated_variables": "a, swarm_unlock_key"}, {"restore_unlock_key": "{{ swarm_unlock_key }}"}],
+)
+def test_an_extra_variable_is_an_error_unless_it_is_intended(inventory):
+    extra = {"swarm_unlock_key": "secret"}
+    with pytest.raises(AnsibleLookupError, match="Did you mean swarm_unlock_keys"):
+        check_extra_vars(Settings(extra, str, ("restore",), extra))
+    check_extra_vars(Settings({**inventory, **extra}, str, ("restore",), extra))

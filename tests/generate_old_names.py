@@ -38,13 +38,13 @@ def without_old_names(specs: str) -> str:
 
 
 def with_old_names(specs: str, rows: list[Any]) -> str:
-    """Append the old names that it does not document itself to the options of the entry point main."""
+    """Add the old names that it does not document itself to the entry points that were released with them."""
     options = {row.name: option_of(row) for row in rows if f" {row.name}:" not in specs}
-    main = re.search(r"^  main:\n(?:    .*\n|\n)*?    options:.*\n(?:      .*\n|\n(?=      ))*", specs, re.MULTILINE)
-    if not options or not main:
+    if not options:
         return specs
     block = textwrap.indent(yaml.safe_dump(options, sort_keys=False, width=110), " " * 6)
-    return specs[: main.end()] + BEGIN + block + END + specs[main.end() :]
+    start_of_options = re.compile(r"^  (?:main|delegated):\n(?:    .*\n|\n)*?    options:.*\n", re.MULTILINE)
+    return start_of_options.sub(lambda found: found[0] + BEGIN + block + END, specs)
 
 
 def option_of(row: Any) -> dict[str, Any]:

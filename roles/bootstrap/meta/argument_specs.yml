@@ -9,6 +9,26 @@ argument_specs:
         changes nothing.
       - Run it on all managers and workers in one play.
     options:
+      # Deprecated names, written from settings/old_names.py by make generate
+      bootstrap_allow_leased_addresses:
+        description: Deprecated. Use C(swarm_accepted_findings) instead.
+        type: raw
+      bootstrap_managers_group:
+        description: Deprecated. Use C(swarm_managers_group) instead.
+        type: raw
+      bootstrap_service_name:
+        description: Deprecated. Use C(swarm_engine_service) instead.
+        type: raw
+      bootstrap_wait_timeout:
+        description: Deprecated. Use C(swarm_wait_timeout) instead.
+        type: raw
+      bootstrap_workers_group:
+        description: Deprecated. Use C(swarm_workers_group) instead.
+        type: raw
+      bootstrap_zone_label:
+        description: Deprecated. Use C(swarm_zone_label) instead.
+        type: raw
+      # End of the deprecated names
       bootstrap_manager_count:
         description:
           - How many managers there should be. Where it is more than the managers of the inventory, workers become

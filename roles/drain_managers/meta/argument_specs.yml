@@ -9,6 +9,14 @@ argument_specs:
         local data behind.
       - Run it on all managers in one play. Containers that are not tasks of a swarm are named, and left where they are.
     options:
+      # Deprecated names, written from settings/old_names.py by make generate
+      drain_managers_managers_group:
+        description: Deprecated. Use C(swarm_managers_group) instead.
+        type: raw
+      drain_managers_wait_timeout:
+        description: Deprecated. Use C(swarm_wait_timeout) instead.
+        type: raw
+      # End of the deprecated names
       drain_managers_nodes:
         description: The managers, as inventory hosts, node IDs or host names. All managers when it is empty.
         type: list

@@ -8,6 +8,44 @@ argument_specs:
       - Sets the variable C(health_result), and the statistic C(quorate_health) for workflows.
       - Changes nothing, unless O(health_remedy) says so.
     options:
+      # Deprecated names, written from settings/old_names.py by make generate
+      health_backup_directory:
+        description: Deprecated. Use C(swarm_backup_directory) instead.
+        type: raw
+      health_backups_on:
+        description: Deprecated. Use C(health_archives_on) instead.
+        type: raw
+      health_expect:
+        description: Deprecated. Use C(swarm_expect) instead.
+        type: raw
+      health_managers_group:
+        description: Deprecated. Use C(swarm_managers_group) instead.
+        type: raw
+      health_metrics_directory:
+        description: Deprecated. Use C(swarm_metrics_directory) instead.
+        type: raw
+      health_metrics_host:
+        description: Deprecated. Use C(swarm_metrics_host) instead.
+        type: raw
+      health_remedy_confirmed:
+        description: Deprecated. Use C(health_confirmed) instead.
+        type: raw
+      health_remedy_reboot_command:
+        description: Deprecated. Use C(health_reboot_command) instead.
+        type: raw
+      health_remedy_timeout:
+        description: Deprecated. Use C(swarm_wait_timeout) instead.
+        type: raw
+      health_service_name:
+        description: Deprecated. Use C(swarm_engine_service) instead.
+        type: raw
+      health_workers_group:
+        description: Deprecated. Use C(swarm_workers_group) instead.
+        type: raw
+      health_zone_label:
+        description: Deprecated. Use C(swarm_zone_label) instead.
+        type: raw
+      # End of the deprecated names
       health_fault_tolerance:
         description: How many managers of each swarm must be able to fail now.
         type: int

@@ -9,6 +9,29 @@ argument_specs:
       - Run it on all managers and workers in one play. A second run changes nothing, and one after an interruption goes
         on.
     options:
+      # Deprecated names, written from settings/old_names.py by make generate
+      move_manager_host:
+        description: Deprecated. Use C(move_manager_hosts) instead.
+        type: raw
+      move_manager_interface:
+        description: Deprecated. Use C(swarm_interface) instead.
+        type: raw
+      move_manager_managers_group:
+        description: Deprecated. Use C(swarm_managers_group) instead.
+        type: raw
+      move_manager_prefix:
+        description: Deprecated. Use C(swarm_interface) instead.
+        type: raw
+      move_manager_service_name:
+        description: Deprecated. Use C(swarm_engine_service) instead.
+        type: raw
+      move_manager_wait_timeout:
+        description: Deprecated. Use C(swarm_wait_timeout) instead.
+        type: raw
+      move_manager_workers_group:
+        description: Deprecated. Use C(swarm_workers_group) instead.
+        type: raw
+      # End of the deprecated names
       move_manager_hosts:
         description:
           - The managers to move, as inventory hosts. By default all that are known by an address that their host does

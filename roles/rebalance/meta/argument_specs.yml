@@ -8,6 +8,17 @@ argument_specs:
         O(rebalance_services=*).
       - Stops in a swarm at the first update that fails, reports, and fails.
     options:
+      # Deprecated names, written from settings/old_names.py by make generate
+      rebalance_all:
+        description: Deprecated. Use C(rebalance_services) instead.
+        type: raw
+      rebalance_managers_group:
+        description: Deprecated. Use C(swarm_managers_group) instead.
+        type: raw
+      rebalance_wait_timeout:
+        description: Deprecated. Use C(swarm_wait_timeout) instead.
+        type: raw
+      # End of the deprecated names
       rebalance_services:
         description:
           - Services to rebalance, by name or ID. V(*) stands for any text, so alone for all services. Every swarm of

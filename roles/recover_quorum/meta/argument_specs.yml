@@ -10,6 +10,27 @@ argument_specs:
       - Does not force a new cluster until O(recover_quorum_confirmed=true), but says what it would do. A second run
         does only what is still missing.
     options:
+      # Deprecated names, written from settings/old_names.py by make generate
+      recover_quorum_dead_man_timeout:
+        description: Deprecated. Use C(swarm_dead_man_timeout) instead.
+        type: raw
+      recover_quorum_managers_group:
+        description: Deprecated. Use C(swarm_managers_group) instead.
+        type: raw
+      recover_quorum_service_name:
+        description: Deprecated. Use C(swarm_engine_service) instead.
+        type: raw
+      recover_quorum_unlock_key:
+        description: Deprecated. Use C(swarm_unlock_keys) instead.
+        type: raw
+        no_log: true
+      recover_quorum_wait_timeout:
+        description: Deprecated. Use C(swarm_wait_timeout) instead.
+        type: raw
+      recover_quorum_workers_group:
+        description: Deprecated. Use C(swarm_workers_group) instead.
+        type: raw
+      # End of the deprecated names
       recover_quorum_lost_managers:
         description:
           - Managers that cannot be reached and are lost for good.

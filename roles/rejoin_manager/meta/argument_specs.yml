@@ -9,6 +9,17 @@ argument_specs:
         do.
       - A second run finds a reachable manager and does nothing. One that was interrupted goes on where it stopped.
     options:
+      # Deprecated names, written from settings/old_names.py by make generate
+      rejoin_manager_managers_group:
+        description: Deprecated. Use C(swarm_managers_group) instead.
+        type: raw
+      rejoin_manager_service_name:
+        description: Deprecated. Use C(swarm_engine_service) instead.
+        type: raw
+      rejoin_manager_wait_timeout:
+        description: Deprecated. Use C(swarm_wait_timeout) instead.
+        type: raw
+      # End of the deprecated names
       rejoin_manager_host:
         description: The inventory host of the manager.
         type: str

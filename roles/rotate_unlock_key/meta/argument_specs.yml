@@ -11,6 +11,14 @@ argument_specs:
       - Run it on all managers of all swarms in one play without C(serial). It needs an escrow, see
         P(quorate.swarm.swarm#role).
     options:
+      # Deprecated names, written from settings/old_names.py by make generate
+      rotate_unlock_key_managers_group:
+        description: Deprecated. Use C(swarm_managers_group) instead.
+        type: raw
+      rotate_unlock_key_wait_timeout:
+        description: Deprecated. Use C(swarm_wait_timeout) instead.
+        type: raw
+      # End of the deprecated names
       rotate_unlock_key_policy: &policy
         description:
           - V(always) rotates the key, V(older_than) does so when the escrow knows it for
@@ -51,6 +59,14 @@ argument_specs:
       - Runs on one manager, and reaches the other managers of its swarm by delegation.
       - This entry point is deprecated. Use the main one with C(rotate_unlock_key_only) instead.
     options:
+      # Deprecated names, written from settings/old_names.py by make generate
+      rotate_unlock_key_managers_group:
+        description: Deprecated. Use C(swarm_managers_group) instead.
+        type: raw
+      rotate_unlock_key_wait_timeout:
+        description: Deprecated. Use C(swarm_wait_timeout) instead.
+        type: raw
+      # End of the deprecated names
       rotate_unlock_key_policy: *policy
       rotate_unlock_key_older_than: *older_than
       rotate_unlock_key_autolock: *autolock

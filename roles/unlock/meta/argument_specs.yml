@@ -10,6 +10,21 @@ argument_specs:
       - Hosts that cannot be reached are reported and left out.
       - Fails at the end when a manager is still locked, or a swarm has no quorum.
     options:
+      # Deprecated names, written from settings/old_names.py by make generate
+      unlock_dead_man_timeout:
+        description: Deprecated. Use C(swarm_dead_man_timeout) instead.
+        type: raw
+      unlock_keys:
+        description: Deprecated. Use C(swarm_unlock_keys) instead.
+        type: raw
+        no_log: true
+      unlock_managers_group:
+        description: Deprecated. Use C(swarm_managers_group) instead.
+        type: raw
+      unlock_wait_timeout:
+        description: Deprecated. Use C(swarm_wait_timeout) instead.
+        type: raw
+      # End of the deprecated names
       unlock_restart_if_stuck:
         description:
           - Restart the engine of a manager whose swarm got no quorum, when the unlock holds up its engine. It takes 90

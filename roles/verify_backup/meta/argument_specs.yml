@@ -7,6 +7,36 @@ argument_specs:
         host of the play. Fails if one of them is not good, after all others were verified.
       - Changes nothing. The host may be a manager of a running swarm, whose engine is not touched.
     options:
+      # Deprecated names, written from settings/old_names.py by make generate
+      verify_backup_age_identity:
+        description: Deprecated. Use C(swarm_archive_age_identity) instead.
+        type: raw
+      verify_backup_archive:
+        description: Deprecated. Use C(swarm_archive) instead.
+        type: raw
+      verify_backup_archives_on:
+        description: Deprecated. Use C(swarm_archive_on) instead.
+        type: raw
+      verify_backup_directory:
+        description: Deprecated. Use C(swarm_backup_directory) instead.
+        type: raw
+      verify_backup_metrics_directory:
+        description: Deprecated. Use C(swarm_metrics_directory) instead.
+        type: raw
+      verify_backup_metrics_host:
+        description: Deprecated. Use C(swarm_metrics_host) instead.
+        type: raw
+      verify_backup_restic:
+        description: Deprecated. Use C(swarm_archive_restic) instead.
+        type: raw
+      verify_backup_unlock_keys:
+        description: Deprecated. Use C(swarm_unlock_keys) instead.
+        type: raw
+        no_log: true
+      verify_backup_wait_timeout:
+        description: Deprecated. Use C(swarm_wait_timeout) instead.
+        type: raw
+      # End of the deprecated names
       verify_backup_newest:
         description: How many of the newest archives of each swarm to verify. 0 verifies all.
         type: int

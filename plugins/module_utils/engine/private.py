@@ -27,12 +27,7 @@ _PATH = os.pathsep.join(
 _PROGRAMS = {
     "dockerd": "install the package docker.io or docker-ce",
     "containerd": "install the package containerd or containerd.io",
-    "ip": "install iproute2",
-    "ionice": "install util-linux",
-    "mount": "install util-linux (Debian: mount)",
-    "sed": "install sed",
-    "timeout": "install coreutils",
-    "unshare": "install util-linux",
+    **dict.fromkeys(("ip", "ionice", "mount", "sed", "timeout", "unshare"), "run quorate.swarm.prepare"),
 }
 #: Where the engine sees its folder. The real path may be hidden, or too long for the sockets in it (104 bytes).
 _FOLDER_INSIDE = Path("/run/drill")
@@ -218,6 +213,7 @@ def require_programs() -> None:
     attempted = "run a private engine on this host"
     if os.geteuid() != 0:
         raise Refused(attempted, "it takes root", "Run the task with become")
-    for program, remedy in _PROGRAMS.items():
-        if shutil.which(program, path=_PATH) is None:
-            raise MissingLibrary(attempted, f"the program {program} is missing", remedy.capitalize())
+    missing = [program for program in _PROGRAMS if shutil.which(program, path=_PATH) is None]
+    if missing:
+        remedy = "; ".join(dict.fromkeys(_PROGRAMS[program] for program in missing))
+        raise MissingLibrary(attempted, f"these programs are missing: {', '.join(missing)}", remedy.capitalize())

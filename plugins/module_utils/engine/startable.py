@@ -18,6 +18,7 @@ from pathlib import Path
 
 from ..errors import MissingLibrary, Refused, SwarmError, Unreachable, Unsettled
 from ..host.daemon_config import read_config
+from ..host.unsupported import REMEDY, unsupported_engine
 from ..module import Host
 from ..state.facts import StateFacts, read_state
 from ..state.layout import DOCKER_STATE, NODE_CERTIFICATE, RAFT, WAL
@@ -74,6 +75,9 @@ def require_startable(host: Host, *, kinds: t.Collection[str] = KINDS, attempted
 
 
 def _configuration_problems(host: Host) -> t.Iterator[StartProblem]:
+    unsupported = unsupported_engine(host.params.get("docker_host") or "")
+    if unsupported:
+        yield StartProblem(CONFIGURATION, f"{unsupported}, which is not supported", REMEDY)
     config = read_config(host.daemon)
     if config is None:
         live_restore = "the daemon configuration" if _info(host).get("LiveRestoreEnabled") else ""

@@ -42,6 +42,8 @@ LOCK = Path("/run/quorate-swarm.lock")
 PATIENCE = 120
 #: The engine writes its process ID there.
 PID_FILE = Path("/run/docker.pid")
+#: Where the init scripts of OpenRC and SysV read the engine's options (moby contrib/init).
+INIT_SETTINGS = (Path("/etc/conf.d"), Path("/etc/default"), Path("/etc/sysconfig"))
 #: Name of the dead man's switch, a transient service.
 SWITCH = "quorate-swarm-dead-man"
 #: Name of the transient timer that starts an engine which a controller has stopped.
@@ -57,6 +59,13 @@ def command(run: Runner, argv: list[str], *, attempted: str, remedy: str = "") -
     if rc != 0:
         raise DaemonFailed(attempted, f"{shlex.join(argv)} ended with {rc}: {(err or out).strip()}", remedy)
     return out
+
+
+def _without_comments(path: Path) -> str:
+    """A line break and the settings in a file of variables; empty if it cannot be read."""
+    with contextlib.suppress(OSError, UnicodeDecodeError):
+        return "\n" + re.sub(r"(?m)^\s*#.*", "", path.read_text(encoding="utf-8"))
+    return ""
 
 
 def has_systemd() -> bool:
@@ -164,12 +173,11 @@ class Daemon:
     def definition(self) -> str:
         """How the engine is started here: the command line of its service, and the text of the variables in it."""
         if not self.systemd:
-            return ""
+            return "".join(_without_comments(directory / self._service) for directory in INIT_SETTINGS)
         names = "--property=ExecStart,Environment,EnvironmentFiles"
         shown = self._run(["systemctl", "show", names, self._units[1]])[1]
         for path in re.findall(r"^EnvironmentFiles=(.*?) \(ignore_errors", shown, re.MULTILINE):
-            with contextlib.suppress(OSError, UnicodeDecodeError):
-                shown += "\n" + re.sub(r"(?m)^\s*#.*", "", Path(path).read_text(encoding="utf-8"))
+            shown += _without_comments(Path(path))
         return shown
 
     def engine_version(self) -> str:

@@ -12,6 +12,7 @@ import typing as t
 from pathlib import Path
 
 from ..errors import Refused
+from .unsupported import REMEDY, unsupported_engine
 
 #: Where the engine looks for its configuration unless it was started with another one (Docker docs, dockerd).
 DAEMON_JSON = Path("/etc/docker/daemon.json")
@@ -29,7 +30,15 @@ def state_directory(
         engine_root_dir: C(DockerRootDir) of GET /info, or None or empty when the engine does not answer.
         definition: Tells how the engine is started, asked when the engine cannot be.
     """
-    return Path(params.get("state_directory") or Path(engine_root_dir or _configured(definition())) / "swarm")
+    if params.get("state_directory"):
+        return Path(params["state_directory"])
+    if engine_root_dir:
+        return Path(engine_root_dir, "swarm")
+    unsupported = unsupported_engine(params.get("docker_host") or "")
+    if unsupported:
+        cause = f"the engine does not answer, and {unsupported}, which is not supported"
+        raise Refused("find the data root of the engine", cause, REMEDY)
+    return Path(_configured(definition()), "swarm")
 
 
 def _configured(definition: str) -> str:

@@ -1,23 +1,30 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Ask the package manager of this host, apt or dnf, for what it has of the engine. Nothing is installed here."""
+"""Use this host's package manager, apt or dnf: query the engine's packages, and install other packages."""
 
 from __future__ import annotations
 
+import fnmatch
+import functools
 import os
 import re
 import shutil
 import typing as t
 from pathlib import Path
 
-from ..errors import Refused
+from ..errors import DaemonFailed, Refused
+from ..wait import wait_for
 from .daemon import Runner, command
 
 #: Debian's packages leave this file when they want a reboot.
 REBOOT_REQUIRED = Path("/run/reboot-required")
 #: Where apt keeps the packages that it has fetched.
 FETCHED = Path("/var/cache/apt/archives")
+#: Seconds to wait for another apt process, such as apt-daily.
+LOCK_TIMEOUT = 300
+#: Changing one of these packages could restart the engine or its containers.
+ENGINE_PACKAGES = ("docker", "docker.io", "docker-ce*", "docker-ee*", "moby-*", "containerd*", "runc")
 
 
 class PackageManager:
@@ -39,11 +46,16 @@ class PackageManager:
         words = ["env", f"--chdir={folder}", "LC_ALL=C", *argv]
         return command(self._run, words, attempted="ask the package manager of this host")
 
+    def _try(self, *argv: str) -> tuple[int, str, str]:
+        """Like ask(), for a command whose exit status is part of the answer."""
+        return self._run(["env", "LC_ALL=C", *argv])
+
     def facts(self) -> dict[str, t.Any]:
         """What swarm_info returns as C(packages). The lists of the package manager are refreshed first."""
         name, versions = self.name_of_engine(), self.installed()
         installed = versions.get(name, "")
         names = sorted(other for other, version in versions.items() if version == installed)
+        self.refresh()
         available = self.available(names) if names else {}
 
         def release(version: str) -> dict[str, t.Any]:
@@ -61,6 +73,18 @@ class PackageManager:
             "held": self.held(),
             "upgrades": self.upgrades(),
         }
+
+    def refresh(self) -> None:
+        """Download the package lists."""
+        raise NotImplementedError
+
+    def can_install(self, names: t.Sequence[str]) -> bool:
+        """Whether install() would add something, and can provide all of these without changing ENGINE_PACKAGES."""
+        raise NotImplementedError
+
+    def install(self, names: t.Sequence[str]) -> None:
+        """Install packages that can_install() has accepted, without their recommendations."""
+        raise NotImplementedError
 
     def name_of_engine(self) -> str:
         """The package that dockerd belongs to; empty when there is none."""
@@ -96,6 +120,43 @@ class Apt(PackageManager):
 
     name = "apt"
     between = "="
+    _INSTALL = ("install", "--no-install-recommends", "--no-upgrade", "--no-remove")
+
+    def _ask_when_unlocked(self, *argv: str) -> None:
+        """Repeat a command while another process has a lock. DPkg::Lock::Timeout covers neither lists nor downloads."""
+
+        def lock_error() -> str:
+            try:
+                self.ask(*argv)
+            except DaemonFailed as error:
+                if "Could not get lock" not in error.cause:
+                    raise
+                return error.cause
+            return ""
+
+        wait_for(
+            lock_error,
+            lambda error: not error,
+            attempted="get the apt lock",
+            timeout=LOCK_TIMEOUT,
+            sleep=2,
+            remedy="Run again when the other apt process has ended",
+        )
+
+    def refresh(self) -> None:
+        self._ask_when_unlocked("apt-get", "--quiet", "update")
+
+    def can_install(self, names: t.Sequence[str]) -> bool:
+        status, shown, dummy = self._try("apt-get", "--simulate", *self._INSTALL, *names)
+        changed = re.findall(r"^(?:Inst|Conf) ([^\s:]+)", shown, re.MULTILINE)
+        changes_engine = any(fnmatch.filter(changed, pattern) for pattern in ENGINE_PACKAGES)
+        return status == 0 and bool(changed) and not changes_engine
+
+    def install(self, names: t.Sequence[str]) -> None:
+        # needrestart's apt hook would restart services that use outdated libraries.
+        variables = ("DEBIAN_FRONTEND=noninteractive", "NEEDRESTART_SUSPEND=1")
+        options = ("--quiet", "--yes", "--option=Dpkg::Options::=--force-confold")
+        self._ask_when_unlocked(*variables, "apt-get", *options, *self._INSTALL, *names)
 
     def name_of_engine(self) -> str:
         return self._run(["dpkg-query", "--search", "*bin/dockerd"])[1].partition(":")[0]
@@ -112,7 +173,6 @@ class Apt(PackageManager):
         return [name for name, dummy, state in self._states() if state[0] == "h"]
 
     def available(self, names: t.Sequence[str]) -> dict[str, list[str]]:
-        self.ask("apt-get", "--quiet", "update")
         found = {}
         for block in re.split(r"^(?=\S)", self.ask("apt-cache", "policy", *names), flags=re.MULTILINE)[1:]:
             preferred = re.findall(r"^  Candidate: (\S+)", block, re.MULTILINE)
@@ -140,13 +200,23 @@ class Apt(PackageManager):
 
 
 class Dnf(PackageManager):
-    """Fedora, Red Hat Enterprise Linux and others."""
+    """dnf 4: Enterprise Linux 8 to 10, Amazon Linux 2023 and others."""
 
+    name = "dnf"
     between = "-"
+    _INSTALL = ("--setopt=install_weak_deps=False", f"--exclude={','.join(ENGINE_PACKAGES)}", "install")
+    #: The package name in a line of C(versionlock list).
+    _LOCK = r"^([^\s!#]+?)-(?:\d+:\S+|\d[^\s-]*(?:-[^\s-]+)?)$"
 
-    @property
-    def name(self) -> str:
-        return "dnf5" if os.path.realpath("/usr/bin/dnf").endswith("dnf5") else "dnf"
+    def refresh(self) -> None:
+        self.ask(self.name, "--quiet", "--refresh", "makecache")
+
+    def can_install(self, names: t.Sequence[str]) -> bool:
+        dummy, shown, errors = self._try(self.name, "--assumeno", *self._INSTALL, *names)
+        return "Operation aborted" in shown + errors  # dnf has resolved a transaction, and was answered with no
+
+    def install(self, names: t.Sequence[str]) -> None:
+        self.ask(self.name, "--quiet", "--assumeyes", *self._INSTALL, *names)
 
     def name_of_engine(self) -> str:
         status, shown, dummy = self._run(["rpm", "--query", "--file", "/usr/bin/dockerd", "--queryformat=%{NAME}\n"])
@@ -157,36 +227,65 @@ class Dnf(PackageManager):
         return dict(line.split(" ", 1) for line in shown.splitlines())
 
     def held(self) -> list[str]:
-        locked = self._run(["dnf", "--quiet", "versionlock", "list"])[1]
-        return [name for name in self.installed() if re.search(rf"(?<![\w.-]){re.escape(name)}(?:-\d|\s|$)", locked)]
+        locks = self._try(self.name, "--quiet", "versionlock", "list")[1]  # fails where the plugin is not installed
+        patterns = re.findall(self._LOCK, locks, re.MULTILINE)
+        return sorted(name for name in self.installed() if any(fnmatch.fnmatch(name, each) for each in patterns))
 
     def available(self, names: t.Sequence[str]) -> dict[str, list[str]]:
-        how = ("--available", "--showduplicates", "--queryformat=%{name} %{version}-%{release}\n")
-        shown = {
-            tuple(line.split())
-            for line in self.ask("dnf", "--quiet", "--refresh", "repoquery", *how, *names).splitlines()
-        }
-        versions = sorted(filter(None, shown), key=lambda found: _numbers(found[1]), reverse=True)
+        query = ("repoquery", "--available", "--queryformat=%{name} %{version}-%{release}\n")
+        shown = set(re.findall(r"^(\S+) (\S+)$", self.ask(self.name, "--quiet", *query, *names), re.MULTILINE))
+        preferred = self._upgrades.items()
+        versions = sorted(shown, key=lambda found: (found in preferred, _numbers(found[1])), reverse=True)
         return {name: [version for other, version in versions if other == name] for name in names}
 
+    @functools.cached_property
+    def _upgrades(self) -> dict[str, str]:
+        """The version that an upgrade would install, by package. Unlike repoquery, check-update obeys version locks."""
+        status, shown, errors = self._try(self.name, "--quiet", "check-update")
+        if status not in (0, 100):  # 100: there are upgrades
+            raise DaemonFailed("list the upgrades", f"{self.name} check-update ended with {status}: {errors.strip()}")
+        upgrades = shown.partition("Obsoleting")[0]
+        return dict(re.findall(r"^(\S+)\.\w+\s+(?:\d+:)?(\S+-\S+)\s", upgrades, re.MULTILINE))
+
     def upgrades(self) -> list[str]:
-        return sorted(set(self.ask("dnf", "--quiet", "repoquery", "--upgrades", "--queryformat=%{name}\n").split()))
+        return sorted(self._upgrades)
 
     def wants_reboot(self) -> bool:
-        return "Reboot is required" in self._run(["env", "LC_ALL=C", "dnf", "needs-restarting", "--reboothint"])[1]
+        dummy, shown, errors = self._try(self.name, "needs-restarting", "--reboothint")
+        if "Reboot is required" not in shown and "Reboot should not be necessary" not in shown:
+            raise DaemonFailed(
+                "find out whether this host needs a reboot",
+                f"{self.name} needs-restarting failed: {(errors or shown).strip()}",
+                f"Run: {self.name} install '{self.name}-command(needs-restarting)'",
+            )
+        return "Reboot is required" in shown
+
+    def _download(self, packages: t.Sequence[str], folder: Path) -> None:
+        self.ask(self.name, "--quiet", "--assumeyes", "install", "--downloadonly", f"--destdir={folder}", *packages)
 
     def unpack(self, packages: t.Sequence[str], folder: Path) -> None:
-        self.ask("dnf", "--quiet", "--assumeyes", "install", "--downloadonly", f"--destdir={folder}", *packages)
+        self._download(packages, folder)
         for package in folder.glob("*.rpm"):
-            script = 'rpm2cpio "$1" | cpio --extract --make-directories --quiet'
-            self.ask("sh", "-c", script, "sh", str(package), folder=str(folder))
+            self.ask("sh", "-c", 'rpm2archive - < "$1" | tar -xzf -', "sh", str(package), folder=str(folder))
+
+
+class Dnf5(Dnf):
+    """dnf 5: Fedora 41 and newer."""
+
+    name = "dnf5"
+    _LOCK = r"^Package name: (\S+)"
+
+    def _download(self, packages: t.Sequence[str], folder: Path) -> None:
+        self.ask(self.name, "--quiet", "download", "--resolve", f"--destdir={folder}", *packages)
 
 
 def package_manager(run: Runner) -> PackageManager:
     """The package manager of this host. Raises Refused when it is neither apt nor dnf."""
-    for program, manager in {"apt-get": Apt, "dnf": Dnf}.items():
-        if shutil.which(program):
-            return manager(run)
+    if shutil.which("apt-get"):
+        return Apt(run)
+    dnf = shutil.which("dnf") or shutil.which("dnf5")
+    if dnf:
+        return Dnf5(run) if os.path.realpath(dnf).endswith("dnf5") else Dnf(run)
     raise Refused(
         "ask the package manager of this host", "it is neither apt nor dnf", "Upgrade it with tasks of your own"
     )
@@ -198,7 +297,7 @@ def fetching(manager: str, packages: t.Sequence[str]) -> list[str]:
         what = ["--with-new-pkgs", "upgrade"] if list(packages) == ["*"] else ["install", *packages]
         return ["apt-get", "--yes", "--download-only", "--option=DPkg::Lock::Timeout=60", *what]
     what = ["upgrade"] if list(packages) == ["*"] else ["install", *packages]
-    return ["dnf", "--assumeyes", "--downloadonly", *what]
+    return [manager, "--assumeyes", *what, "--downloadonly"]
 
 
 def engine_version(version: str) -> str:

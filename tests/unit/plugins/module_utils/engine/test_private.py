@@ -155,5 +155,5 @@ def test_it_takes_root(path: str, monkeypatch: pytest.MonkeyPatch) -> None:
 def test_missing_program_is_named(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(module.os, "geteuid", lambda: 0)
     monkeypatch.setattr(module, "_PATH", str(tmp_path))
-    with pytest.raises(MissingLibrary, match="dockerd is missing. Install the package docker.io or docker-ce"):
+    with pytest.raises(MissingLibrary, match=r"dockerd, containerd, ip, .* docker.io or docker-ce.*swarm\.prepare"):
         module.require_programs()

@@ -1,0 +1,83 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: swarm_requirements
+short_description: Install the libraries and programs that this collection needs on a host
+version_added: 1.0.0
+description:
+  - Tests the Docker SDK for Python, cryptography and PyNaCl, looks for the required programs, and installs what is missing.
+  - The other modules of this collection find the virtual environment in C(/opt/quorate-swarm) automatically.
+  - Never installs, upgrades or restarts Docker Engine.
+extends_documentation_fragment:
+  - quorate.swarm.attributes
+attributes:
+  check_mode:
+    support: partial
+    details:
+      - Refreshes the package lists if something is missing. Cannot predict whether downloads succeed and libraries then work.
+requirements:
+  - Python 3.8 or newer on the managed node
+options:
+  method:
+    description:
+      - Where the Python libraries come from. Programs always come from apt or dnf.
+      - V(auto) uses apt or dnf, and a virtual environment if the distribution's packages are unavailable or broken.
+      - V(packages) never runs pip. It removes the virtual environment once the distribution's packages work.
+      - V(venv) always uses a virtual environment.
+    type: str
+    choices: [auto, packages, venv]
+    default: auto
+  programs:
+    description: Optional programs to install as well.
+    type: list
+    elements: str
+    choices: [age, restic, zstd]
+    default: []
+  wheels:
+    description: A directory on this host with wheels for the virtual environment. By default, pip uses its package index.
+    type: path
+"""
+
+EXAMPLES = r"""
+- name: Install the requirements and restic
+  quorate.swarm.swarm_requirements:
+    programs: [restic]
+
+- name: Install the libraries on a host without internet access
+  quorate.swarm.swarm_requirements:
+    method: venv
+    wheels: /srv/wheels
+"""
+
+RETURN = r"""
+problems: {description: What was missing or broken before., returned: success, type: list, elements: str}
+packages: {description: "Packages installed with apt or dnf, without their dependencies.", returned: success, type: list, elements: str}
+environment: {description: Path of the virtual environment. Null if the host has none., returned: success, type: str}
+environment_changed: {description: "Whether the environment was created, replaced or removed.", returned: success, type: bool}
+limitations: {description: Unsupported setups found on this host., returned: success, type: list, elements: str}
+"""
+
+import typing as t
+
+from ..module_utils.host.requirements import OPTIONAL_PROGRAMS
+from ..module_utils.module import run
+from ..module_utils.operations.prepare import Preparation
+
+ARGUMENTS: dict[str, t.Any] = {
+    "method": {"type": "str", "choices": ["auto", "packages", "venv"], "default": "auto"},
+    "programs": {"type": "list", "elements": "str", "choices": list(OPTIONAL_PROGRAMS), "default": []},
+    "wheels": {"type": "path"},
+}
+
+
+def main() -> None:
+    run(lambda host: Preparation(host).run(), ARGUMENTS)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,26 @@
+---
+argument_specs:
+  main:
+    short_description: Install the libraries and programs that the hosts need
+    description:
+      - Installs what is missing with apt or dnf. Where the distribution's Python packages are unavailable or broken,
+        the libraries go into a private virtual environment, which later runs find automatically.
+      - Never installs, upgrades or restarts Docker Engine.
+    options:
+      prepare_method:
+        description:
+          - Where the Python libraries come from. V(auto) prefers apt or dnf and falls back to a virtual environment.
+          - V(venv) always uses the environment. V(packages) never runs pip, and removes an existing environment.
+        type: str
+        choices: [auto, packages, venv]
+        default: auto
+      prepare_programs:
+        description: Optional programs for all hosts. Those that C(swarm_copies) needs are installed anyway.
+        type: list
+        elements: str
+        choices: [age, restic, zstd]
+        default: []
+      prepare_wheels:
+        description: A directory on each host with wheels for the virtual environment, instead of pip's package index.
+        type: str
+        default: ""

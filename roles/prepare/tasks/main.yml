@@ -1,0 +1,22 @@
+---
+- name: Decide which programs each host needs
+  quorate.swarm.swarm_plan:
+    operation: prepare
+  register: __prepare_plan
+  run_once: true
+
+- name: Check the requirements, and wait for apt, dnf or pip to install the missing ones
+  quorate.swarm.swarm_requirements:
+    method: "{{ lookup('quorate.swarm.setting', 'prepare_method') }}"
+    programs: "{{ __prepare_plan.steps[inventory_hostname] + lookup('quorate.swarm.setting', 'prepare_programs') }}"
+    wheels: "{{ prepare_wheels | default(omit, true) }}"
+  register: __prepare_installed
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- the report names every host that is not ready
+
+- name: Report the result for each host
+  quorate.swarm.swarm_plan:
+    operation: prepare
+    phase: report
+    seen: [__prepare_installed]
+  run_once: true

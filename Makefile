@@ -3,10 +3,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 #
 # Every target installs what it needs: Debian packages through apt-get (as root or by sudo), Python packages into .venv.
+# The demo has a smaller environment of its own. No target installs a server.
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help demo test lint unit integration long faults docs bench size matrix update generate lab lab-down build clean checks-ready lab-ready
+.PHONY: help demo test lint unit integration long faults docs bench size matrix update generate lab lab-down build clean
+.PHONY: checks-ready demo-ready lab-ready scenarios-ready
 
 PYTHON := .venv/bin/python
 # One that a version manager puts first on PATH may be any version, or a shim.
@@ -19,10 +21,10 @@ ROOT := $(if $(filter-out 0,$(shell id -u)),sudo) env PATH="$(CURDIR)/.venv/bin:
 help: ## show the targets
 	@sed -n 's/^\([a-z-]*\):.*## /  make \1\t/p' Makefile | expand -t 22
 
-demo: lab-ready ## back up a swarm of three managers, lose all three, bring it back
-	@$(ROOT) tests/demo/demo $(ARGS)
+demo: demo-ready ## back up a swarm of three managers, lose all three, bring it back
+	@$(ROOT) QUORATE_ANSIBLE="$(CURDIR)/build/demo-environment/bin" tests/demo/demo $(ARGS)
 
-test: lab-ready ## run all checks and all tests
+test: scenarios-ready ## run all checks and all tests
 	@$(CHECKS)
 
 lint: checks-ready ## run the checks that only read the files
@@ -31,26 +33,26 @@ lint: checks-ready ## run the checks that only read the files
 unit: checks-ready ## run the unit tests on the newest Python, and what runs on managed nodes on the oldest
 	@$(CHECKS) units
 
-integration: lab-ready ## run the tests on real hosts; ARGS="tests/scenarios -k backup" runs some of them
+integration: scenarios-ready ## run the tests on real hosts; ARGS="tests/scenarios -k backup" runs some of them
 	@$(CHECKS) scenarios alone -- $(ARGS)
 
-long: lab-ready ## run those tests on real hosts that take too long for "make test"
+long: scenarios-ready ## run those tests on real hosts that take too long for "make test"
 	@$(CHECKS) long long-alone
 
-faults: lab-ready ## hit every operation with faults at its steps, for an hour, and write docs/faults.md; ARGS="--list"
+faults: scenarios-ready ## hit every operation with faults at its steps, for an hour, and write docs/faults.md; ARGS="--list"
 	@$(ROOT) $(PYTHON) tests/faults $(ARGS)
 
 docs: checks-ready ## build the documentation site
 	@$(CHECKS) docs
 
-bench: lab-ready ## measure what it costs beside doing it by hand, for 90 minutes; ARGS="downtime fleet" measures some of it
+bench: scenarios-ready ## measure what it costs beside doing it by hand, for 90 minutes; ARGS="downtime fleet" measures some of it
 	@$(ROOT) $(PYTHON) benchmarks $(ARGS)
 	@$(PYTHON) benchmarks/page.py
 
 size: checks-ready ## count lines, options, and the task files of each operation
 	@$(PYTHON) benchmarks/size.py $(ARGS)
 
-matrix: lab-ready ## test with every supported version, for hours; ARGS="core --only 2.16" runs some of it
+matrix: scenarios-ready ## test with every supported version, for hours; ARGS="core --only 2.16" runs some of it
 	@$(PYTHON) tests/run_matrix.py $(ARGS)
 
 generate: checks-ready ## write the defaults and the tables of the roles anew from their argument_specs.yml
@@ -86,3 +88,12 @@ checks-ready:
 lab-ready: checks-ready
 	@tests/setup tests/lab/packages.txt
 	@$(PYTHON) tests/stage.py >/dev/null
+
+scenarios-ready: lab-ready
+	@tests/setup tests/scenarios/packages.txt
+	@tests/scenarios/unpack prometheus prometheus promtool
+
+demo-ready:
+	@tests/setup tests/demo/packages.txt tests/lab/packages.txt
+	@$(DEBIAN_PYTHON) tests/environments.py demo
+	@$(DEBIAN_PYTHON) tests/stage.py >/dev/null

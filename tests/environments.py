@@ -4,6 +4,7 @@
 """Makes the virtual environments. Each has exactly the packages of its lock file, tests/requirements/NAME.txt.
 
 Usage: python3 tests/environments.py           make .venv, the environment "development"
+       python3 tests/environments.py demo      make only the environment of the demo
        python3 tests/environments.py update    write the lock files anew, from the ranges in tests/requirements/NAME.in
 """
 
@@ -21,7 +22,8 @@ ROOT = Path(__file__).resolve().parent.parent
 REQUIREMENTS = ROOT / "tests/requirements"
 VENV = ROOT / ".venv"
 PIP = (f"{VENV}/bin/python", "-m", "pip", "--disable-pip-version-check")
-#: All environments but .venv.
+DEMO = ROOT / "build/demo-environment"
+#: All other environments.
 PLACE = ROOT / "build/environments"
 
 #: The supported versions of ansible-core, and the Python of the controller that each is tested with.
@@ -34,7 +36,7 @@ CORES = {
     "2.21": "3.12",
     "2.22": "3.13",
 }
-#: Every environment but "development", and its Python.
+#: Every environment but "development" and "demo", and its Python.
 PYTHONS = {"galaxy": "3.11", "python-3.8": "3.8", **{f"core-{core}": python for core, python in CORES.items()}}
 
 
@@ -98,6 +100,18 @@ def development() -> None:
     install(VENV, "development")
 
 
+def demo() -> None:
+    """Make the environment of the demo, which has only ansible-core and does not need .venv."""
+    if up_to_date(DEMO, "demo"):
+        return
+    print(f"Setting up {DEMO}", flush=True)
+    packages = REQUIREMENTS / "demo.txt"
+    subprocess.run([sys.executable, "-m", "venv", "--clear", DEMO], check=True)
+    options = ("--quiet", "--disable-pip-version-check", "--only-binary=:all:", "--require-hashes")
+    subprocess.run([DEMO / "bin/python", "-m", "pip", "install", *options, f"--requirement={packages}"], check=True)
+    shutil.copy(packages, DEMO / "ready")
+
+
 def up_to_date(directory: Path, name: str) -> bool:
     """Tell whether an environment has what its lock file says."""
     ready = directory / "ready"
@@ -124,7 +138,8 @@ def uv(*words: str | Path) -> None:
 
 def update() -> None:
     """Write the lock files anew, with the newest versions in the ranges."""
-    lock("development", "--universal", "--python-version=3.11", "--generate-hashes")
+    for name in ("development", "demo"):
+        lock(name, "--universal", "--python-version=3.11", "--generate-hashes")
     for name, python in PYTHONS.items():
         lock(name, f"--python-version={python}", "--generate-hashes")
 
@@ -138,7 +153,10 @@ def lock(name: str, *options: str) -> None:
 
 if __name__ == "__main__":
     try:
-        development()
+        if sys.argv[1:] == ["demo"]:
+            demo()
+        else:
+            development()
         if sys.argv[1:] == ["update"]:
             update()
     except subprocess.CalledProcessError:

@@ -44,7 +44,7 @@ OMIT = "__omit_place_holder__"
 #: Keys of a task that are no module.
 KEYWORDS = frozenset(
     """name register when loop loop_control vars run_once throttle ignore_errors ignore_unreachable check_mode changed_when
-    failed_when delegate_to no_log become until retries delay timeout block rescue always tags diff any_errors_fatal""".split()
+    failed_when delegate_to no_log become until retries delay timeout block rescue always tags diff environment any_errors_fatal""".split()
 )
 
 

@@ -174,6 +174,15 @@ def move_manager(site: Site) -> Case:
     )
 
 
+def prepare(site: Site) -> Case:
+    site.world.add_swarm(RED, ["m1", "m2"], ["w1"])
+    expected = {"m1": ["restic", "zstd"], "m2": ["restic", "zstd"], "w1": ["zstd"]}
+    return Case(
+        lambda: {name: host.get("programs") for name, host in site.world.hosts.items()} == expected,
+        {"prepare_programs": "zstd", "swarm_copies": [{"repository": "/srv/restic", "password_file": "/etc/restic"}]},
+    )
+
+
 def rebalance(site: Site) -> Case:
     two_swarms(site)
     swarms = site.world.swarms
@@ -282,6 +291,7 @@ CASES: dict[str, Callable[[Site], Case]] = {
             history,
             maintain,
             move_manager,
+            prepare,
         ),
         *(
             rebalance,

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 
+import pytest
 from cases import RED
 
 NOTIFY = {"name": "Configure", "debug": {"msg": "configured"}, "changed_when": True, "notify": "restart docker"}
@@ -34,3 +35,9 @@ def test_handlers_run_on_each_node_also_when_a_later_task_fails(site):
     assert [run.output.count(f"handled on {host}") for host in ("m2", "m3", "m1")] == [1, 1, 0], run.output
     assert run.status != 0
     assert "m3 is in service as before: the task 'Check the disk' failed: it is full" in run.output
+
+
+@pytest.mark.thorough
+def test_a_failed_task_without_a_name_is_called_by_its_module(site):
+    run = maintain(site, [{"fail": {"msg": "it is full"}}])
+    assert "m2 is in service as before: the task 'fail' failed: it is full" in run.output

@@ -17,7 +17,7 @@ from helpers.runner import collections_path
 
 from quorate_lab import image, mounts, state
 
-sys.path[:0] = collections_path().split(":")
+sys.path.extend(collections_path().split(":"))
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import DaemonFailed
 from ansible_collections.quorate.swarm.plugins.module_utils.host import packages
@@ -97,6 +97,7 @@ def system(request):
         for number, rpm in enumerate(RPMS):
             system.write(f"srv/{number}.spec", SPEC.format(*rpm))
         system.write("etc/yum.repos.d/local.repo", "[local]\nname=local\nbaseurl=file:///srv/rpms\ngpgcheck=0\n")
+        system.write("etc/dnf/plugins/local.conf", "[main]\nenabled=0\n")  # only Debian installs this plugin by default
         system.write("etc/dnf/vars/releasever", "9\n")
         system.write("etc/rpm/macros.unsigned", "%_pkgverify_level digest\n")
         system.shell("rpmbuild --quiet -bb --define '_rpmdir /srv/rpms' /srv/*.spec; createrepo_c /srv/rpms")

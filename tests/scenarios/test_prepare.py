@@ -68,7 +68,10 @@ def test_apt_then_backup(lab, playbook, module):
     offer_packages(host, [*LIBRARIES, "age"])
     refused = playbook(lab, "backup", check_rc=False)
     assert refused.rc != 0
-    assert "python3-docker, python3-cryptography, python3-nacl by running the playbook quorate.swarm.prepare" in refused.stdout
+    assert (
+        "python3-docker, python3-cryptography, python3-nacl by running the playbook quorate.swarm.prepare"
+        in refused.stdout
+    )
 
     predicted = playbook(lab, "prepare", args=["--check"])
     assert f"m1: would install {', '.join(LIBRARIES)}" in predicted.stdout

@@ -76,7 +76,7 @@ def require_startable(host: Host, *, kinds: t.Collection[str] = KINDS, attempted
 
 def _configuration_problems(host: Host) -> t.Iterator[StartProblem]:
     unsupported = unsupported_engine(host.params.get("docker_host") or "")
-    if unsupported:
+    if unsupported and host.params.get("service_name", "docker") == "docker":  # else the user has named its service
         yield StartProblem(CONFIGURATION, f"{unsupported}, which is not supported", REMEDY)
     config = read_config(host.daemon)
     if config is None:

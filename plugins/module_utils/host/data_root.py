@@ -12,7 +12,7 @@ import typing as t
 from pathlib import Path
 
 from ..errors import Refused
-from .unsupported import REMEDY, unsupported_engine
+from .unsupported import unsupported_engine
 
 #: Where the engine looks for its configuration unless it was started with another one (Docker docs, dockerd).
 DAEMON_JSON = Path("/etc/docker/daemon.json")
@@ -37,7 +37,7 @@ def state_directory(
     unsupported = unsupported_engine(params.get("docker_host") or "")
     if unsupported:
         cause = f"the engine does not answer, and {unsupported}, which is not supported"
-        raise Refused("find the data root of the engine", cause, REMEDY)
+        raise Refused("find the data root of the engine", cause, "Start the engine, or give state_directory")
     return Path(_configured(definition()), "swarm")
 
 

@@ -82,6 +82,4 @@ def missing_requirement(attempted: str, name: str, problem: str = MISSING) -> Mi
     packages = ", ".join(dict.fromkeys(REQUIREMENTS[each].package for each in problems))
     verb = "Install" if set(problems.values()) == {MISSING} else "Install working versions of"
     remedy = f"{verb} {packages} by running the playbook quorate.swarm.prepare"
-    if name in OPTIONAL_PROGRAMS:
-        remedy += f" with -e prepare_programs={name}"
     return MissingLibrary(attempted, "; ".join(described(problems)), remedy, requirements=list(problems))

@@ -69,7 +69,7 @@ class Preparation:
         if os.geteuid() != 0:
             raise PermissionDenied(_ATTEMPTED, "installing needs root", "Run the task with become")
         if not self._host.check:
-            Daemon(self._host.run).lock()
+            Daemon(self._host.run).claim()
 
     @functools.cached_property
     def _manager(self) -> PackageManager | None:
@@ -112,7 +112,9 @@ class Preparation:
         wheels, package = self._host.params["wheels"], f"{private_environment.PYTHON}-venv"
         environment_builder.require_buildable(wheels)
         if not environment_builder.has_venv() and not self._install([package]):
-            cause = "; ".join([*self._result["problems"], f"a virtual environment needs {package}, which is unavailable"])
+            cause = "; ".join(
+                [*self._result["problems"], f"a virtual environment needs {package}, which is unavailable"]
+            )
             raise MissingLibrary(_ATTEMPTED, cause, "Check the package repositories of this host")
         if not self._host.check:
             environment_builder.build(self._host.run, wheels)

@@ -116,7 +116,7 @@ def plan(play: Play) -> Plan:
         run=moment_text(play.now), work=_work(play.options), fresh=any(turns[turn] for turn in TURNS[1:])
     )
     if steps:
-        answer.intent = f"{len(steps)} node(s) would be maintained, in each swarm one after the other."
+        answer.intent = f"{len(steps)} node(s) will be maintained, in each swarm one after the other."
     return answer
 
 
@@ -391,7 +391,8 @@ def _cause(play: Play, host: str) -> str:
     for name in ("prepared", "begun", "ended", "containers"):
         if _said(play, name, host).cause:
             return _said(play, name, host).cause
-    cause, task = _said(play, "ansible_failed_result", host).cause, _said(play, "ansible_failed_task", host).get("name")
+    cause, failed = _said(play, "ansible_failed_result", host).cause, _said(play, "ansible_failed_task", host)
+    task = failed.get("name") or failed.get("action")
     return f"the task '{task}' failed: {cause}" if cause and task else cause or "Ansible has lost its host"
 
 

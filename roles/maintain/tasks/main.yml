@@ -1,4 +1,10 @@
 ---
+- name: Read the escrow with unlock_key_escrow_tasks
+  ansible.builtin.include_role:
+    name: quorate.swarm.unlock_key_escrow
+    tasks_from: load
+  when: unlock_key_escrow_tasks | default('', true) | length > 0
+
 - name: Judge the health of every swarm
   ansible.builtin.include_role:
     name: quorate.swarm.health
@@ -67,6 +73,12 @@
 - name: Fetch the packages, so that no node is out of service for that, or for want of them
   ansible.builtin.command:
     argv: "{{ __maintain_plan.nodes[inventory_hostname].fetch }}"
+  environment:
+    LC_ALL: C
+  register: __maintain_fetched
+  until: "'Could not get lock' not in __maintain_fetched.stderr | default('')" # apt does not wait for its download lock
+  retries: 30
+  delay: 10
   changed_when: false
   when: (__maintain_plan.nodes[inventory_hostname] | default({})).fetch | default([]) | length > 0
 

@@ -166,3 +166,10 @@ def test_a_reloaded_live_restore_counts_unless_it_is_known_to_be_removed(machine
     assert machine.problems() == []
     machine.command = "/usr/local/bin/start-docker"
     assert "live-restore is enabled" in machine.problems()[0]
+
+
+def test_a_rootless_engine_is_not_restarted(machine):
+    host = machine.as_seen()
+    host.params["docker_host"] = "unix:///run/user/1000/docker.sock"
+    with pytest.raises(Refused, match="rootless mode, which is not supported"):
+        require_startable(host, kinds=[CONFIGURATION])

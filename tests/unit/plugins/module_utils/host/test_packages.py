@@ -10,7 +10,7 @@ from typing import Callable
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import DaemonFailed, Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import DaemonFailed, Refused, TimedOut
 from ansible_collections.quorate.swarm.plugins.module_utils.host import packages
 
 POLICY = """docker-ce:
@@ -48,8 +48,9 @@ DNF = {
     "rpm --query --file": "docker-ce\n",
     "rpm --query --all": "docker-ce 28.1.0-1.el9\ndocker-ce-cli 28.1.0-1.el9\ncontainerd.io 1.7.27-3.1.el9\n",
     "dnf --quiet versionlock": "containerd.io-0:1.7.27-3.1.el9.*\n",
-    "dnf --quiet --refresh repoquery": "\ndocker-ce 28.1.0-1.el9\n\ndocker-ce 28.10.1-1.el9\n\ndocker-ce 28.5.2-1.el9\n",
-    "dnf --quiet repoquery --upgrades": "docker-ce\ncontainerd.io-not\n",
+    "dnf --quiet --refresh makecache": "",
+    "dnf --quiet repoquery": "\ndocker-ce 28.1.0-1.el9\n\ndocker-ce 28.10.1-1.el9\n\ndocker-ce 28.5.2-1.el9\n",
+    "dnf --quiet check-update": "\ndocker-ce.x86_64  3:28.10.1-1.el9  docker\ncontainerd.io-not.noarch\n    2-1  docker\n",
 }
 
 
@@ -122,7 +123,7 @@ def test_an_engine_of_no_package(
             packages.Dnf,
             [
                 "dnf --quiet --assumeyes install --downloadonly --destdir={folder} docker-ce=5:28.5.2-1~debian.12~bookworm",
-                'sh -c rpm2cpio "$1" | cpio --extract --make-directories --quiet sh {folder}/new.rpm',
+                'sh -c rpm2archive - < "$1" | tar -xzf - sh {folder}/new.rpm',
             ],
         ),
     ],
@@ -162,7 +163,7 @@ def test_nothing_is_fetched_that_is_installed(tmp_path: Path) -> None:
 def test_packages_are_fetched_before() -> None:
     assert packages.fetching("apt", ["a=1"])[-2:] == ["install", "a=1"]
     assert packages.fetching("apt", ["*"])[-2:] == ["--with-new-pkgs", "upgrade"]
-    assert packages.fetching("dnf", ["*"]) == ["dnf", "--assumeyes", "--downloadonly", "upgrade"]
+    assert packages.fetching("dnf", ["*"]) == ["dnf", "--assumeyes", "upgrade", "--downloadonly"]
 
 
 def test_reboots(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -170,7 +171,8 @@ def test_reboots(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     assert packages.Apt(answering({})).wants_reboot() is False
     packages.REBOOT_REQUIRED.touch()
     assert packages.Apt(answering({})).wants_reboot() is True
-    assert packages.Dnf(answering({})).wants_reboot() is False
+    with pytest.raises(DaemonFailed, match="needs-restarting failed"):
+        packages.Dnf(answering({})).wants_reboot()
     told = "Core libraries or services have been updated since boot-up:\n  * linux\n\nReboot is required to fully utilize these updates."
     assert packages.Dnf(answering({"dnf needs-restarting": told})).wants_reboot() is True
 
@@ -179,6 +181,8 @@ def test_the_package_manager_of_this_host(monkeypatch: pytest.MonkeyPatch) -> No
     there = {"dnf": "/usr/bin/dnf"}
     monkeypatch.setattr(packages.shutil, "which", there.get)
     assert isinstance(packages.package_manager(answering({})), packages.Dnf)
+    there["dnf"] = "/usr/bin/dnf5"
+    assert packages.package_manager(answering({})).name == "dnf5"
     there.clear()
     with pytest.raises(Refused, match="neither apt nor dnf"):
         packages.package_manager(answering({}))
@@ -187,3 +191,15 @@ def test_the_package_manager_of_this_host(monkeypatch: pytest.MonkeyPatch) -> No
 def test_a_source_that_does_not_answer() -> None:
     with pytest.raises(DaemonFailed, match="apt-get --quiet update ended with 1"):
         packages.Apt(answering({**APT, "apt-get --quiet update": None})).facts()  # type: ignore[dict-item]
+
+
+def test_apt_installs_nothing_that_would_upgrade_the_engine() -> None:
+    assert not packages.Apt(answering({"apt-get --simulate": UPGRADE})).can_install(["libc6"])
+    harmless = UPGRADE.replace("docker-ce", "python3-docker")
+    assert packages.Apt(answering({"apt-get --simulate": harmless})).can_install(["python3-docker"])
+
+
+def test_a_lasting_apt_lock_names_its_holder(clock) -> None:
+    locked = "E: Could not get lock /var/lib/apt/lists/lock. It is held by process 712 (apt-get)"
+    with pytest.raises(TimedOut, match="300 s.*process 712"):
+        packages.Apt(lambda argv: (100, "", locked)).refresh()

@@ -1,0 +1,4 @@
+--- # written from meta/argument_specs.yml by make generate
+prepare_method: auto
+prepare_programs: []
+prepare_wheels: ""

@@ -1,0 +1,96 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the module decides. The scenarios run the real apt, dnf and pip."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.quorate.swarm.plugins.module_utils.host import daemon, environment_builder, private_environment
+from ansible_collections.quorate.swarm.plugins.module_utils.operations import prepare
+from ansible_collections.quorate.swarm.plugins.modules.swarm_requirements import main
+
+MISSING, BROKEN = {"nacl": "is not installed"}, {"docker": "is broken (TypeError)"}
+
+
+class Machine:
+    """The libraries of a host, and its package manager."""
+
+    def __init__(self):
+        self.system, self.after_install, self.environment = {}, {}, None
+        self.has_packages, self.is_distribution, self.done = True, True, []
+
+    def refresh(self):
+        pass
+
+    def can_install(self, names):
+        return self.has_packages
+
+    def install(self, names):
+        self.system = self.after_install
+        self.done.append("packages")
+
+    def probe(self, run, python):
+        return self.environment if str(python).startswith("/opt/quorate-swarm") else self.system
+
+    def build(self, run, wheels):
+        self.environment = {}
+        self.done.append("venv")
+
+    def remove(self):
+        self.environment = None
+        self.done.append("remove")
+
+
+@pytest.fixture
+def machine(monkeypatch):
+    machine = Machine()
+    for name in ("probe", "build", "remove"):
+        monkeypatch.setattr(environment_builder, name, getattr(machine, name))
+    monkeypatch.setattr(environment_builder, "has_venv", lambda: True)
+    monkeypatch.setattr(private_environment, "unsafe_directory", lambda: None)
+    monkeypatch.setattr(private_environment, "is_installed", lambda: machine.environment is not None)
+    monkeypatch.setattr(prepare, "package_manager", lambda run: machine)
+    monkeypatch.setattr(prepare, "is_distribution_python", lambda: machine.is_distribution)
+    monkeypatch.setattr(prepare, "program_problems", lambda names: dict.fromkeys(names, "is not installed"))
+    monkeypatch.setattr(prepare.os, "geteuid", lambda: 0)
+    monkeypatch.setattr(daemon, "has_systemd", lambda: False)
+    return machine
+
+
+@pytest.mark.parametrize(
+    "method, state, expected",
+    [
+        ("auto", {}, []),
+        ("auto", {"system": MISSING}, ["packages"]),
+        ("auto", {"system": MISSING, "has_packages": False}, ["venv"]),
+        ("auto", {"system": MISSING, "is_distribution": False}, ["venv"]),
+        ("auto", {"system": MISSING, "after_install": BROKEN}, ["packages", "venv"]),
+        ("auto", {"system": {**MISSING, **BROKEN}}, ["venv"]),
+        ("auto", {"system": MISSING, "environment": {}}, []),
+        ("auto", {"environment": MISSING}, ["venv"]),
+        ("venv", {}, ["venv"]),
+        ("packages", {"system": MISSING, "environment": {}}, ["packages", "remove"]),
+    ],
+)
+def test_check_mode_then_two_runs(machine, run_module, method, state, expected):
+    vars(machine).update(state)
+    assert run_module(main, method=method, check=True)["changed"] is bool(expected)
+    assert machine.done == []
+    first, second = run_module(main, method=method), run_module(main, method=method)
+    assert (first.get("failed"), first["changed"], second["changed"]) == (None, bool(expected), False)
+    assert machine.done == expected
+
+
+def test_broken_packages_do_not_replace_a_working_environment(machine, run_module):
+    machine.system, machine.environment = BROKEN, {}
+    assert "prepare_method=auto" in run_module(main, method="packages")["msg"]
+    assert machine.done == []
+
+
+def test_unavailable_programs_fail_together_after_the_rest_is_installed(machine, run_module):
+    machine.system, machine.has_packages = MISSING, False
+    result = run_module(main, programs="restic, age")
+    assert "restic is not installed; age is not installed" in result["msg"]
+    assert (result["failed"], result["changed"], machine.done) == (True, True, ["venv"])

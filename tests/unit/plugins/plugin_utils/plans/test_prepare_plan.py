@@ -1,0 +1,30 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import prepare
+from ansible_collections.quorate.swarm.tests.unit.hosts import play
+
+HOSTS = {"m1": {}, "w1": {}}
+
+
+def test_programs_go_where_the_copies_run_them():
+    copies = [
+        "/srv",
+        {"host": "store", "directory": "/srv", "recipients": ["age1"]},
+        {"host": "w1", "repository": "/r"},
+    ]
+    plan = prepare.plan(play(HOSTS, swarm_copies=copies, swarm_archive_restic={"host": "store", "repository": "/r"}))
+    assert plan.steps == {"m1": ["age"], "w1": ["restic"]}
+    assert plan.lines == ["store needs restic, but is not a host of this run and will not be checked"]
+
+
+def test_every_host_that_is_not_ready_fails_the_run():
+    old = {"failed": True, "module_stderr": "SyntaxError: future feature annotations is not defined"}
+    report = prepare.report(
+        play(HOSTS, said={"installed": {"m1": old, "w1": {"unreachable": True, "msg": "no route"}}})
+    )
+    assert report.failures[0].startswith("m1: Python is too old")
+    assert report.failures[1:] == ["w1: no route."]

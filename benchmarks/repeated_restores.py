@@ -31,7 +31,7 @@ nodes runs into its limit.
 DEFAULT_ROUNDS = 10
 LOST, FRESH = ("m1", "m2", "m3"), ("m4", "m5", "m6")
 BLOCK = "OUTPUT -p tcp --dport 2377 -j REJECT"
-WAIT_TASK = "Wait for nodes to reconnect"
+WAIT_TASK = "Wait up to 90 s for w1 to reconnect"
 #: Seconds after which that task gives up. The median would hide it if every restore waited that long.
 WAIT_LIMIT = 90
 

@@ -67,7 +67,7 @@ options:
     default: false
   allow_missing_manifest:
     description:
-      - Allow an archive without manifest, such as one made with C(tar) by hand. Whether its files are those that were copied, and
+      - Allow an archive without manifest, such as a tar file, zip file or copied directory. Whether its files are those that were copied, and
         whether the last changes are missing, cannot be known then.
     type: bool
     default: false

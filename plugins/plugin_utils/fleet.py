@@ -17,6 +17,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import Reason
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.membership import demotion_reasons
+from ansible_collections.quorate.swarm.plugins.plugin_utils import host_names
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Answers, Info, Json, Plan
 
 #: States of a manager whose swarm has no leader, or none that it knows.
@@ -288,9 +289,10 @@ def fence_plan(
             f"whether it is stopped; {gone} its address in {variable}"
         )
         silent.append(({node, name, address}, reason))
+    called = {*infos}.union(*(info.words for info in infos.values()), *(manager.values() for manager in managers))
+    lost = host_names.matching(lost, called)
     reasons += [reason for words, reason in silent if words.isdisjoint(lost)]
     accepted = set(lost).intersection(word for words, dummy in silent for word in words)
-    called = {*infos}.union(*(info.words for info in infos.values()), *(manager.values() for manager in managers))
     if reasons and not called.issuperset(lost):
         strange = ", ".join(sorted(set(lost) - called))
         reasons.append(f"{variable} names {strange}, but no manager has that name")

@@ -39,7 +39,15 @@ class Join:
 
 
 def plan_join(
-    play: Play, host: str, view: Answer, former: t.Sequence[Node], *, rejoin: bool, address: str, attempted: str
+    play: Play,
+    host: str,
+    view: Answer,
+    former: t.Sequence[Node],
+    *,
+    rejoin: bool,
+    address: str,
+    attempted: str,
+    removed: t.Sequence[Info] = (),
 ) -> Join:
     """Plan a join, or the rest of one that was interrupted.
 
@@ -51,6 +59,7 @@ def plan_join(
         rejoin: Whether the host leaves first.
         address: The address to advertise; empty for that of its previous node.
         attempted: For the error.
+        removed: Nodes that the swarm no longer lists, as swarm_info returned them. See predecessor().
 
     Raises:
         Refused: The host could not join, or a task would start without its data.
@@ -63,6 +72,12 @@ def plan_join(
     constraints = constraints_on(replaces, workloads.services, workloads.tasks)
     step: Json = {"rejoin": rejoin, "replaces": replaces, "address": address}
     lines = [f"{host}: {constraint.planned()}" for constraint in constraints]
+    gone = None if replaces else predecessor(me, view, removed)
+    if gone:
+        step["inherits"] = {"labels": dict(gone.labels), "availability": gone.availability}
+        lines.append(f"{host}: will get the labels and the availability of {gone.name}")
+        lines += _check_inherited_data(host, me, workloads, gone, attempted=attempted)
+        step["availability"] = gone.availability
     if has_joined:
         return Join(step, [], lines)
 
@@ -91,6 +106,38 @@ def plan_join(
     return Join(
         step, [{"id": node_id, "shared_volumes": shared_volumes(workloads, node_id)} for node_id in held], lines
     )
+
+
+def predecessor(me: Answer, view: Answer, removed: t.Sequence[Info]) -> Node | None:
+    """The first removed node of this host's name with labels or an availability to pass on, unless the host has its own."""
+
+    def is_configured(node: Node) -> bool:
+        return bool(node.labels) or node.availability != "active"
+
+    if any(node.id == me.node_id and is_configured(node) for node in view.nodes):
+        return None
+    names = {me.node["hostname"]} if me.node.get("hostname") else me.words  # a stopped engine reports none
+    namesakes = (_removed_node(entry) for entry in removed if entry.get("hostname") in names)
+    return next(filter(is_configured, namesakes), None)
+
+
+def _removed_node(entry: Info) -> Node:
+    """A node from a user's variable, which may have only some of the fields."""
+    spec = {
+        "Role": entry.get("role"),
+        "Labels": entry.get("labels"),
+        "Availability": entry.get("availability") or "active",
+    }
+    return Node.from_api({"ID": entry.get("id", ""), "Description": {"Hostname": entry["hostname"]}, "Spec": spec})
+
+
+def _check_inherited_data(host: str, me: Answer, workloads: Workloads, gone: Node, *, attempted: str) -> list[str]:
+    """Check the tasks that the labels of a removed node would attract, assuming the platform of a remaining node."""
+    if not workloads.places:
+        return []
+    place = workloads.places[0].with_node(gone)
+    place = dataclasses.replace(place, facts={**place.facts, "node.id": gone.id, "node.hostname": gone.hostname})
+    return _check_data(host, me, workloads, place, is_same_host=False, attempted=attempted)
 
 
 def impact_on_unparked(workloads: Workloads, node_ids: t.Collection[str], event: Event) -> Impact:
@@ -137,7 +184,7 @@ def outcome(play: Play) -> tuple[list[str], list[str]]:
     """What the joins of a run did to constraints, as lines, and which held tasks do not run again, as failures."""
     lines = [line for answer in play.said.get("replaced", {}).values() for line in answer.get("constraints") or ()]
     failures = [f"{answer.cause}." for answer in play.said.get("released", {}).values() if answer.get("failed")]
-    return lines, failures
+    return list(dict.fromkeys(lines)), list(dict.fromkeys(failures))  # a delegated join is registered twice
 
 
 def _replaced_ids(

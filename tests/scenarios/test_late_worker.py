@@ -40,6 +40,6 @@ def test_it_is_not_fenced_and_the_wait_ends_without_the_dead_manager(lab_factory
         result()
 
     answers = [json.loads(line) for line in results.read_text().splitlines()]
-    (seen,) = [answer["nodes"] for task, answer in answers if task.endswith("nodes to reconnect") and "nodes" in answer]
+    (seen,) = [answer["nodes"] for task, answer in answers if task.endswith("w1 to reconnect") and "nodes" in answer]
     assert {node["hostname"]: node["state"] for node in seen} == {"m1": "ready", "m2": "unknown", "w1": "ready"}
     assert node_id(worker) == worker_id

@@ -192,7 +192,7 @@ def test_refused_without_confirmation(loss: Loss, playbook: RunPlaybook) -> None
     said = refuse(loss, playbook, loss.variables(), loss.inventory)
     manifest = read_manifest(loss.archive)
     assert "Checked, and nothing changed" in said
-    assert f"makes {loss.manager.name} the first manager of swarm" in said
+    assert f"will make {loss.manager.name} the first manager of swarm" in said
     assert manifest["cluster"]["id"] in said and manifest["created"] in said
     assert "Set restore_confirmed to true" in said
 

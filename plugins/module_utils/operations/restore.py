@@ -114,6 +114,8 @@ class Restore(ForceNewCluster):
             archive = verification.verify(
                 Path(params["archive"]), allow_missing_manifest=params["allow_missing_manifest"], room=self.state.room()
             )
+        for warning in archive.warnings:
+            self.host.warn(warning)
         self.require_replaceable()
         with self.steps.step("extract and check a copy"):
             opened = open_archive(archive, self.copy, unlock_keys=keys, at=params["at"])

@@ -65,8 +65,8 @@ def plan(play: Play) -> Plan:
     for host in joining["manager"]:
         fleet.require_joinable(f"let {host} join", infos[first], infos[host])
     wanted = {host: _wanted(play, host, is_manager=host in managers) for host in hosts}
-    steps = [] if through else [f"{first} creates a swarm at {addresses[first][0]}"]
-    steps += [f"{host} joins as a {role}" for role in joining for host in joining[role]]
+    steps = [] if through else [f"{first} will create a swarm at {addresses[first][0]}"]
+    steps += [f"{host} will join as a {role}" for role in joining for host in joining[role]]
     steps += [_change_line(node) for node in _changes(infos[first], infos, wanted)]
     workloads = workloads_of(play, infos[first], infos.values())
     steps += [*details, *_impact_lines(play, workloads, wanted)]
@@ -75,7 +75,7 @@ def plan(play: Play) -> Plan:
     shared = {node_id: shared_volumes(workloads, node_id) for node_id, found in workloads.shared.items() if found}
     return Plan(
         lines=steps or ["All hosts are as the inventory wants them"],
-        intent="A run without --check does this." if steps else "",
+        intent="A run without --check does this." if steps and play.check else "",
         facts={
             "first": door,
             "joining": joining,
@@ -260,9 +260,9 @@ def _changes(view: Answer, infos: Answers, wanted: t.Mapping[str, Json]) -> list
 
 def _change_line(change: Json) -> str:
     """A change of a node in words."""
-    parts = ["is promoted"] if "role" in change else []
+    parts = ["will be promoted"] if "role" in change else []
     if "availability" in change:
-        parts.append(f"availability {change['availability']}")
+        parts.append(f"will get availability {change['availability']}")
     if "labels" in change:
-        parts.append(f"labels {', '.join(f'{name}={value}' for name, value in change['labels'].items())}")
+        parts.append(f"will get labels {', '.join(f'{name}={value}' for name, value in change['labels'].items())}")
     return f"{change['name']}: {', '.join(parts)}"

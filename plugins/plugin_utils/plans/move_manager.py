@@ -17,10 +17,10 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, host_of
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.host.addresses import ENGINE_INTERFACES
-from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet, joining
+from ansible_collections.quorate.swarm.plugins.plugin_utils import delegation, fleet, host_names, joining
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Answers, Info, Plan, Play
 
-#: Seconds that workers get to find a manager that has its old address again, and hosts to find a quorum.
+#: Seconds that managers get to find a quorum once they have their old addresses again.
 _PATIENCE = 120
 
 
@@ -32,13 +32,18 @@ def plan(play: Play) -> Plan:
 
     The fact is C(moves), the hosts one after the other.
     """
-    infos, named = play.latest("swarm_managers_group"), play.options["hosts"]
+    infos = play.latest("swarm_managers_group")
+    named = host_names.expand(play.options["hosts"], infos, play.groups)
+    if play.options["hosts"] and not named:
+        raise Refused("move managers", "move_manager_hosts matches no host", "Name managers of the inventory in it")
+    if not named and delegation.delegates_of(play):
+        named = [play.hosts[0]]
     unknown = [host for host in named if host not in infos]
     if unknown:
         cause = f"no such host is in the group {play.options['swarm_managers_group']}"
         raise Refused(f"move {', '.join(unknown)}", cause, "Name managers of the inventory in move_manager_hosts")
     answer, intents = Plan(facts={"moves": []}), []
-    for host in named or [host for host in infos if _is_stray(infos, host)]:
+    for host in named or [host for host in _participants(play) if _is_stray(infos, host)]:
         step = next_step(play, host)
         if not step.is_needed:
             answer.lines.append(f"{host} is known by an address of its own, so there is nothing to do")
@@ -46,16 +51,23 @@ def plan(play: Play) -> Plan:
         answer.facts["moves"].append(host)
         answer.lines += _own_join(play, host, step).lines
         intents.append(
-            f"{host} was moved by a run that was interrupted. Its leftovers are removed."
+            f"{host} was moved by a run that was interrupted. Its leftovers will be removed."
             if step.is_there
-            else f"The move makes {host} leave its swarm and join it again at {step.own} instead of {step.old}."
+            else f"The move will make {host} leave its swarm and join it again at {step.own} instead of {step.old}."
         )
     if intents:
-        tasks = "Its tasks stop meanwhile." if len(intents) == 1 else "Their tasks stop meanwhile."
+        tasks = "Its tasks will stop meanwhile." if len(intents) == 1 else "Their tasks will stop meanwhile."
         answer.intent = " ".join([*intents, tasks])
     elif not named:
         answer.lines.append("every manager is known by an address of its own host, so there is nothing to do")
     return answer
+
+
+def _participants(play: Play, target: str = "") -> Answers:
+    """The managers of the inventory without move_manager_lost_managers. A restored target may have the name of a lost one."""
+    infos = play.latest("swarm_managers_group")
+    lost = host_names.hosts_named(play.options["lost_managers"], infos)
+    return {host: info for host, info in infos.items() if host == target or host not in lost}
 
 
 def _is_stray(infos: Answers, host: str) -> bool:
@@ -75,6 +87,11 @@ def _own_join(play: Play, host: str, step: Step) -> joining.Join:
     )
 
 
+def _target(play: Play) -> str:
+    """The manager that moves now. It is not passed in move_manager_hosts, because -e overrides the variables of a task."""
+    return str(play.result("moving")["host"])
+
+
 def prepare(play: Play) -> Plan:
     """Bring about that another manager is there: by the quorum, or by a second manager that joins.
 
@@ -82,14 +99,14 @@ def prepare(play: Play) -> Plan:
     (where), C(holds), C(joining) and C(through) (as roles/swarm/tasks/join.yml takes them), C(old) (the address to get rid of),
     C(awaited) (workers that have to know the second manager, by their node IDs) and C(seconds) (to wait for all that).
     """
-    infos, (host,) = play.latest("swarm_managers_group"), play.options["hosts"]
+    infos, host = play.latest("swarm_managers_group"), _target(play)
     step = next_step(play, host)
     through = {"host": host, "cluster_id": step.cluster_id, "address": step.address}
     answer = Plan(facts={"lend": step.lend, "joining": {}, "through": through, "old": step.old, "awaited": []})
     answer.facts.update(place_of(play.options), holds=[], seconds=_PATIENCE if step.lend or step.second else 30)
     if step.lend:
         names = ", ".join(step.lend)
-        answer.lines.append(f"{names}: lent the address by which the swarm knows it, until it has moved")
+        answer.lines.append(f"Will add the old raft address to {names} temporarily")
     if step.second:
         second = infos[step.second]
         join = joining.plan_join(
@@ -100,13 +117,18 @@ def prepare(play: Play) -> Plan:
             rejoin=second.state != "inactive",
             address=play.address_of(step.second),
             attempted=f"let {step.second} join",
+            removed=play.options["former"],
         )
         answer.lines += join.lines
         answer.facts.update(joining={step.second: join.step}, holds=join.holds)
         hopeless = {info.node_id for info in play.everybody().values() if not joining.can_reconnect(info, infos[host])}
         workers = [node.id for node in infos[host].nodes if node.role == "worker"]
         answer.facts["awaited"] = [node_id for node_id in workers if node_id not in hopeless]
-        answer.lines.append(f"{step.second} joins as the second manager, because {host} cannot leave as the only one")
+        if answer.facts["awaited"]:
+            answer.facts["seconds"] = play.options["worker_timeout"]
+        answer.lines.append(
+            f"{step.second} will join as the second manager, because {host} cannot leave as the only one"
+        )
     return answer
 
 
@@ -125,7 +147,7 @@ def move(play: Play) -> Plan:
     The facts are C(demote) (its node, or empty), C(holds), C(joining) and C(through) (as above), C(expected) (the nodes that
     should be ready again afterwards) and C(give_back) (the hosts that have a lent address and need it no more).
     """
-    (host,) = play.options["hosts"]
+    host = _target(play)
     step = next_step(play, host)
     if step.second:
         cause = play.said["joined"].get(step.second, Answer()).cause or "nobody knows why"
@@ -141,13 +163,13 @@ def move(play: Play) -> Plan:
         answer.facts.update(joining={host: join.step}, holds=join.holds)
         answer.facts["demote"] = next((node.id for node in step.former if node.manager), "")
     if step.through:
-        answer.lines.append(f"{host} leaves, and joins {step.through} at {step.own}")
+        answer.lines.append(f"{host} will leave, and join {step.through} at {step.own}")
     return answer
 
 
 def verify(play: Play) -> Plan:
     """See that the host is a manager at an address of its own, and that the old one is nowhere in use."""
-    (host,) = play.options["hosts"]
+    host = _target(play)
     infos = play.everybody()
     old, me = play.result("prepare")["old"], infos[host]
     traces, known = address_traces(infos, old) if old else [], known_address(me)
@@ -191,7 +213,7 @@ class Step:
 
 def next_step(play: Play, target: str) -> Step:
     """Decide what is next. Raises Refused for what cannot be done."""
-    infos = play.latest("swarm_managers_group")
+    infos = _participants(play, target)
     me, known = infos[target], known_address(infos[target])
     attempted = f"move {target} to an address of its own"
 

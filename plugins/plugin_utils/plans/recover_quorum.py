@@ -11,7 +11,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.argspec import DEAD_
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import majority
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.startable import CONFIGURATION
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet, parking
+from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet, host_names, parking
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Answers, Info, Json, Plan, Play, part
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import bring_nodes_back
 from ansible_collections.quorate.swarm.plugins.plugin_utils.timeline import Phase, timeline
@@ -25,10 +25,18 @@ def wake(play: Play) -> Plan:
     infos = play.latest("swarm_managers_group")
     clusters = {info.cluster_id for info in infos.values()} - {""}
     cluster = clusters.pop() if len(clusters) == 1 else ""
-    answer = bring_nodes_back.rouse(infos, fleet.Swarm(cluster, infos, fleet.speaker(infos, cluster), ""))
+    asleep = [
+        host for host, info in infos.items() if info.state in ("daemon_down", "inactive", "locked") and info.cluster_id
+    ]
+    skipped = [] if play.options["bring_back"] else asleep
+    answer = bring_nodes_back.rouse(infos, fleet.Swarm(cluster, infos, fleet.speaker(infos, cluster), ""), skip=skipped)
+    answer.facts["left_asleep"] = skipped
+    if skipped:
+        answer.lines.append(f"Will not start or unlock {', '.join(skipped)}: recover_quorum_bring_back is false")
     answer.facts["began"] = play.now
     running = bring_nodes_back.members(infos, cluster, answer.facts["start"])
     is_lost, seconds = quorum_outlook(infos, play.options["lost_managers"])
+    seconds = min(seconds, play.options["settle_timeout"]) if is_lost else play.options["settle_timeout"]
     states = {infos[host].state for host in running}
     is_over = is_lost and not seconds and states == {"quorum_lost"}
     if is_over or (not is_lost and states == {"manager"}):
@@ -36,7 +44,7 @@ def wake(play: Play) -> Plan:
     # For half a minute after the loss of the quorum, the leader takes itself for one still, and other engines hang.
     passing = ["manager", "pending", "unsettled"] if is_lost else []
     answer.facts.update(ask=running, seconds=seconds, passing=passing)
-    answer.lines.append(f"waiting up to {seconds} s for a quorum")
+    answer.lines.append(f"Will wait up to {seconds} s for a quorum")
     return answer
 
 
@@ -52,7 +60,7 @@ def quorum_outlook(infos: Answers, lost: t.Iterable[str]) -> tuple[bool, int]:
     """
     survivors = _members(infos)
     managers = {node: address for info in survivors.values() for node, address in info.known_managers.items()}
-    named = set(lost).union(*(info.words for info in infos.values() if not info.words.isdisjoint(lost)))
+    named = set(lost).union(*(infos[host].words for host in host_names.hosts_named(lost, infos)))
 
     def is_gone(node_id: str, address: str) -> bool:
         return not named.isdisjoint((node_id, address)) or any(
@@ -90,6 +98,7 @@ def plan(play: Play) -> Plan:
     themselves), C(with_quorum) (hosts that see a quorum), C(through) (the manager through which the others come back,
     empty in check mode), C(lost) (what the operator has named as lost), C(cluster_id), and C(began), when the run did.
     C(survivor) is C(force_on) also in check mode. C(finish) has the hosts whose restart is completed at the end.
+    C(skip_start) has those that stay stopped or locked.
     """
     infos, woken = play.latest("swarm_managers_group"), play.result("wake")
     members = _members(infos)
@@ -101,6 +110,7 @@ def plan(play: Play) -> Plan:
     facts: Json = {"cluster_id": clusters[0], "through": "", "force_on": "", "with_quorum": [], "stop": [], "lost": []}
     interrupted = [host for host, info in members.items() if info.get("stopped_containers")]
     facts.update(began=woken["began"], survivor="", finish=[] if play.check else interrupted)
+    facts["skip_start"] = woken.get("left_asleep", [])
     answer = Plan(facts=facts)
     led = [host for host, info in members.items() if info.state == "manager"]
     if led:
@@ -110,7 +120,7 @@ def plan(play: Play) -> Plan:
         if cut:
             seen = f"the swarm has its quorum, which {', '.join(led)} can see and {', '.join(cut)} cannot"
             raise _refused(f"{seen}: repair the network between them, or wait until they have found each other")
-        answer.lines.append(f"swarm {clusters[0]} has its quorum, so nothing is forced")
+        answer.lines.append(f"swarm {clusters[0]} has its quorum, so no new cluster will be forced")
         facts.update(through=fleet.speaker(infos, clusters[0]), with_quorum=led)
         return answer
     # The most advanced goes first: a forced new cluster drops what is behind the commit index, and of two managers of one
@@ -139,12 +149,13 @@ def plan(play: Play) -> Plan:
     restart_after = 4 * (DEAD_MAN["dead_man_timeout"]["default"] if limit is None else limit)
     facts.update(stop=fence["running"], restart_after=restart_after, fenced=[*known], lost=fence["lost"])
     facts["survivor"] = host
+    facts["skip_start"] = [other for other in facts["skip_start"] if other not in fence["running"]]
     if not play.check:
         facts.update(through=host, force_on=host, finish=sorted({*interrupted, *fence["running"]}))
     answer.lines += [f"{each} has survived, with raft entries up to {raft[each]['commit_index']}" for each in ranking]
     answer.lines += [f"{stopped}: no manager of this swarm runs there" for stopped in fence["stopped"]]
     answer.lines += play.result("preview").get("impact", ())
-    answer.intent = _intent(facts, host)
+    answer.intent = _intent(facts, host, joins=play.options["join"])
     if woken["start"] or woken["unlock"]:
         answer.so_far = "Nothing was changed but engines that were started or unlocked."
     return answer
@@ -166,19 +177,19 @@ def _refused(cause: str) -> Refused:
     return Refused("recover the quorum", cause, "Nothing was changed but engines that were started or unlocked")
 
 
-def _intent(facts: Info, host: str) -> str:
+def _intent(facts: Info, host: str, *, joins: bool) -> str:
     text = (
-        f"The quorum of swarm {facts['cluster_id']} is lost. The recovery makes {host} its only manager, which knows "
+        f"The quorum of swarm {facts['cluster_id']} is lost. The recovery will make {host} its only manager, which knows "
         "the most of those that have survived"
     )
     if facts["stop"]:
         text += f", while the engines of {', '.join(facts['stop'])} are stopped"
-    text += ". Then it brings the managers and workers of the inventory back."
+    text += ". Then it will bring the managers and workers of the inventory back." if joins else ". No host will join."
     if facts["lost"]:
         text += (
             f" You say that these are lost: {', '.join(facts['lost'])}. Be sure that they are switched off or wiped. "
-            "If they only do not answer, they may work on behind a cut network: then there would be two swarms, and "
-            "the changes of one of them would be lost."
+            "If they only do not answer, they may work on behind a cut network: then there will be two swarms, and "
+            "the changes of one of them will be lost."
         )
     return text
 
@@ -197,7 +208,7 @@ def report(play: Play) -> Plan:
     """Say what was there before beside what is there now, and fail where managers are not back."""
     decided = play.result("plan")
     result = next((answer for answer in play.said["result"].values() if "outcome" in answer), Answer())
-    answer = bring_nodes_back.report(play, before=result.get("inventory"), lost=play.options["lost_managers"])
+    answer = bring_nodes_back.outcome(play, before=result.get("inventory"), lost=play.options["lost_managers"])
     answer.failures += [f"{host}: {ready.cause}." for host, ready in play.said["ready"].items() if ready.get("failed")]
     phases = [Phase("wait for a quorum and plan", decided["began"])]
     if result:

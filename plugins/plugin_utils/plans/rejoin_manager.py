@@ -50,19 +50,19 @@ def plan(play: Play) -> Plan:
     answer.facts["reach"] = {"host": host_of(door), "port": int(door.rpartition(":")[2])}
     names = ", ".join(node.name for node in going)
     if not stays:
-        way, kept = f"join swarm {swarm.cluster_id} as a manager", "It would get the labels and the availability of"
+        way, kept = f"join swarm {swarm.cluster_id} as a manager", "It will get the labels and the availability of"
         if me.state != "inactive":
             way = f"leave swarm {swarm.cluster_id}, with its state deleted or put aside and its tasks stopped, and join it anew"
-        answer.lines = [f"{target}: {me.why}", f"{swarm.host} takes it into swarm {swarm.cluster_id} anew"]
-        answer.facts["intent"] = f"{target} ({me.why}) would {way}." + (
+        answer.lines = [f"{target}: {me.why}", f"{swarm.host} will take it back into swarm {swarm.cluster_id}"]
+        answer.facts["intent"] = f"{target} ({me.why}) will {way}." + (
             f" {kept} {names}, and replace it." if names else ""
         )
     elif former:
         answer.lines = [f"{target}: it is a reachable manager, and its former nodes are still listed: {names}"]
-        answer.facts["intent"] = f"{target} would get their labels and availability if it has none, and replace them."
+        answer.facts["intent"] = f"{target} will get their labels and availability if it has none, and replace them."
     elif joining.unfinished_rejoin(me, swarm.cluster_id):
         answer.lines = [f"{target}: it is a reachable manager, but its rejoin was interrupted"]
-        answer.facts["intent"] = f"The held tasks of {target} would be released, and its containers reconnected."
+        answer.facts["intent"] = f"The held tasks of {target} will be released, and its containers reconnected."
     else:
         again = "Set rejoin_manager_even_if_healthy to rejoin it all the same"
         answer.lines = [f"{target}: it is a reachable manager. {again}"]

@@ -37,22 +37,27 @@ def plan(play: Play) -> Plan:
         cause = f"no other manager of its swarm {cluster} has a quorum, which could remove it ({fleet.unable(others)})"
         raise _refused(wanted, cause)
     nodes = [{**fleet.named([node])[0], **part(vars(node), "role", "availability")}] if node else []
-    drain = nodes if node and node.state == "ready" else []
+    is_ready = node is not None and node.state == "ready"
+    drain = nodes if is_ready and play.options["drain"] else []
     demote = nodes if node and node.manager else []
     fleet.require_quorum_without(f"remove {name}", infos[through].nodes, [node] if node and demote else [])
-    if drain and not host and not play.options["force"]:
+    if is_ready and not host and not play.options["force"]:
         cause = "it is ready, and no host that can be reached is this node, so it would go on running its containers"
         raise _refused(name, cause, "Put its host into the inventory, stop it, or set remove_node_force")
     workloads = workloads_of(play, infos[through], infos.values())
     impact = impact_of(workloads, [node_id], Event.DRAIN)
     impact.require_data_stays(f"remove {name}", prefix=SITE_PREFIX)
-    lines = [f"{name}: {through} removes it from swarm {cluster}", *impact.lines()]
+    lines = [f"{name}: {through} will remove it from swarm {cluster}", *impact.lines()]
+    if is_ready and not drain:
+        lines.append(
+            f"Will not drain {name}: its tasks will stop before they start elsewhere (remove_node_drain is false)"
+        )
     if workloads.containers.get(node_id):
         names = ", ".join(workloads.containers[node_id])
         lines.append(f"{host}: standalone containers ({names}) will stay on the host and lose their overlay networks")
     told = f"its host {host} ({infos[host].why}) told to leave" if host else "its host not told, as nobody reaches it"
     steps = ", ".join(["drained"] * bool(drain) + ["demoted"] * bool(demote) + [told])
-    intent = f"{name} would be removed from swarm {cluster} by {through}: {steps}, and its entry removed."
+    intent = f"{name} will be removed from swarm {cluster} by {through}: {steps}, and its entry removed."
     return Plan(
         lines=lines,
         facts={

@@ -9,7 +9,7 @@ import os
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet, parking
+from ansible_collections.quorate.swarm.plugins.plugin_utils import delegation, fleet, host_names, parking
 from ansible_collections.quorate.swarm.plugins.plugin_utils.expectation import unmet_expectations
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Info, Plan, Play, part
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import bring_nodes_back
@@ -25,6 +25,14 @@ _PLACEMENT_FIELDS = ("constraints", "platforms", "force_update", "order")
 _OWN_LABELS = "labels.quorate.swarm."
 
 
+def _host(play: Play) -> str:
+    """The host to restore on: restore_host, or the only host of the play."""
+    in_play = [host for host in play.hosts if host not in delegation.delegates_of(play)]
+    if not play.options["host"] and len(in_play) == 1:
+        return in_play[0]
+    return host_names.matching([play.options["host"].strip()], in_play)[0]
+
+
 def mark(play: Play) -> Plan:
     """Decide nothing: the time of this plan starts a phase of the timeline."""
     return Plan()
@@ -32,8 +40,8 @@ def mark(play: Play) -> Plan:
 
 def begin(play: Play) -> Plan:
     """See that the options make sense, before any host is asked for more than its state."""
-    attempted, options, host = "restore a swarm", play.options, play.options["host"]
-    me = play.infos.get(host)
+    attempted, options, host = "restore a swarm", play.options, _host(play)
+    me = None if host in delegation.delegates_of(play) else play.infos.get(host)
     if me is None or me.is_silent:
         cause = (
             f"{host}: {me.why}"
@@ -52,12 +60,14 @@ def begin(play: Play) -> Plan:
     level, keys_of = ("raft", ANY) if options["allow_missing_manifest"] else ("manifest", "")
     tries = max(1, (options["swarm_wait_timeout"] or 120) // 3)
     facts = {"level": level, "keys_of": keys_of, "expect": options["swarm_expect"], "tries": tries}
+    lost = host_names.matching(options["lost_managers"], play.hosts)
+    facts.update(host=host, lost_hosts=[name for name in lost if name in play.hosts])
     return Plan(facts={**facts, **place_of(options), "lost_swarms": _lost_swarms(play)})
 
 
 def _lost_swarms(play: Play) -> list[str]:
     """The swarms that C(latest) may refer to: that of restore_host, else those of other hosts that have no quorum."""
-    own = play.infos[play.options["host"]].cluster_id
+    own = play.infos[_host(play)].cluster_id
     if own and not play.options["allow_other_cluster"]:
         return [own]
     return [swarm.cluster_id for swarm in fleet.swarms_of(play.infos) if not swarm.host and swarm.cluster_id != own]
@@ -69,7 +79,7 @@ def compare(play: Play) -> Plan:
     The facts are C(cluster_id) (of the archive), C(verify) (whether it may be restored), C(unlock) (whether the host is
     locked, and may be what an earlier run has restored) and C(tidy) (whether such a run may have left something).
     """
-    options, host, infos = play.options, play.options["host"], play.everybody()
+    options, host, infos = play.options, _host(play), play.everybody()
     archive, me = _archive(play), infos[host]
     if archive["error"] == "wrong_key":
         return Plan(failures=[as_typed(archive["problem"], "restore")])
@@ -104,7 +114,7 @@ def _archive(play: Play) -> Info:
     """What swarm_backup_info has said of the archive."""
     found: list[Info] = [answer["archives"][0] for answer in play.said["archive"].values() if answer.get("archives")]
     if not found:
-        raise Refused("read the archive", f"{play.options['host']} has not answered", "Run again")
+        raise Refused("read the archive", f"{_host(play)} has not answered", "Run again")
     return found[0]
 
 
@@ -122,7 +132,7 @@ def plan(play: Play) -> Plan:
     fingerprint of the key that whoever has the archive may have, by the ID of its swarm). Before a restore, C(trust) has the
     lines about revoked credentials, which the report repeats.
     """
-    host, compared = play.options["host"], play.result("compare")
+    host, compared = _host(play), play.result("compare")
     manifest = _archive(play)["manifest"] or {}
     may_rotate = manifest.get("autolock") and play.options["rotate_unlock_key"] and play.has_escrow and not play.check
     # The swarm of an earlier moment may have another key than the archive.
@@ -143,7 +153,11 @@ def plan(play: Play) -> Plan:
     if fence["reasons"]:
         cause = "another manager of it may be alive, and the two would take each other over and lose writes"
         raise Refused(f"restore swarm {cluster}", ". ".join([cause, *fence["reasons"]]), "Nothing was changed")
-    spare = [other for other in infos.keys() - {host, *lost} if infos[other].state in ("inactive", "daemon_down")]
+    spare = [
+        other
+        for other in infos.keys() - {host, *host_names.matching(lost, infos)}
+        if infos[other].state in ("inactive", "daemon_down")
+    ]
     if checked["lent"] and not spare:
         cause = f"it does not have the address {checked['address']}, and a manager cannot change its address alone"
         remedy = f"Add a second host to the group {play.options['swarm_managers_group']}, which has an engine and is in no swarm"
@@ -160,12 +174,13 @@ def plan(play: Play) -> Plan:
     answer.lines += checked.get("impact", ())
     answer.facts["trust"] = _trust_lines(play, checked)
     answer.lines += answer.facts["trust"]
-    steps = [f"The restore makes {host} the first manager of swarm {cluster} as it was {made}"]
+    steps = [f"The restore will make {host} the first manager of swarm {cluster} as it was {made}"]
     if play.everybody()[host].state != "inactive":
-        steps.append("puts aside the swarm state that is there")
+        steps.append("put aside the swarm state that is there")
     if checked["lent"]:
-        steps.append(f"lends this host the address {checked['address']} until the manager was moved to one of its own")
-    answer.intent = f"{', '.join(steps)}, and brings the managers and workers of the inventory back."
+        steps.append(f"lend this host the address {checked['address']} until the manager has moved to one of its own")
+    others = "bring the managers and workers of the inventory back" if play.options["join"] else "join no further host"
+    answer.intent = f"{', '.join(steps)}, and {others}."
     answer.facts.update(through="" if play.check else host, restore=not play.check, cluster_id=cluster)
     return answer
 
@@ -202,7 +217,7 @@ def resume(play: Play) -> Plan:
     if different:
         raise Refused(
             f"restore the swarm to '{play.options['at']}'",
-            f"{play.options['host']} already runs this swarm, which differs from that point in: {', '.join(different)}",
+            f"{_host(play)} already runs this swarm, which differs from that point in: {', '.join(different)}",
             "Add -e restore_replace_state=true to replace its state, or omit restore_at to only bring the other nodes back",
         )
     return Plan(
@@ -222,7 +237,7 @@ def _is_there(play: Play, refused: Answer) -> bool:
 
     That one had let a second manager join, without which there is none: the archive does not know it.
     """
-    cluster, host, infos = play.result("compare")["cluster_id"], play.options["host"], play.everybody()
+    cluster, host, infos = play.result("compare")["cluster_id"], _host(play), play.everybody()
     state = (refused.get("error_details") or {}).get("state")
     if play.options["replace_state"] or infos[host].cluster_id != cluster:
         return False
@@ -233,7 +248,7 @@ def _is_there(play: Play, refused: Answer) -> bool:
 
 def _fence(play: Play, checked: Answer) -> dict[str, list[str]]:
     """Whether every other manager is proven stopped, or named as lost."""
-    host, workers = play.options["host"], play.latest("swarm_workers_group")
+    host, workers = _host(play), play.latest("swarm_workers_group")
     # A worker of the inventory may still run as a manager.
     running = {other: workers[other] for other in bring_nodes_back.members(workers, checked["cluster_id"])}
     # Where this host is lent the address, the archived manager was another one, unless its state is on this disk.
@@ -254,7 +269,7 @@ def report(play: Play) -> Plan:
     """Say what was archived beside what is there now, and fail where that is not all that was wanted."""
     options, manifest, decided = play.options, _archive(play)["manifest"] or {}, play.result("plan")
     result = next((answer for answer in play.said["result"].values() if "inventory" in answer), Answer())
-    answer = bring_nodes_back.report(play, before=_expected_inventory(play, result), lost=options["lost_managers"])
+    answer = bring_nodes_back.outcome(play, before=_expected_inventory(play, result), lost=options["lost_managers"])
     if result:
         answer.lines.append(f"Restored {_archive_name(play)} of swarm {decided['cluster_id']}")
         answer.lines += result["point"]["summary"] if result["point"] else []
@@ -271,7 +286,7 @@ def report(play: Play) -> Plan:
         answer.failures.append(f"The swarm is restored, but it is not as expected: {told}")
     if manifest.get("autolock") and options["rotate_unlock_key"] and not decided["rotate"]:
         answer.lines.append(
-            "the unlock key is not rotated, because there is no escrow that could keep the new one. Rotate it: "
+            "the unlock key was not rotated, because there is no escrow that could keep the new one. Rotate it: "
             "whoever has the archive and its key can read all secrets of the swarm"
         )
     answer.stats = {
@@ -279,7 +294,7 @@ def report(play: Play) -> Plan:
         "parked": parking.still_parked(play),
         "restored": bool(result),
         "cluster_id": decided["cluster_id"],
-        "host": options["host"],
+        "host": _host(play),
         "archive": _archive_name(play),
     }
     if result.get("point"):

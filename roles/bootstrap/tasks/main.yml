@@ -28,12 +28,28 @@
       delegate_to: "{{ __bootstrap_plan.first.host }}"
       run_once: true
 
+    - name: Read the escrow with unlock_key_escrow_tasks
+      ansible.builtin.include_role:
+        name: quorate.swarm.unlock_key_escrow
+        tasks_from: load
+      when:
+        - bootstrap_autolock | bool
+        - unlock_key_escrow_tasks | default('', true) | length > 0
+
     - name: Put its unlock key into the escrow
       quorate.swarm.swarm_unlock_key:
         escrow_cluster_id: "{{ __bootstrap_created.cluster_id }}"
       delegate_to: "{{ __bootstrap_plan.first.host }}"
       run_once: true
       when: bootstrap_autolock | bool
+
+    - name: Write the escrow with unlock_key_escrow_tasks
+      ansible.builtin.include_role:
+        name: quorate.swarm.unlock_key_escrow
+        tasks_from: save
+      when:
+        - bootstrap_autolock | bool
+        - unlock_key_escrow_tasks | default('', true) | length > 0
 
     - name: Let the other managers join
       ansible.builtin.include_role: &join

@@ -25,3 +25,51 @@ argument_specs:
         description: A manager of the swarm that is meant, where the inventory has several.
         type: str
         default: ""
+      bring_nodes_back_join:
+        description:
+          - Join the other hosts of the inventory.
+          - With V(false), only running nodes reconnect. The report names the missing hosts, and the services that stay
+            parked until C(bring_nodes_back) joins them.
+        type: bool
+        default: true
+      bring_nodes_back_worker_timeout:
+        description:
+          - Seconds to wait for workers to reconnect before they are made to join again. C(swarm_wait_timeout), if set,
+            replaces the default of 90.
+        type: int
+        default: 90
+      bring_nodes_back_return_timeout:
+        description:
+          - Seconds to wait for surviving managers to reconnect before they are made to join again.
+        type: int
+        default: 120
+      bring_nodes_back_skip_start:
+        description:
+          - Inventory hosts that are not started or unlocked on their existing swarm state.
+        type: list
+        elements: str
+        default: []
+      bring_nodes_back_before:
+        description:
+          - An earlier inventory of the swarm, as in the manifest of an archive. The report compares the swarm with it.
+        type: dict
+        default: {}
+      bring_nodes_back_known:
+        description:
+          - Recent results of M(quorate.swarm.swarm_info), by host. A host that was in no swarm joins even if its state
+            cannot be read again.
+        type: dict
+        default: {}
+      bring_nodes_back_lost_managers:
+        description:
+          - Managers of the inventory to leave alone, by host name or address.
+        type: list
+        elements: str
+        default: []
+      bring_nodes_back_former:
+        description:
+          - Removed nodes, as M(quorate.swarm.swarm_info) listed them. A host that joins under the name of one gets its
+            labels and availability.
+        type: list
+        elements: dict
+        default: []

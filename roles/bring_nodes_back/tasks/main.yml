@@ -1,4 +1,13 @@
 ---
+- name: List the hosts outside the play that are reached by delegation
+  ansible.builtin.set_fact:
+    __swarm_delegates: >- # noqa var-naming[no-role-prefix]
+      {{ (groups.get(lookup('quorate.swarm.setting', 'swarm_managers_group'), [])
+          + groups.get(lookup('quorate.swarm.setting', 'swarm_workers_group'), []))
+         | reject('in', ansible_play_batch) | unique | list
+         if ansible_limit is not defined and ansible_play_hosts_all | length == 1 else [] }}
+  run_once: true
+
 - name: Bring them back
   ansible.builtin.include_role:
     name: quorate.swarm.swarm

@@ -43,3 +43,21 @@ argument_specs:
         description: Say yes to the move. Without it nothing is changed.
         type: bool
         default: false
+      move_manager_lost_managers:
+        description:
+          - Managers of the inventory to leave alone, by host name or address.
+        type: list
+        elements: str
+        default: []
+      move_manager_former:
+        description:
+          - Removed nodes, as M(quorate.swarm.swarm_info) listed them. A host that joins under the name of one gets its
+            labels and availability.
+        type: list
+        elements: dict
+        default: []
+      move_manager_worker_timeout:
+        description:
+          - Seconds to wait for the workers to reconnect before the only manager leaves.
+        type: int
+        default: 90

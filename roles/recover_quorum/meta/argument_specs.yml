@@ -44,3 +44,33 @@ argument_specs:
         description: Say yes to a forced new cluster. Without it the run only starts and unlocks managers.
         type: bool
         default: false
+      recover_quorum_join:
+        description:
+          - Join the other hosts of the inventory.
+          - With V(false), only running nodes reconnect. The report names the missing hosts, and the services that stay
+            parked until C(bring_nodes_back) joins them.
+        type: bool
+        default: true
+      recover_quorum_worker_timeout:
+        description:
+          - Seconds to wait for workers to reconnect before they are made to join again. C(swarm_wait_timeout), if set,
+            replaces the default of 90.
+        type: int
+        default: 90
+      recover_quorum_bring_back:
+        description:
+          - First start the managers that are stopped, and unlock those that are locked.
+          - With V(false), a stopped manager counts as down. After a forced new cluster it joins with fresh state,
+            unless O(recover_quorum_join=false).
+        type: bool
+        default: true
+      recover_quorum_settle_timeout:
+        description:
+          - Seconds to wait for a quorum before it counts as lost. An election takes up to 30 seconds.
+        type: int
+        default: 60
+      recover_quorum_return_timeout:
+        description:
+          - Seconds to wait for surviving managers to reconnect before they are made to join again.
+        type: int
+        default: 120

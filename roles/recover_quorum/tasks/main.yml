@@ -1,5 +1,15 @@
 ---
 # What to do is decided in plugins/plugin_utils/plans/recover_quorum.py, where the facts of each plan are explained.
+- name: List the hosts outside the play that are reached by delegation
+  ansible.builtin.set_fact:
+    __swarm_delegates: >- # noqa var-naming[no-role-prefix]
+      {{ groups.get(lookup('quorate.swarm.setting', 'swarm_workers_group'), [])
+         | reject('in', ansible_play_batch) | unique | list
+         if ansible_limit is not defined and ansible_play_batch == ansible_play_hosts
+         and ansible_play_hosts_all | sort
+             == groups.get(lookup('quorate.swarm.setting', 'swarm_managers_group'), []) | sort else [] }}
+  run_once: true
+
 - name: Bring back what is only stopped or locked
   ansible.builtin.include_role:
     name: quorate.swarm.swarm
@@ -91,8 +101,12 @@
   ansible.builtin.include_role:
     name: quorate.swarm.swarm
     tasks_from: bring_nodes_back
-  vars:
-    bring_nodes_back_host: "{{ __recover_quorum_plan.through }}" # noqa var-naming[no-role-prefix]
+  vars: # noqa var-naming[no-role-prefix] -- options of the plan
+    bring_nodes_back_host: "{{ __recover_quorum_plan.through }}"
+    bring_nodes_back_join: "{{ recover_quorum_join }}"
+    bring_nodes_back_skip_start: "{{ __recover_quorum_plan.skip_start }}"
+    bring_nodes_back_return_timeout: "{{ recover_quorum_return_timeout }}"
+    bring_nodes_back_worker_timeout: "{{ recover_quorum_worker_timeout }}"
   when: __recover_quorum_plan.through | length > 0
 
 - name: Start the standalone containers of the other survivors, and heal a node that stays down

@@ -3,3 +3,4 @@ remove_node_node: ""
 remove_node_confirmed: false
 remove_node_force: false
 remove_node_allow_stranded: false
+remove_node_drain: true

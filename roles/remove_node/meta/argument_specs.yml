@@ -40,3 +40,9 @@ argument_specs:
         description: Remove it although services have tasks there that no other node may take. These stop.
         type: bool
         default: false
+      remove_node_drain:
+        description:
+          - Drain the node first. With V(false) its tasks stop when it leaves, also those that no other node can run.
+            Tasks with local data are protected either way.
+        type: bool
+        default: true

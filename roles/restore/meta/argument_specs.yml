@@ -52,9 +52,9 @@ argument_specs:
         type: raw
       # End of the deprecated names
       restore_host:
-        description: The host that has the address of the archived manager.
+        description: The host that has the address of the archived manager. Required unless the play has one host.
         type: str
-        required: true
+        default: ""
       restore_at:
         description:
           - Restore the swarm as it was then, and not as it was when the archive was made. A time with its zone, such as
@@ -94,7 +94,7 @@ argument_specs:
         type: bool
         default: false
       restore_allow_missing_manifest:
-        description: Allow an archive without manifest, such as one made with C(tar) by hand.
+        description: Allow an archive without manifest, such as a hand-made tar file, zip file or copied directory.
         type: bool
         default: false
       restore_allow_engine_downgrade:
@@ -109,3 +109,23 @@ argument_specs:
             of the host.
         type: bool
         default: false
+      restore_join:
+        description:
+          - Join the other hosts of the inventory.
+          - With V(false), only running nodes reconnect. The report names the missing hosts, and the services that stay
+            parked until C(bring_nodes_back) joins them.
+          - O(restore_move_address) still joins the second manager that it needs.
+        type: bool
+        default: true
+      restore_worker_timeout:
+        description:
+          - Seconds to wait for workers to reconnect before they are made to join again. C(swarm_wait_timeout), if set,
+            replaces the default of 90.
+        type: int
+        default: 90
+      restore_reissue_certificate:
+        description:
+          - If the node certificate in the archive has expired, V(auto) issues a new one and V(never) refuses.
+        type: str
+        choices: [auto, never]
+        default: auto

@@ -1,4 +1,13 @@
 ---
+- name: List the hosts outside the play that are reached by delegation
+  ansible.builtin.set_fact:
+    __swarm_delegates: >- # noqa var-naming[no-role-prefix]
+      {{ (groups.get(lookup('quorate.swarm.setting', 'swarm_managers_group'), [])
+          + groups.get(lookup('quorate.swarm.setting', 'swarm_workers_group'), []))
+         | reject('in', ansible_play_batch) | unique | list
+         if ansible_limit is not defined and ansible_play_hosts_all | length == 1 else [] }}
+  run_once: true
+
 - name: Note the start time
   quorate.swarm.swarm_plan:
     operation: restore
@@ -12,6 +21,12 @@
   register: __restore_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- one that cannot answer has to be named as lost
+
+- name: Look at the hosts outside the play
+  ansible.builtin.include_role:
+    name: quorate.swarm.swarm
+    tasks_from: delegated/look.yml
+  when: __swarm_delegates | length > 0
 
 - name: Check the options
   quorate.swarm.swarm_plan:
@@ -29,7 +44,7 @@
         tasks_from: fetch
       vars:
         swarm_fetched_for: "{{ __restore_begin.lost_swarms }}"
-      when: inventory_hostname == restore_host
+      when: inventory_hostname == __restore_begin.host
 
     - name: Find out where the data of the applications is
       ansible.builtin.include_role:
@@ -46,7 +61,9 @@
         name: quorate.swarm.swarm
         tasks_from: move
       vars: # noqa var-naming[no-role-prefix] -- an option of the plan
-        move_manager_hosts: ["{{ restore_host }}"]
+        swarm_moved_host: "{{ __restore_begin.host }}"
+        move_manager_lost_managers: "{{ __restore_begin.lost_hosts }}"
+        move_manager_worker_timeout: "{{ restore_worker_timeout }}"
       when:
         - restore_move_address | bool
         - __restore_plan.through | length > 0
@@ -56,7 +73,9 @@
         name: quorate.swarm.swarm
         tasks_from: bring_nodes_back
       vars: # noqa var-naming[no-role-prefix] -- likewise
-        bring_nodes_back_host: "{{ restore_host }}"
+        bring_nodes_back_host: "{{ __restore_begin.host }}"
+        bring_nodes_back_join: "{{ restore_join }}"
+        bring_nodes_back_worker_timeout: "{{ restore_worker_timeout }}"
       when: __restore_plan.through | length > 0
 
     - name: Note when the wait for swarm_expect starts
@@ -98,6 +117,18 @@
       when:
         - __restore_plan.rotate | length > 0
         - __restore_report.failures | length == 0
+        - __swarm_delegates | length == 0
+
+    - name: Rotate that key by delegation
+      ansible.builtin.include_role:
+        name: quorate.swarm.rotate_unlock_key
+        tasks_from: delegated
+      vars:
+        rotate_unlock_key_only: "{{ __restore_plan.rotate }}"
+      when:
+        - __restore_plan.rotate | length > 0
+        - __restore_report.failures | length == 0
+        - __swarm_delegates | length > 0
 
     - name: Report where the time went
       quorate.swarm.swarm_plan:
@@ -120,6 +151,6 @@
         name: quorate.swarm.swarm
         tasks_from: forget
       vars:
-        swarm_brought_to: "{{ restore_host }}"
-        swarm_archive_here: "{{ hostvars[restore_host].swarm_archive_here | default({}) }}"
+        swarm_brought_to: "{{ __restore_begin.host }}"
+        swarm_archive_here: "{{ hostvars[__restore_begin.host].swarm_archive_here | default({}) }}"
       run_once: true

@@ -1,14 +1,14 @@
 ---
-- name: "Restore on {{ restore_host }}" # once for all hosts, so that a failure ends the run
-  delegate_to: "{{ restore_host }}"
+- name: Restore on restore_host # once for all hosts, so that a failure ends the run
+  delegate_to: "{{ __restore_begin.host }}"
   run_once: true
   vars:
-    __restore_path: "{{ hostvars[restore_host].swarm_archive_here.path }}"
+    __restore_path: "{{ hostvars[__restore_begin.host].swarm_archive_here.path }}"
   block:
     - name: Stop all hosts if the archive did not arrive
       ansible.builtin.fail:
-        msg: "Nothing was changed: the archive could not be brought to {{ restore_host }}, see above."
-      when: (hostvars[restore_host].swarm_archive_here | default({})).path is not defined
+        msg: "Nothing was changed: the archive could not be brought to {{ __restore_begin.host }}, see above."
+      when: (hostvars[__restore_begin.host].swarm_archive_here | default({})).path is not defined
 
     - name: Read the archive
       quorate.swarm.swarm_backup_info:
@@ -39,6 +39,7 @@
         allow_other_cluster: "{{ restore_allow_other_cluster }}"
         allow_missing_manifest: "{{ restore_allow_missing_manifest }}"
         allow_engine_downgrade: "{{ restore_allow_engine_downgrade }}"
+        reissue_certificate: "{{ restore_reissue_certificate }}"
         host_storage: "{{ __swarm_hosts.storage }}"
         keep_parked: true # until the other nodes are back
         lend_address: "{{ restore_move_address }}"

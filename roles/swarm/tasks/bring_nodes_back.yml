@@ -29,6 +29,17 @@
     swarm_through: "{{ __swarm_managers.through }}"
   when: inventory_hostname in __swarm_managers.joining
 
+- name: Let the managers outside the play join
+  ansible.builtin.include_tasks: delegated/join.yml
+  vars:
+    swarm_role: manager
+    swarm_joining: "{{ __swarm_managers.joining }}"
+    swarm_through: "{{ __swarm_managers.through }}"
+  loop: "{{ __swarm_delegates | default([]) | select('in', __swarm_managers.joining) | list }}"
+  loop_control:
+    loop_var: swarm_joiner
+  when: inventory_hostname == __swarm_managers.through.host
+
 - name: Decide which nodes can reconnect by themselves
   quorate.swarm.swarm_plan:
     operation: bring_nodes_back
@@ -37,7 +48,7 @@
   register: __swarm_wait
   run_once: true
 
-- name: Wait for nodes to reconnect
+- name: "Wait up to {{ __swarm_wait.patience }} s for {{ __swarm_wait.goal }}"
   quorate.swarm.swarm_info:
     gather: [nodes, workloads]
     settle_timeout: "{{ __swarm_wait.patience }}"
@@ -61,7 +72,9 @@
     node: "{{ __swarm_workers.leader }}"
     step_down: true
   ignore_errors: true # noqa ignore-errors -- the report shows the nodes
-  when: inventory_hostname == __swarm_workers.steps_down_on
+  delegate_to: "{{ __swarm_workers.steps_down_on or inventory_hostname }}"
+  run_once: true
+  when: __swarm_workers.steps_down_on | length > 0
 
 - name: Hold the tasks of the workers
   ansible.builtin.include_tasks: hold.yml
@@ -76,6 +89,17 @@
     swarm_joining: "{{ __swarm_workers.joining }}"
     swarm_through: "{{ __swarm_managers.through }}"
   when: inventory_hostname in __swarm_workers.joining
+
+- name: Let the workers outside the play join
+  ansible.builtin.include_tasks: delegated/join.yml
+  vars:
+    swarm_role: worker
+    swarm_joining: "{{ __swarm_workers.joining }}"
+    swarm_through: "{{ __swarm_managers.through }}"
+  loop: "{{ __swarm_delegates | default([]) | select('in', __swarm_workers.joining) | list }}"
+  loop_control:
+    loop_var: swarm_joiner
+  when: inventory_hostname == __swarm_managers.through.host
 
 - name: Remove the entries of managers that are gone
   quorate.swarm.swarm_node:
@@ -107,3 +131,7 @@
   when:
     - inventory_hostname in __swarm_wake.start
     - not ansible_check_mode
+
+- name: Start those outside the play
+  ansible.builtin.include_tasks: delegated/ready.yml
+  when: __swarm_delegates | default([]) | length > 0

@@ -1,7 +1,8 @@
 ---
 # Lets the hosts for which it is included join a swarm as swarm_role, managers one at a time. A plan says
-#   swarm_joining  for each of them: rejoin, replaces (the nodes that it was), address, and perhaps availability
+#   swarm_joining  for each of them: rejoin, replaces (the nodes that it was), address, perhaps availability and inherits
 #   swarm_through  the manager that takes them in: host, cluster_id and address
+#   swarm_joiner   optional: the host that joins instead of this one, by delegation
 # One that cannot join does not keep the others from it: __swarm_joined has what became of each, for a report.
 - name: "Read the token of a {{ swarm_role }}"
   ansible.builtin.command:
@@ -14,20 +15,30 @@
   no_log: true
   ignore_unreachable: true
   failed_when: false # without a token, the module refuses and says so
+  when: __swarm_own_token is not defined # several swarms at once cannot share one token
 
 - name: "Join as a {{ swarm_role }}"
   quorate.swarm.swarm_member:
     state: "{{ swarm_role }}"
     cluster_id: "{{ swarm_through.cluster_id }}"
-    join_token: "{{ __swarm_token.stdout | default('') }}"
+    join_token: "{{ (__swarm_own_token | default(__swarm_token)).stdout | default('') }}"
     remote_addresses: ["{{ swarm_through.address }}"]
-    advertise_address: "{{ swarm_joining[inventory_hostname].address }}"
-    listen_address: "{{ swarm_listen_address | default('', true) }}"
-    data_path_address: "{{ swarm_data_path_address | default('', true) }}"
-    rejoin: "{{ swarm_joining[inventory_hostname].rejoin }}"
-    availability: "{{ swarm_joining[inventory_hostname].availability | default(omit) }}"
+    advertise_address: "{{ __swarm_step.address }}"
+    listen_address: "{{ __swarm_listen | default('', true) }}"
+    data_path_address: "{{ __swarm_data_path | default('', true) }}"
+    rejoin: "{{ __swarm_step.rejoin }}"
+    availability: "{{ __swarm_step.availability | default(omit) }}"
     finish_rejoin: false
   register: __swarm_joined
+  delegate_to: "{{ swarm_joiner | default(inventory_hostname) }}"
+  vars: &step
+    __swarm_step: "{{ swarm_joining[swarm_joiner | default(inventory_hostname)] }}"
+    __swarm_listen: >-
+      {{ (hostvars[swarm_joiner].swarm_listen_address if swarm_joiner is defined else swarm_listen_address)
+         | default('') }}
+    __swarm_data_path: >-
+      {{ (hostvars[swarm_joiner].swarm_data_path_address if swarm_joiner is defined else swarm_data_path_address)
+         | default('') }}
   throttle: "{{ 1 if swarm_role == 'manager' else 0 }}"
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the report says it
@@ -35,14 +46,28 @@
 - name: Give the new node the labels and the availability of the former one of its host, and remove that
   quorate.swarm.swarm_node:
     node: "{{ __swarm_joined.node_id }}"
-    replaces: "{{ swarm_joining[inventory_hostname].replaces }}"
+    replaces: "{{ __swarm_step.replaces }}"
   register: __swarm_replaced
+  vars: *step
   delegate_to: "{{ swarm_through.host }}"
   when: __swarm_joined.node_id | default('', true) | length > 0
 
-- name: Finish the rejoin
+- name: Give the new node the labels and the availability of a removed one
+  quorate.swarm.swarm_node:
+    node: "{{ __swarm_joined.node_id }}"
+    labels: "{{ __swarm_step.inherits.labels }}"
+    availability: "{{ __swarm_step.inherits.availability }}"
+    allow_stranded: true
+  vars: *step
+  delegate_to: "{{ swarm_through.host }}"
   when:
-    - __swarm_joined.rejoin_unfinished | default(false) or swarm_joining[inventory_hostname].replaces | length > 0
+    - __swarm_step.inherits is defined
+    - __swarm_joined.node_id | default('', true) | length > 0
+
+- name: Finish the rejoin
+  vars: *step
+  when:
+    - __swarm_joined.rejoin_unfinished | default(false) or __swarm_step.replaces | length > 0
     - __swarm_joined.node_id | default('', true) | length > 0
   block:
     - name: Wait for the held tasks, and release them
@@ -57,4 +82,5 @@
       quorate.swarm.swarm_member:
         state: "{{ swarm_role }}"
         cluster_id: "{{ swarm_through.cluster_id }}"
+      delegate_to: "{{ swarm_joiner | default(inventory_hostname) }}"
       when: __swarm_joined.rejoin_unfinished

@@ -1,6 +1,12 @@
 ---
-# For a play with all managers and workers. Gives the manager in move_manager_hosts a raft address of its host; where it
+# For a play with all managers and workers. Gives the manager swarm_moved_host a raft address of its host; where it
 # is the only one, a second manager joins before. The host is lent the old address as long as the quorum needs it.
+- name: Note which manager moves
+  ansible.builtin.set_fact:
+    __swarm_moving:
+      host: "{{ swarm_moved_host }}"
+  run_once: true
+
 - name: Look at every host
   quorate.swarm.swarm_info: &look
     gather: [nodes, identity, addresses, workloads, volumes, start]
@@ -8,11 +14,15 @@
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- whether that is an obstacle, the plan says
 
+- name: Look at the hosts outside the play
+  ansible.builtin.include_tasks: delegated/look.yml
+  when: __swarm_delegates | default([]) | length > 0
+
 - name: Decide what it needs before it can leave
   quorate.swarm.swarm_plan:
     operation: move_manager
     phase: prepare
-    seen: [__swarm_info]
+    seen: [__swarm_moving, __swarm_info]
   register: __swarm_prepare
   run_once: true
 
@@ -20,7 +30,9 @@
   quorate.swarm.swarm_address:
     interface: "{{ __swarm_prepare.interface or omit }}"
     prefix: "{{ __swarm_prepare.prefix or omit }}"
-  when: inventory_hostname in __swarm_prepare.lend
+  loop: "{{ __swarm_prepare.lend | list }}"
+  delegate_to: "{{ item }}"
+  run_once: true
 
 - name: Check that the second manager reaches the first at its old address
   ansible.builtin.wait_for:
@@ -28,10 +40,12 @@
     port: "{{ __swarm_prepare.through.address | regex_search('[0-9]+$') | int }}"
     timeout: 30
     msg: >-
-      {{ inventory_hostname }} does not reach {{ __swarm_prepare.old }}, which {{ __swarm_prepare.through.host }} has
+      {{ item }} does not reach {{ __swarm_prepare.old }}, which {{ __swarm_prepare.through.host }} has
       for a while. Joined all the same, it would cost the quorum. Open the way, for example with a route to
       {{ __swarm_prepare.old }} through {{ __swarm_prepare.through.address }}, and run again.
-  when: inventory_hostname in __swarm_prepare.joining
+  loop: "{{ __swarm_prepare.joining | list }}"
+  delegate_to: "{{ item }}"
+  run_once: true
 
 - name: Hold the tasks of the second manager
   ansible.builtin.include_tasks: hold.yml
@@ -47,7 +61,17 @@
     swarm_through: "{{ __swarm_prepare.through }}"
   when: inventory_hostname in __swarm_prepare.joining
 
-- name: "Look again, when there is a quorum that all workers know, seconds at most: {{ __swarm_prepare.seconds }}"
+- name: Let a second manager outside the play join
+  ansible.builtin.include_tasks: delegated/join.yml
+  vars:
+    swarm_role: manager
+    swarm_joining: "{{ __swarm_prepare.joining }}"
+    swarm_through: "{{ __swarm_prepare.through }}"
+  loop: "{{ __swarm_delegates | default([]) | select('in', __swarm_prepare.joining) | list }}"
+  loop_control:
+    loop_var: swarm_joiner
+
+- name: "Wait up to {{ __swarm_prepare.seconds }} s for a quorum and for the workers to reconnect"
   quorate.swarm.swarm_info:
     <<: *look
     settle_timeout: "{{ __swarm_prepare.seconds }}"
@@ -57,11 +81,15 @@
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- likewise
 
+- name: Look again outside the play
+  ansible.builtin.include_tasks: delegated/look.yml
+  when: __swarm_delegates | default([]) | length > 0
+
 - name: Decide through which manager it moves
   quorate.swarm.swarm_plan:
     operation: move_manager
     phase: move
-    seen: [__swarm_info, __swarm_joined]
+    seen: [__swarm_moving, __swarm_info, __swarm_joined]
   register: __swarm_move
   run_once: true
 
@@ -87,11 +115,23 @@
     swarm_through: "{{ __swarm_move.through }}"
   when: inventory_hostname in __swarm_move.joining
 
+- name: Let a moving manager outside the play join
+  ansible.builtin.include_tasks: delegated/join.yml
+  vars:
+    swarm_role: manager
+    swarm_joining: "{{ __swarm_move.joining }}"
+    swarm_through: "{{ __swarm_move.through }}"
+  loop: "{{ __swarm_delegates | default([]) | select('in', __swarm_move.joining) | list }}"
+  loop_control:
+    loop_var: swarm_joiner
+
 - name: Take the lent address back
   quorate.swarm.swarm_address:
-    address: "{{ __swarm_move.give_back[inventory_hostname] }}"
+    address: "{{ __swarm_move.give_back[item] }}"
     state: absent
-  when: inventory_hostname in __swarm_move.give_back
+  loop: "{{ __swarm_move.give_back | list }}"
+  delegate_to: "{{ item }}"
+  run_once: true
 
 - name: Look who knows the old address
   quorate.swarm.swarm_info:
@@ -102,9 +142,13 @@
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- likewise
 
+- name: Look for the old address outside the play
+  ansible.builtin.include_tasks: delegated/look.yml
+  when: __swarm_delegates | default([]) | length > 0
+
 - name: Check that it has moved
   quorate.swarm.swarm_plan:
     operation: move_manager
     phase: verify
-    seen: [__swarm_info, __swarm_prepare, __swarm_joined, __swarm_replaced, __swarm_released]
+    seen: [__swarm_moving, __swarm_info, __swarm_prepare, __swarm_joined, __swarm_replaced, __swarm_released]
   run_once: true

@@ -11,6 +11,10 @@
   ignore_errors: true # noqa ignore-errors -- tasks wait for data that was not seen
   when: swarm_answer.state is defined
 
+- name: List those of the hosts outside the play
+  ansible.builtin.include_tasks: delegated/storage.yml
+  when: __swarm_delegates | default([]) | length > 0
+
 - name: Collect the lists
   quorate.swarm.swarm_plan:
     operation: bring_nodes_back

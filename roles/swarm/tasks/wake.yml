@@ -1,6 +1,12 @@
 ---
 # For a play with all managers and workers. Starts and unlocks what only needs that, and waits for a quorum and for
 # managers that come back by themselves. swarm_operation has the plan for it, swarm_gather is asked of each host.
+- name: Read the escrow with unlock_key_escrow_tasks
+  ansible.builtin.include_role:
+    name: quorate.swarm.unlock_key_escrow
+    tasks_from: load
+  when: unlock_key_escrow_tasks | default('', true) | length > 0
+
 - name: Look at every host
   quorate.swarm.swarm_info:
     gather: "{{ swarm_gather }}"
@@ -8,6 +14,12 @@
   register: __swarm_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- what a host cannot tell, the plans know
+
+- name: Look at the hosts outside the play
+  ansible.builtin.include_tasks: delegated/look.yml
+  vars:
+    swarm_look_seconds: 0
+  when: __swarm_delegates | default([]) | length > 0
 
 - name: Decide what only has to be started, unlocked, or waited for
   quorate.swarm.swarm_plan:
@@ -32,7 +44,11 @@
   ignore_errors: true # noqa ignore-errors -- likewise
   when: inventory_hostname in __swarm_wake.unlock
 
-- name: "Wait for managers that come back, seconds at most: {{ __swarm_wake.seconds }}"
+- name: Start and unlock the hosts outside the play
+  ansible.builtin.include_tasks: delegated/wake.yml
+  when: __swarm_delegates | default([]) | length > 0
+
+- name: "Wait up to {{ __swarm_wake.seconds }} s for {{ __swarm_wake.goal }}"
   quorate.swarm.swarm_info:
     gather: "{{ swarm_gather }}"
     settle_timeout: "{{ __swarm_wake.seconds }}"

@@ -43,7 +43,11 @@ def test_a_new_swarm() -> None:
         "manager": {"m2": {"rejoin": False, "replaces": [], "address": "10.0.0.12"}},
         "worker": {"w1": {"rejoin": False, "replaces": [], "address": ""}},
     }
-    assert answer.lines == ["m1 creates a swarm at 10.0.0.11", "m2 joins as a manager", "w1 joins as a worker"]
+    assert answer.lines == [
+        "m1 will create a swarm at 10.0.0.11",
+        "m2 will join as a manager",
+        "w1 will join as a worker",
+    ]
 
 
 def test_a_swarm_that_is_complete() -> None:
@@ -61,7 +65,7 @@ def test_a_swarm_that_would_break_gets_no_manager() -> None:
 def test_a_swarm_is_completed_and_nothing_is_created() -> None:
     """Also where the first host of the inventory is not in it yet."""
     answer = plan(fleet(NODES[1:], m1=info("m1", "inactive"), w1=info("w1", "worker")))
-    assert (answer.facts["first"]["host"], answer.lines) == ("m2", ["m1 joins as a manager"])
+    assert (answer.facts["first"]["host"], answer.lines) == ("m2", ["m1 will join as a manager"])
 
 
 def test_nodes_get_what_they_lack() -> None:
@@ -74,9 +78,9 @@ def test_nodes_get_what_they_lack() -> None:
     }
     answer = plan(infos, variables=variables)
     assert answer.lines == [
-        "m1: availability drain, labels old=None, zone=a",
-        "m2: is promoted, labels zone=b",
-        "w1: labels disks=2",
+        "m1: will get availability drain, will get labels old=None, zone=a",
+        "m2: will be promoted, will get labels zone=b",
+        "w1: will get labels disks=2",
     ]
     done = play(infos, said={"plan": {"m1": answer.facts}, "now": infos})
     assert bootstrap.finish(done).facts == {

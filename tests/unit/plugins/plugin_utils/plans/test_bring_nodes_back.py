@@ -26,7 +26,7 @@ def leader(nodes: list[Json], **changes: Any) -> Json:
 
 
 def play(infos: Json, said: Json | None = None, **options: Any) -> Play:
-    return hosts.play(infos, said=said, **{"host": "", "swarm_wait_timeout": None, **options})
+    return hosts.play(infos, said=said, **{**hosts.defaults("bring_nodes_back"), **options})
 
 
 def joining(infos: Json, **options: Any) -> Json:
@@ -220,7 +220,7 @@ def test_managers_are_kept_out_of_a_swarm_that_would_break_and_workers_are_not()
     infos = fragile({"m1": leader(ALONE), "m2": info("m2", "inactive"), "w1": info("w1", "inactive")})
     found = module.managers(play(infos)).facts
     assert (found["joining"], found["gone"]) == ({}, [])  # with its entry, the labels that it gets later would be gone
-    assert "Could not let it join: when another manager joins" in found["kept_out"]["m2"]
+    assert "Could not let m2 join: when another manager joins" in found["kept_out"]["m2"]
     assert list(module.workers(play(infos, {"managers": {"m1": found}, "back": {}})).facts["joining"]) == ["w1"]
 
 
@@ -257,7 +257,7 @@ def outcome(infos: Json, nodes: list[Json], joined: Json | None = None, **option
     swarm["quorum"] = {"reachable": 1, "managers": 1, "majority": 1, "can_lose": 0, "reasons": []}
     decided = {"through": {"host": "m1"}, "joining": joined or {}, "kept_out": {"m8": "it is kept out"}}
     said = {"managers": {"m1": decided}, "joined": {"m1": UNREACHABLE, **(joined or {})}}
-    return module.report(play(infos, {**said, "after": {"m1": swarm}}), **options).failures
+    return module.outcome(play(infos, {**said, "after": {"m1": swarm}}), **options).failures
 
 
 def test_managers_that_are_not_back_are_named_with_the_reason() -> None:
@@ -293,3 +293,37 @@ def test_one_that_the_operator_has_given_up_is_not_missed(lost: str) -> None:
     assert outcome(infos, [node("m1")], before=before, lost=[lost]) == []
     # One that answers was to join, whatever was lost before under its name.
     assert outcome({**infos, "m2": info("m2", "inactive")}, [node("m1")], before=before, lost=[lost])
+
+
+# -- options -------------------------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(("options", "expected"), [({"join": False}, []), ({"lost_managers": ["M2"]}, ["m3"])])
+def test_hosts_that_the_operator_leaves_out(options, expected):
+    infos = {"m1": leader(ALONE), "m2": info("m2", "inactive"), "m3": info("m3", "inactive")}
+    assert list(joining(infos, **options)) == expected
+
+
+@pytest.mark.parametrize("options", [{"join": False}, {"lost_managers": ["m3"]}, {"skip_start": ["m3"]}])
+def test_a_manager_that_is_left_out_stays_stopped(options):
+    infos = {"m1": leader([node("m1"), node("m2"), node("m3", manager=LOST)]), "m3": info("m3", "daemon_down")}
+    usual = module.wake(play(infos, return_timeout=33)).facts
+    assert (usual["start"], usual["seconds"], usual["goal"]) == ({"m3": "started"}, 33, "m3 to reconnect")
+    assert module.wake(play(infos, **options)).facts["start"] == {}
+
+
+def test_worker_timeout_takes_precedence():
+    infos = {"m1": leader([node("m1"), node("w1", role="worker", state="down")]), "w1": info("w1", "worker")}
+    facts = module.wait(play(infos, worker_timeout=5, swarm_wait_timeout=200)).facts
+    assert (facts["patience"], facts["goal"]) == (5, "w1 to reconnect")
+
+
+def test_a_host_inherits_from_a_removed_node_of_its_name():
+    former = [node("m3", labels={"zone": "c"}), node("m2", labels={"zone": "b"}, availability="drain")]
+    facts = module.managers(play({"m1": leader([node("m1")]), "m2": info("m2", "inactive")}, former=former)).facts
+    assert facts["joining"]["m2"]["inherits"] == {"labels": {"zone": "b"}, "availability": "drain"}
+
+
+def test_a_host_that_is_known_to_be_in_no_swarm_joins():
+    infos = {"m1": leader([node("m1")]), "m2": UNREACHABLE}
+    assert joining(infos, known={"m2": info("m2", "inactive")}) == {"m2": (False, [])}

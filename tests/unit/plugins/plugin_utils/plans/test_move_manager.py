@@ -74,7 +74,9 @@ def nowhere(host: str, state: str = "inactive", *, lent: str = "") -> Any:
 
 def plan(infos: Any, own: str = "") -> Step:
     """What is next for n1, to which the inventory may give an address of its own."""
-    return phases.next_step(hosts.play(infos, variables={"n1": {"swarm_advertise_address": own}}), "n1")
+    return phases.next_step(
+        hosts.play(infos, variables={"n1": {"swarm_advertise_address": own}}, lost_managers=[]), "n1"
+    )
 
 
 def refused(infos: Any, own: str = "") -> str:
@@ -265,7 +267,8 @@ def test_traces() -> None:
 
 
 def play(infos: Any, **options: Any) -> Play:
-    return hosts.play(infos, **{"hosts": [], "swarm_interface": "", **options})
+    moving = {host: {"host": host} for host in options.get("hosts", ())}
+    return hosts.play(infos, said={"moving": moving}, **{**hosts.defaults("move_manager"), **options})
 
 
 def test_managers_at_foreign_addresses_are_found() -> None:
@@ -278,7 +281,7 @@ def test_managers_at_foreign_addresses_are_found() -> None:
     }
     found = phases.plan(play(infos))
     assert found.facts["moves"] == ["n1", "n3"]
-    assert f"makes n1 leave its swarm and join it again at {NEW['n1']} instead of {OLD['n1']}" in found.intent
+    assert f"will make n1 leave its swarm and join it again at {NEW['n1']} instead of {OLD['n1']}" in found.intent
     assert phases.plan(play(HEALTHY)).intent == ""
     assert phases.plan(play(HEALTHY, hosts=["n2"])).lines == [
         "n2 is known by an address of its own, so there is nothing to do"
@@ -327,3 +330,11 @@ def test_what_an_interrupted_move_has_left_is_removed() -> None:
 def test_a_prefix_is_a_number() -> None:
     with pytest.raises(Refused, match="Name the interface as eth0 or eth0/32"):
         phases.place_of({"swarm_interface": "eth0/long"})
+
+
+def test_the_second_manager_is_not_a_lost_one_and_inherits_labels():
+    me = member("n1", raft=OLD["n1"], nodes=[node("n1", OLD["n1"]), node("n2")])
+    options = {"lost_managers": ["N2"], "former": [node("n3", labels={"zone": "c"})], "worker_timeout": 11}
+    found = phases.prepare(play({"n1": me, "n2": nowhere("n2"), "n3": nowhere("n3")}, hosts=["n1"], **options)).facts
+    assert {host: step["inherits"]["labels"] for host, step in found["joining"].items()} == {"n3": {"zone": "c"}}
+    assert found["seconds"] == 11

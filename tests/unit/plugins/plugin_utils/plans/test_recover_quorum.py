@@ -48,7 +48,12 @@ FRESH = {
 def play(infos: Any, *lost: str, started: Json | None = None, **options: Any) -> Play:
     """A play on these hosts, where an earlier phase has started some."""
     variables = {host: {"ansible_host": f"192.0.2.{host[1:]}"} for host in infos}
-    options = {"lost_managers": list(lost), "swarm_dead_man_timeout": None, **options}
+    options = {
+        **hosts.defaults("recover_quorum"),
+        "lost_managers": list(lost),
+        "swarm_dead_man_timeout": None,
+        **options,
+    }
     found = hosts.play(infos, variables=variables, **options)
     wake: Json = {"wake": {"m1": {"steps": {}, "began": 1, "start": started or {}, "unlock": []}}}
     return dataclasses.replace(found, said={**found.said, **wake}, now=1)
@@ -71,6 +76,7 @@ def test_the_only_survivor_is_taken() -> None:
         "cluster_id": "blue",
         "through": "m1",
         "with_quorum": [],
+        "skip_start": [],
         "force_on": "m1",
         "survivor": "m1",
         "finish": [],
@@ -79,7 +85,7 @@ def test_the_only_survivor_is_taken() -> None:
         "fenced": ["id-m1", "id-m2", "id-m3"],
         "lost": ["192.0.2.3", "m2"],
     }
-    assert "makes m1 its only manager" in found.intent
+    assert "will make m1 its only manager" in found.intent
     assert "You say that these are lost: 192.0.2.3, m2. Be sure" in found.intent
     assert found.so_far == "Checked, and nothing changed."
 
@@ -300,3 +306,14 @@ def test_a_survivor_with_a_damaged_store_is_fenced():
 def test_containers_that_a_killed_run_left_stopped_are_started():
     infos = {"m1": manager(1), "m2": {**manager(2, "daemon_down"), "stopped_containers": ["console"]}}
     assert plan(infos, "id-m3").facts["finish"] == ["m2"]
+
+
+def test_bring_back_false_starts_and_unlocks_nothing():
+    infos = {"m1": manager(1), "m2": manager(2, "daemon_down"), "m3": manager(3, "locked")}
+    facts = module.wake(play(infos, bring_back=False, settle_timeout=7)).facts
+    assert (facts["start"], facts["unlock"], facts["left_asleep"], facts["seconds"]) == ({}, [], ["m2", "m3"], 7)
+
+
+@pytest.mark.parametrize("lost", [("M2", "m3"), ("192.0.2.2:2377", "ID-M3")])
+def test_lost_managers_as_people_type_them(lost):
+    assert plan({"m1": manager(1), "m2": UNREACHABLE, "m3": UNREACHABLE}, *lost).facts["force_on"] == "m1"

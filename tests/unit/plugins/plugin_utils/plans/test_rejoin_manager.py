@@ -54,7 +54,7 @@ def test_a_healthy_manager_is_rejoined_when_that_is_said() -> None:
     assert answer.facts["joining"] == {"m3": {"rejoin": True, "replaces": ["id-m3"], "address": "10.0.0.13"}}
     assert answer.facts["through"] == {"host": "m1", "cluster_id": "blue", "address": "10.0.0.11:2377"}
     assert answer.facts["reach"] == {"host": "10.0.0.11", "port": 2377}
-    assert "m3 (it is a manager) would leave swarm blue" in answer.facts["intent"]
+    assert "m3 (it is a manager) will leave swarm blue" in answer.facts["intent"]
 
 
 def test_it_does_not_leave_a_swarm_that_would_break_when_it_comes_back() -> None:
@@ -87,7 +87,7 @@ def test_a_host_that_was_installed_again_replaces_its_old_entry() -> None:
     old = node("old", host="m3", manager=LOST, state="down", labels={"zone": "c"})
     answer = plan(fleet([*without("m3"), old], m3=info("m3", "inactive")))
     assert ids(answer.facts["demote"]) == answer.facts["joining"]["m3"]["replaces"] == ["id-old"]
-    assert "m3 (it is in no swarm) would join swarm blue as a manager" in answer.facts["intent"]
+    assert "m3 (it is in no swarm) will join swarm blue as a manager" in answer.facts["intent"]
 
 
 @pytest.mark.parametrize(

@@ -29,14 +29,14 @@ M3 = {"id": "id-m3", "name": "m3 (id-m3)", "role": "manager", "availability": "a
 
 
 def plan(infos: Infos, name: str, *, force: bool = False) -> dict[str, Any]:
-    return remove_node.plan(play(infos, node=name, force=force)).facts
+    return remove_node.plan(play(infos, node=name, drain=True, force=force)).facts
 
 
 @pytest.mark.parametrize("name", ["m3", "id-m3"])
 def test_a_manager_that_can_be_reached_has_to_leave(name: str) -> None:
     decided = plan(fleet(), name)
     assert decided.pop("intent").startswith(
-        "m3 (id-m3) would be removed from swarm blue by m1: drained, demoted, its host"
+        "m3 (id-m3) will be removed from swarm blue by m1: drained, demoted, its host"
     )
     assert decided == {
         "shared_volumes": [],
@@ -47,9 +47,9 @@ def test_a_manager_that_can_be_reached_has_to_leave(name: str) -> None:
 
 
 def test_it_is_said_what_would_be_done() -> None:
-    answer = remove_node.plan(play(fleet(w1=info("w1", "worker")), node="w1", force=False))
+    answer = remove_node.plan(play(fleet(w1=info("w1", "worker")), node="w1", drain=True, force=False))
     assert answer.facts["intent"] == (
-        "w1 (id-w1) would be removed from swarm blue by m1: drained, its host w1 (it is a worker) told to leave, and "
+        "w1 (id-w1) will be removed from swarm blue by m1: drained, its host w1 (it is a worker) told to leave, and "
         "its entry removed."
     )
 
@@ -119,7 +119,7 @@ def after(nodes: list[dict[str, Any]], now: dict[str, Any], **said: dict[str, An
     decided = {"through": "m1", "host": "m3", "nodes": [M3]}
     end = info("m1", nodes=nodes, quorum=QUORUM)
     results = {"plan": {"m1": decided}, "now": {"m3": now}, "end": {"m1": end}, "left": {}, **said}
-    return play(fleet(), said=results, node="m3", force=False)
+    return play(fleet(), said=results, node="m3", drain=True, force=False)
 
 
 @pytest.mark.parametrize("now", [info("m3", "inactive"), UNREACHABLE])
@@ -149,3 +149,10 @@ def test_a_node_that_stays_in_the_list_is_removed_by_the_next_run() -> None:
         after([*without("m3"), node("m3", role="worker")], {}, changed={"m1": failed})
     ).failures
     assert "it is ready, not down. When the cause is repaired, run again" in problem
+
+
+def test_without_a_drain_a_running_node_still_has_to_be_reachable():
+    decided = remove_node.plan(play(fleet(), node="m3", drain=False, force=False)).facts
+    assert (decided["drain"], decided["demote"]) == ([], [M3])
+    with pytest.raises(Refused, match="remove_node_force"):
+        remove_node.plan(play(fleet(m3=UNREACHABLE), node="m3", drain=False, force=False))

@@ -17,6 +17,7 @@ from ansible_collections.quorate.swarm.tests.unit.hosts import LOST, UNREACHABLE
 
 OPTIONS: Json = {
     "at": "",
+    "join": True,
     "host": "m1",
     "swarm_archive": "/srv/swarm.tar.gz",
     "swarm_expect": [],
@@ -133,7 +134,7 @@ def test_it_is_restored_when_all_others_are_proven_stopped() -> None:
     found = module.plan(play({**FRESH, "m2": info("m2", "daemon_down")}))
     assert (found.facts["through"], found.facts["restore"], found.facts["tidy"]) == ("m1", True, False)
     assert found.intent == (
-        "The restore makes m1 the first manager of swarm blue as it was 2026-01-31, and brings the managers and "
+        "The restore will make m1 the first manager of swarm blue as it was 2026-01-31, and bring the managers and "
         "workers of the inventory back."
     )
     assert found.lines[0] == "proven stopped, or no part of this swarm: m2"
@@ -198,7 +199,7 @@ def test_a_lent_address_needs_a_second_manager_and_the_archived_one_stopped() ->
         "managers": [{**MANAGERS[0], "id": "id-gone", "address": "10.0.0.99"}],
     }
     found = module.plan(play(FRESH, checked=lent, lost_managers=["10.0.0.99"]))
-    assert f"lends this host the address {address_of('m1')} until" in found.intent
+    assert f"lend this host the address {address_of('m1')} until" in found.intent
     with pytest.raises(Refused, match="manager m1 .10.0.0.99. of the swarm does not answer"):
         module.plan(play(FRESH, checked=lent))
     with pytest.raises(Refused, match="Add a second host to the group swarm_managers"):

@@ -1,0 +1,35 @@
+---
+- name: Plan it
+  ansible.builtin.include_tasks: plan.yml
+  vars:
+    __membership_phase: delegated_join
+
+- name: Let the host join
+  when: __membership_plan.joining | length > 0
+  block:
+    - name: Read the join token
+      ansible.builtin.command:
+        argv: [docker, swarm, join-token, --quiet, "{{ __membership_plan.role }}"]
+      register: __membership_token
+      changed_when: false
+      check_mode: false
+      no_log: true
+
+    - name: Join, and replace the former node
+      ansible.builtin.include_role:
+        name: quorate.swarm.swarm
+        tasks_from: join.yml
+      vars:
+        swarm_joiner: "{{ membership_host }}"
+        swarm_role: "{{ __membership_plan.role }}"
+        swarm_joining: "{{ __membership_plan.joining }}"
+        swarm_through: "{{ __membership_plan.through }}"
+        swarm_engine_service: "{{ membership_service_name }}"
+        swarm_wait_timeout: "{{ membership_wait_timeout }}"
+        __swarm_own_token: "{{ __membership_token }}"
+
+    - name: Report the join
+      quorate.swarm.swarm_plan:
+        operation: membership
+        phase: delegated_report
+        seen: [__swarm_joined, __swarm_replaced, __swarm_released]

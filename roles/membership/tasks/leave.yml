@@ -1,0 +1,26 @@
+---
+- name: Wait until the host knows that it was demoted
+  quorate.swarm.swarm_info:
+    gather: [identity]
+    service_name: "{{ membership_service_name }}"
+    settle_timeout: 10
+  register: __membership_demoted
+  delegate_to: "{{ membership_host }}"
+  until: __membership_demoted.state | default('') != 'manager'
+  retries: "{{ [1, (membership_wait_timeout | int) // 2] | max }}"
+  delay: 2
+  failed_when: false # the plan refuses a manager
+
+- name: Plan it
+  ansible.builtin.include_tasks: plan.yml
+  vars:
+    __membership_phase: delegated_leave
+
+- name: Let the host leave
+  quorate.swarm.swarm_member:
+    state: absent
+    cluster_id: "{{ membership_cluster_id }}"
+    force: true
+    service_name: "{{ membership_service_name }}"
+    wait_timeout: "{{ membership_wait_timeout }}"
+  delegate_to: "{{ membership_host }}"

@@ -1,0 +1,14 @@
+---
+# The results of swarm_info, for hosts outside the play (plugins/plugin_utils/delegation.py).
+- name: Look at every host outside the play
+  quorate.swarm.swarm_info:
+    gather: [nodes, identity, addresses, workloads, volumes, start]
+    settle_timeout: "{{ swarm_look_seconds | default(30) }}"
+  register: __swarm_info_delegated
+  loop: "{{ __swarm_delegates }}"
+  loop_control:
+    loop_var: swarm_delegate
+  delegate_to: "{{ swarm_delegate }}"
+  run_once: true
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- the next plan sees the outcome

@@ -1,0 +1,24 @@
+---
+# The starts and unlocks of wake.yml, for hosts outside the play (plugins/plugin_utils/delegation.py).
+- name: Start the engines outside the play
+  quorate.swarm.swarm_engine:
+    state: "{{ __swarm_wake.start[swarm_delegate] }}"
+  loop: "{{ __swarm_delegates | select('in', __swarm_wake.start) | list }}"
+  loop_control:
+    loop_var: swarm_delegate
+  delegate_to: "{{ swarm_delegate }}"
+  run_once: true
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- the next plan sees the outcome
+
+- name: Unlock the managers outside the play
+  quorate.swarm.swarm_unlock:
+    escrow_cluster_id: "{{ __swarm_wake.cluster_id }}"
+    wait_timeout: 10
+  loop: "{{ __swarm_delegates | select('in', __swarm_wake.unlock) | list }}"
+  loop_control:
+    loop_var: swarm_delegate
+  delegate_to: "{{ swarm_delegate }}"
+  run_once: true
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- the next plan sees the outcome

@@ -212,7 +212,7 @@ networks:
   contains:
     id: {description: The ID., type: str}
     name: {description: The name., type: str}
-    version: {description: "The version index. Absent unless the engine reports one, which Docker does not for networks.", type: int}
+    version: {description: "The version index. Only with an engine that reports one; Docker does not.", type: int}
     encrypted: {description: Whether its traffic between nodes is encrypted., type: bool}
 secrets:
   description: The secrets, with O(gather=secrets). Null when they cannot be read. Their values never are.

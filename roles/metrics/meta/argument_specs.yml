@@ -1,6 +1,6 @@
 ---
 argument_specs:
-  main: &write
+  write:
     short_description: Write the result of a run as Prometheus metrics (deprecated)
     description:
       - Writes one file per swarm for the textfile collector of node_exporter.
@@ -23,4 +23,3 @@ argument_specs:
         description: The result of the run.
         type: dict
         default: {}
-  write: *write

@@ -22,6 +22,7 @@ def swarm_history(call: Call) -> Json:
         "changed": False,
         "events": events,
         "older": 0,
+        "unmatched": [],
         "read_since": FAR,
         "read_until": FAR,
         "sealed": 0,

@@ -20,12 +20,20 @@ def swarm_info(call: Call) -> Json:
     leader = world.leader(cluster) if led else ""
     known = nodes_of(world, cluster) if cluster and world.role(call.name) == "manager" else []
     gone = "rpc error: The swarm does not have a leader."
+    engine = {
+        "version": host["version"],
+        "api_version": "1.41",
+        "root_dir": "/var/lib/docker",
+        "hostname": host["hostname"],
+    }
     return {
         "state": state,
         "node": {
             "id": host["node"] if state != "locked" else "",
             "address": host["address"] if cluster else "",
             "hostname": host["hostname"],
+            "is_manager": bool(known),
+            "local_node_state": state if state in ("inactive", "locked", "pending", "error") else "active",
             "is_leader": leader == host["node"] if led else None,
             "error": gone if state == "quorum_lost" else "",
             "remote_managers": [
@@ -33,10 +41,15 @@ def swarm_info(call: Call) -> Json:
             ],
         }
         if runs
-        else dict.fromkeys("id address hostname is_leader error remote_managers".split()),
-        "engine": {"version": host["version"] if runs else None},
+        else dict.fromkeys("id address hostname is_manager local_node_state is_leader error remote_managers".split()),
+        "engine": engine if runs else dict.fromkeys(engine),
         "cluster": {
             "id": cluster,
+            "created": "2026-01-01T00:00:00Z",
+            "data_path_port": 4789,
+            "default_address_pool": ["10.0.0.0/8"],
+            "subnet_size": 24,
+            "spec": None,
             "autolock": bool(world.key(call.name)),
             "root_ca_sha256": root_ca_of(world, cluster),
             "root_ca_issued": world.swarms[cluster]["root_ca"],
@@ -76,6 +89,7 @@ def swarm_info(call: Call) -> Json:
         ]
         if led and "networks" in gather
         else None,
+        "tasks": [] if led and "tasks" in gather else None,
         "containers": [] if runs and "containers" in gather else None,
         "workloads": workload_facts(call) if runs and "workloads" in gather else None,
         "volumes": host.get("volumes", []) if runs and "volumes" in gather else None,
@@ -120,6 +134,7 @@ def state_directory(call: Call) -> Json:
         "certificate_expires": FAR if there else None,
         "root_ca_sha256": root_ca_of(world, host["cluster"]) if there else None,
         "key": "absent" if not there else "sealed" if key else "open",
+        "kek_version": 0 if there else None,
         "raft": {"term": 1, "commit_index": index, "last_index": index, "snapshot_index": 0} | {"node_id": host["node"]}
         if there and world.role(call.name) == "manager"
         else None,

@@ -125,6 +125,7 @@ def swarm_rebalance(call: Call) -> Json:
         swarm["even"] += moved
     return {
         "changed": bool(moved),
+        "unmatched_labels": call.options["labels"],
         "services": [
             {
                 "id": f"id-{name}",

@@ -1,3 +1,0 @@
----
-- name: Write the metrics
-  ansible.builtin.import_tasks: write.yml

@@ -48,7 +48,7 @@ def delegated_plan(play: Play) -> Plan:
 
 def delegated_report(play: Play) -> Plan:
     """Report for the entry point C(copies)."""
-    answer = _outcome(play, dict.fromkeys(play.hosts, play.options["archive"]))
+    answer = _outcome(play, dict.fromkeys(play.hosts, str(play.options["archive"])))
     answer.lines += answer.facts["problems"]
     return answer
 

@@ -17,6 +17,8 @@ from jinja2 import Environment
 
 COLLECTION = Path(__file__).resolve().parents[2]
 ROLES = sorted(path.name for path in (COLLECTION / "roles").iterdir() if path.is_dir())
+#: Roles that other roles include. They have no playbook.
+HELPER_ROLES = {"fetch_archive", "membership", "metrics", "swarm", "unlock_key_escrow"}
 
 
 def load(*parts: str) -> Any:
@@ -73,6 +75,8 @@ def test_no_other_variable_is_used(role: str) -> None:
         "copy_archive_result",
         "fetch_archive_found",
         "fetch_archive_path",
+        "health_archives",
+        "health_info",
         "health_result",
         "unlock_key_escrow",
         "unlock_key_escrow_action",
@@ -148,7 +152,7 @@ def test_yes_and_no_count_as_they_are_meant(role: str) -> None:
     assert unclear == []
 
 
-@pytest.mark.parametrize("role", [role for role in ROLES if (COLLECTION / "roles" / role / "tasks/main.yml").exists()])
+@pytest.mark.parametrize("role", sorted(set(ROLES) - HELPER_ROLES))
 def test_every_role_has_a_playbook_that_runs_it(role: str) -> None:
     (play,) = load("playbooks", f"{role}.yml")
     assert play["roles"] == [{"role": f"quorate.swarm.{role}"}]

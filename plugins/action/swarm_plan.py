@@ -16,6 +16,7 @@ from ansible.plugins.action import ActionBase
 from ansible.template import Templar
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
+from ansible_collections.quorate.swarm.plugins.plugin_utils import delegation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import NO_ANSWER, Json, Plan, Play, confirm
 from ansible_collections.quorate.swarm.plugins.plugin_utils.presentation import present
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
@@ -64,24 +65,29 @@ class ActionModule(ActionBase):
     def _play(self, args: Json, options: Json, settings: Settings) -> Play:
         operation, task_vars = args["operation"], settings.variables
         hosts = described = task_vars["ansible_play_hosts_all"]
+        delegates = delegation.requested(operation, task_vars)
         if args["phase"].startswith("delegated_"):  # one host acts for its swarm, and reaches the others by delegation
             hosts = [task_vars["inventory_hostname"]]
             described = [*hosts, *task_vars["groups"].get(options["swarm_managers_group"], ())]
+        elif delegates:
+            hosts = described = task_vars["ansible_play_batch"]
         elif not self._task.run_once or len(task_vars["ansible_play_batch"]) < len(task_vars["ansible_play_hosts"]):
             raise AnsibleActionFail(
                 f"Could not plan {operation}: a plan is made for all hosts of a play at once. Remove serial from this play; "
                 "a task of your own needs run_once."
             )
         # As they are: what a host has said is data, and never a template.
-        variables = {host: task_vars["hostvars"].raw_get(host) for host in described}
+        variables = {host: task_vars["hostvars"].raw_get(host) for host in (*described, *delegates)}
         warn_of_misspellings(settings, set(task_vars).union(*variables.values()))
         said = {}
         for name in args["seen"]:
             answers = {host: variables[host].get(name, NO_ANSWER) for host in hosts}
             short = name.removeprefix("__").removeprefix(f"{operation}_").removeprefix(f"{SITE}_")
+            answers.update(delegation.answers(short, (variables[host] for host in hosts), delegates))
             said[short] = {host: answer for host, answer in answers.items() if not answer.get("skipped")}
-        return Play(
-            hosts=hosts,
+        return delegation.DelegatedPlay(
+            hosts=[*hosts, *delegates],
+            delegates=delegates,
             groups=task_vars["groups"],
             options=options,
             said=said,

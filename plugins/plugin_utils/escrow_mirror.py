@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import hashlib
 import multiprocessing
+import os
 from pathlib import Path
 
 from ansible import constants
@@ -28,7 +29,8 @@ class Mirror:
 
     def __init__(self, tasks_file: str) -> None:
         self._tasks_file = tasks_file
-        self._directory = Path(constants.DEFAULT_LOCAL_TMP, f"escrow-{_digest(tasks_file.encode())}")
+        run = os.getppid()  # runs that are forked from one process share the temporary directory
+        self._directory = Path(constants.DEFAULT_LOCAL_TMP, f"escrow-{run}-{_digest(tasks_file.encode())}")
         self._directory.mkdir(mode=0o700, exist_ok=True)
         # The authkey is random, inherited by all workers and never stored: nobody can read what a killed run leaves.
         password = _digest(b"escrow mirror" + multiprocessing.current_process().authkey)

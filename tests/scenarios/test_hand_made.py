@@ -97,6 +97,11 @@ def test_deprecated_role_lists_copies_and_removes(site, source):
     assert "fetch_archive is deprecated" in " ".join(result.stderr.split())
 
 
+def test_history_of_a_directory_on_the_host(site):
+    result = site.run("history", swarm_archive="/root/copy", swarm_archive_on="m1")
+    assert "created secret kept" in " ".join(result.stdout.split())
+
+
 def test_zip_on_the_controller_is_restored(site):
     before = site.host.docker("secret", "ls", "-q")
     site.host.docker("swarm", "leave", "--force")

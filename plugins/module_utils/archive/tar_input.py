@@ -82,6 +82,6 @@ def _are_pax_records(data: bytes) -> bool:
         if record is None:
             return False
         place += int(record[1])
-        if place <= record.end():
+        if not record.end() < place <= end:
             return False
     return _TOO_MANY_DIGITS not in data.translate(_ALL_DIGITS_TO_ZERO)

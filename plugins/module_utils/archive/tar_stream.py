@@ -98,7 +98,7 @@ class TarStream(FileReader):
             return self._file
         if compression is Format.ZSTD:
             return self._through_zstd()
-        library = {Format.GZIP: gzip, Format.BZIP2: bz2, Format.XZ: lzma}[compression]
+        library: t.Any = {Format.GZIP: gzip, Format.BZIP2: bz2, Format.XZ: lzma}[compression]
         if library is None:
             cause = "this Python has no lzma module"
             raise MissingLibrary(f"read the archive {self.path}", cause, "Recompress it with gzip")

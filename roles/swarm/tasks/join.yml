@@ -1,6 +1,6 @@
 ---
 # Lets the hosts for which it is included join a swarm as swarm_role, managers one at a time. A plan says
-#   swarm_joining  for each of them: rejoin, replaces (the nodes that it was), address, perhaps availability and inherits
+#   swarm_joining  for each of them: rejoin, replaces (its former nodes), address, perhaps availability and inherits
 #   swarm_through  the manager that takes them in: host, cluster_id and address
 #   swarm_joiner   optional: the host that joins instead of this one, by delegation
 # One that cannot join does not keep the others from it: __swarm_joined has what became of each, for a report.

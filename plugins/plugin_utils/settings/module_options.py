@@ -54,6 +54,8 @@ def module_options(module: str, arguments: t.Mapping[str, t.Any], settings: Sett
     if "unlock_key" in options:
         options["unlock_keys"] = [options.pop("unlock_key"), options.get("unlock_keys")]
     for option, (variable, modules) in SITE_OPTIONS.items():
+        if option == "directory" and options.get("archive"):
+            continue  # unused then, and it may be a relative path on the controller
         if module in modules and option not in options and settings.is_given(variable):
             value = settings.get(variable)
             if is_set(value):

@@ -213,6 +213,7 @@ class World:
             allow_control_plane_outage=True,
             keep=None,
             escrowed_fingerprints=None,
+            settle_timeout=None,
             wait_timeout=0,
             dead_man_timeout=0,
         )

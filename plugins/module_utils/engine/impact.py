@@ -132,14 +132,17 @@ class Impact:
             raise refusal
 
     def lines(self) -> list[str]:
-        """The answer for a plan. Services with the same prospect on a node share a line."""
+        """The answer for a plan. Services with the same prospect on a node share a line, and so do such nodes."""
         names: dict[tuple[str, str], list[str]] = collections.defaultdict(list)
         for effect in self.effects:
             names[effect.node, _prospect(effect, self.event)].append(effect.service)
         for node, name in self.containers:
             names[node, "will stop with the engine and be started again"].append(f"container {name}")
         in_order = sorted(names.items(), key=lambda item: item[0][0])
-        return [f"{node}: {', '.join(same)} {prospect}" for (node, prospect), same in in_order]
+        nodes: dict[str, list[str]] = collections.defaultdict(list)
+        for (node, prospect), same in in_order:
+            nodes[f"{', '.join(same)} {prospect}"].append(node)
+        return [f"{', '.join(alike)}: {sentence}" for sentence, alike in nodes.items()]
 
 
 def impact_of(

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import itertools
 
 import pytest
@@ -93,3 +94,10 @@ def test_a_service_is_held_for_one_node_at_a_time(second, obstacle):
     found = workloads([service], running("db", "w1", second))
     assert obstacle in impact_of(found, ["id-w1"], Event.MAINTAIN).effects[0].obstacle
     assert impact_of(found.after_release(["id-w2"]), ["id-w1"], Event.MAINTAIN).effects[0].fate is Fate.KEPT
+
+
+def test_nodes_with_the_same_prospect_share_a_line():
+    found = dataclasses.replace(
+        impact(database(), "w1"), effects=(), containers=(("w1", "a"), ("w2", "a"), ("w3", "b"))
+    )
+    assert [line.partition(" will")[0] for line in found.lines()] == ["w1, w2: container a", "w3: container b"]

@@ -94,7 +94,8 @@ def test_rebalance_names_a_label_that_matches_nothing(lab, playbook):
 
 
 def test_report_options_health_results_and_the_role_metrics(lab, module, playbook, tmp_path):
-    for dummy in range(2):
+    for name in ("first", "second"):  # an unchanged swarm gets no new archive
+        lab.hosts["m1"].run(f"echo value | docker config create {name} -")
         module(lab, "m1", "swarm_backup", method="hot", directory="/srv/report")
     results = "{{ [health_info.state, health_archives, health_result.lines] | to_json }}"
     tasks = [

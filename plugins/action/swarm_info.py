@@ -9,6 +9,7 @@ these settings, and no key is ever in a variable.
 
 from __future__ import annotations
 
+import contextlib
 import gc
 import re
 import signal
@@ -21,8 +22,9 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.vars import merge_hash
 
 from ansible_collections.quorate.swarm.plugins.module_utils.argspec import register_secret
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, failure
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, WrongKey, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
+from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
 from ansible_collections.quorate.swarm.plugins.plugin_utils.archive_sources import with_archive_sources
 from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow import Entry, Escrow, escrow_of_task, without_keys
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import (
@@ -116,7 +118,7 @@ class ActionModule(ActionBase):
         fingerprint = answer.get("unlock_key_fingerprint") or answer.get("previous_fingerprint")
         known = {entry.fingerprint: entry for entry in held}.get(str(fingerprint))
         if key and (known is None or known.retired):
-            key = known.key if known else key  # one that was given may be masked in the answer
+            key = _given_key(options, str(fingerprint)) or key  # one that was given may be masked in the answer
             register_secret(key)
             try:
                 escrow.add(cluster, [key], in_use=True, check=self._task.check_mode)
@@ -188,6 +190,16 @@ def with_keys(name: str, options: Json, entries: t.Sequence[Entry]) -> Json:
         given = options.get("unlock_keys") or []
         return {**options, "unlock_keys": given + [entry.key for entry in entries]}
     return options
+
+
+def _given_key(options: Json, fingerprint: str) -> str:
+    """Return the key with this fingerprint among the options of a module; empty if there is none."""
+    for option in KEY_OPTIONS:
+        for key in options.get(option, ()):
+            with contextlib.suppress(WrongKey):
+                if node_keys.fingerprint(node_keys.parse_unlock_key(key)) == fingerprint:
+                    return str(key)
+    return ""
 
 
 def _end_clients(interruption: _NoAnswer) -> None:

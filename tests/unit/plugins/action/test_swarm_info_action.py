@@ -251,3 +251,11 @@ def test_keys_reach_the_module_as_a_list_and_its_raw_output_is_hidden(name, form
     plugin = Runner("swarm_backup_info", typed if name.startswith("unlock") else {}, module)
     assert plugin.run(task_vars={"ansible_role_name": "quorate.swarm.verify_backup", **typed}) == {}
     assert not plugin._connection._play_context.no_log
+
+
+@pytest.mark.parametrize("option", ["unlock_keys", "known_keys"])
+def test_a_given_key_is_escrowed_although_ansible_masks_it_in_the_answer(site, option):
+    masked = {"unlock_key": "VALUE_SPECIFIED_IN_NO_LOG_PARAMETER", "unlock_key_fingerprint": fingerprint(NEW[1])}
+    plugin = Runner("swarm_unlock_key", {"escrow_cluster_id": CLUSTER, option: NEW}, lambda options: masked)
+    assert "failed" not in plugin.run(task_vars=site)
+    assert set(held(site)) == {*KEYS, NEW[1]}

@@ -131,3 +131,23 @@ def test_the_deprecated_role_and_the_delegated_rotation(site, store, kind):
     assert run.status == 0 and "the key file of m1, m2, m3 opens with" in run.output, run.output
     assert "The role quorate.swarm.unlock_key_escrow is deprecated" in run.output
     assert site.world.swarms[RED]["key"] != KEY == site.world.swarms[BLUE]["key"]
+
+
+@thorough
+def test_the_deprecated_module_and_a_mistyped_file(site):
+    site.world.add_host("m2")
+    write = {"quorate.swarm.swarm_unlock_key_escrow": {"path": "keys.json", "entries": ["{{ entry }}"]}, "no_log": True}
+    facts = ["first is changed", "first.written == again.entries", "again is not changed", "again.written == []"]
+    playbook = own_playbook(
+        site,
+        {**write, "register": "first"},
+        {**write, "register": "again"},
+        {"assert": {"that": [*facts, "'key' not in again.entries[0]"]}},
+        include("unlock_key_escrow", "read", unlock_key_escrow_file="kyes.json"),
+    )
+    run = site.play(playbook, entry={"cluster_id": RED, "key": KEY})
+    assert run.status == 0, run.output
+    output = " ".join(run.output.split())
+    assert "[WARNING]: quorate.swarm.swarm_unlock_key_escrow is deprecated" in output
+    assert "[WARNING]: The role quorate.swarm.unlock_key_escrow is deprecated" in output
+    assert "does not exist, so the escrow has no keys. Did you mean" in output

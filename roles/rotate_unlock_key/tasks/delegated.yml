@@ -5,7 +5,6 @@
     msg: >-
       {{ lookup('quorate.swarm.deprecated', 'The entry point delegated of quorate.swarm.rotate_unlock_key',
                 use='its main entry point with rotate_unlock_key_only') }}
-    verbosity: 1
 
 - name: Find out the state of every manager
   quorate.swarm.swarm_info:

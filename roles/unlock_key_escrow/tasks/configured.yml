@@ -4,7 +4,6 @@
     msg: >-
       {{ lookup('quorate.swarm.deprecated', 'The role quorate.swarm.unlock_key_escrow',
                 use='quorate.swarm.swarm_escrow') }}
-    verbosity: 1
 
 - name: Check that exactly one escrow is configured
   ansible.builtin.assert:

@@ -4,7 +4,6 @@
     msg: >-
       {{ lookup('quorate.swarm.deprecated', 'The role quorate.swarm.fetch_archive',
                 use='quorate.swarm.swarm_archive_fetch and quorate.swarm.swarm_archive_copy') }}
-    verbosity: 1
   run_once: true
 
 - name: Check that the source is a host of the inventory

@@ -28,7 +28,6 @@ EXAMPLES = r"""
 - name: Warn that this role is deprecated
   ansible.builtin.debug:
     msg: "{{ lookup('quorate.swarm.deprecated', 'The role metrics', use='swarm_metrics_directory') }}"
-    verbosity: 1
   run_once: true
 """
 

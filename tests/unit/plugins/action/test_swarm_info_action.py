@@ -153,7 +153,10 @@ def test_a_failure_names_what_the_operator_types() -> None:
 def test_each_module_that_runs_on_a_host_has_this_plugin() -> None:
     routing = yaml.safe_load((COLLECTION / "meta/runtime.yml").read_text())["plugin_routing"]["modules"]
     own = {path.stem for path in COLLECTION.glob("plugins/action/*.py")}
-    assert set(routing) == {path.stem for path in COLLECTION.glob("plugins/modules/swarm_*.py")} - own
+    without_settings = {"swarm_requirements", "swarm_restic_archive", "swarm_restic_fetch"}
+    assert (
+        set(routing) | without_settings == {path.stem for path in COLLECTION.glob("plugins/modules/swarm_*.py")} - own
+    )
     assert {entry["action_plugin"] for entry in routing.values()} == {"quorate.swarm.swarm_info"}
 
 

@@ -2,7 +2,6 @@
 - name: Warn that this role is deprecated
   ansible.builtin.debug:
     msg: "{{ lookup('quorate.swarm.deprecated', 'The role quorate.swarm.metrics', use='swarm_metrics_directory') }}"
-    verbosity: 1
   run_once: true
 
 - name: Write the metrics

@@ -4,7 +4,6 @@
   ansible.builtin.debug:
     msg: >-
       {{ lookup('quorate.swarm.deprecated', 'The role quorate.swarm.membership', use='quorate.swarm.swarm_member') }}
-    verbosity: 1
 
 - name: Name the host that is reached by delegation
   ansible.builtin.set_fact:

@@ -3,7 +3,6 @@
   ansible.builtin.debug:
     msg: >-
       {{ lookup('quorate.swarm.deprecated', 'The role quorate.swarm.membership', use='quorate.swarm.swarm_member') }}
-    verbosity: 1
 
 - name: Wait while another operation keeps the engine stopped # noqa command-instead-of-module
   ansible.builtin.command:

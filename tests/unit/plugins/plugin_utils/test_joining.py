@@ -101,7 +101,10 @@ def test_a_fresh_worker_is_kept_out_unless_the_service_is_parked():
     def decide(**more):
         nodes = [*NODES[:3], node("w1", role="worker", state="down")]
         infos = swarm(database("node.hostname==w1", **more), WAITING, nodes, w1=info("w1", "inactive", volumes=[]))
-        said = {"managers": {"m1": bring_nodes_back.managers(play(infos, **defaults("bring_nodes_back"))).facts}, "back": {}}
+        said = {
+            "managers": {"m1": bring_nodes_back.managers(play(infos, **defaults("bring_nodes_back"))).facts},
+            "back": {},
+        }
         return bring_nodes_back.workers(play(infos, said=said, **defaults("bring_nodes_back"))).facts
 
     assert "without the volume data" in decide()["kept_out"]["w1"]
@@ -124,7 +127,10 @@ def test_a_node_with_data_is_removed_only_when_allowed():
     infos = swarm(database(), RUNNING)
     with pytest.raises(Refused, match="service db has volume data on m3"):
         remove_node.plan(play(infos, node="m3", drain=True))
-    assert "WITHOUT its data" in remove_node.plan(play(infos, node="m3", drain=True, swarm_allow_empty_volumes=True)).lines[-1]
+    assert (
+        "WITHOUT its data"
+        in remove_node.plan(play(infos, node="m3", drain=True, swarm_allow_empty_volumes=True)).lines[-1]
+    )
 
 
 @pytest.mark.parametrize("change", [{"swarm_availability": "drain"}, {"swarm_labels": {"zone": "d"}}])

@@ -46,6 +46,7 @@ RUNTIME_DIRECTORIES = ("meta", "playbooks", "plugins", "roles")
 DEVELOPMENT_DIRECTORIES = (
     "tests/demo",
     "tests/faults",
+    "tests/interface",
     "tests/lab",
     "tests/plans",
     "tests/playbooks",
@@ -300,6 +301,13 @@ def plans() -> Outcome:
     return count_cases([report])
 
 
+def interface() -> Outcome:
+    """The public interface, compared with the records of the released commits."""
+    report = BUILD / "interface.xml"
+    run(sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", f"--junitxml={report}", "tests/interface")
+    return count_cases([report])
+
+
 def package() -> Outcome:
     """Build the collection, install it, and use it with nothing but its runtime directories."""
     target = BUILD / "package"
@@ -437,7 +445,7 @@ ANSIBLE_TEST: Steps = {"sanity": sanity, "units": units}
 LANES: tuple[Steps, ...] = (
     {"scenarios": scenarios},
     ANSIBLE_TEST,
-    {**LINT, "package": package, "docs": docs, "plans": plans, "playbooks": playbooks},
+    {**LINT, "interface": interface, "package": package, "docs": docs, "plans": plans, "playbooks": playbooks},
 )
 #: These follow, with nothing beside them.
 AFTERWARDS: Steps = {"alone": alone, "long": long_scenarios, "long-alone": long_alone}

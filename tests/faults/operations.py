@@ -123,6 +123,7 @@ class Backup(Operation):
     worst = "copy"
     roles = ("backup/tasks/main.yml",)
     unreached: ClassVar[dict[str, str]] = {
+        "step: hand over the leadership": "only with peer_docker_host, which the role does not use",
         "step: copy while running": "only of a hot backup, which stops nothing",
         "task: Let a leader that is backed up step down first": "there is a follower",
     }
@@ -155,6 +156,7 @@ class Restore(Operation):
         "step: park services": "no service has local data",
         "step: start": "it is started outside the swarm, because there is nobody else in it",
         "task: Remove the entries of managers that are gone": "nobody has more managers than come back",
+        "task: Give the new node the labels and the availability of a removed one": "only with a list of former nodes",
         "task: Compare the running swarm with restore_at": "only of a second run",
         "task: Unlock the manager of an earlier run that was cut off by a power failure": "only of a second run",
         "task: Clean up after an earlier run that was cut off by a power failure": "only of a second run",
@@ -296,6 +298,7 @@ class RejoinManager(Operation):
     roles = ("rejoin_manager/tasks/main.yml", "swarm/tasks/join.yml", "swarm/tasks/finish.yml")
     unreached: ClassVar[dict[str, str]] = {
         "step: wait until it is drained": "nothing is drained",
+        "task: Give the new node the labels and the availability of a removed one": "only with a list of former nodes",
         "task: Change the nodes": "it makes a host a manager again that has not left, as the faults themselves lead to",
     }
     worst = "join"
@@ -327,6 +330,7 @@ class Unlock(Operation):
     last = "wait for a quorum"
     roles = ("unlock/tasks/main.yml",)
     unreached: ClassVar[dict[str, str]] = {
+        "step: restart": "only with the module option restart_if_stuck",
         "task: Restart the engine that the unlock holds up": "only with unlock_restart_if_stuck",
         "task: Get these nodes ready, and start these containers": "only for a manager that stays down, or containers that wait",
     }

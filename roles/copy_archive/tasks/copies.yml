@@ -4,7 +4,6 @@
     msg: >-
       {{ lookup('quorate.swarm.deprecated', 'The entry point copies of quorate.swarm.copy_archive',
                 use='its entry point main') }}
-    verbosity: 1
 
 - name: Find out where the archive goes
   quorate.swarm.swarm_plan:

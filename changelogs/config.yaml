@@ -30,3 +30,4 @@ title: quorate.swarm
 trivial_section_name: trivial
 use_fqcn: true
 vcs: auto
+changelog_nice_yaml: true

@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: swarm_handlers
 short_description: Check that the play has the handlers that a task file notifies
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Ansible ends the whole run, without any rescue, when a task notifies a handler that does not exist. The role
     P(quorate.swarm.maintain#role) uses this module to find that out before it drains a node.

@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: swarm_hold
 short_description: Keep Docker Swarm tasks with local data on their node while it restarts
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - When an engine restarts, Swarm may start its tasks on other nodes, on new and empty volumes. This module changes the placement
     of such services temporarily, so that their tasks wait for the node. The change restarts no task.

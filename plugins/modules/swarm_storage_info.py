@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: swarm_storage_info
 short_description: List the volumes and Docker Swarm task containers of this host
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Reports which data this host has and which tasks have run on it. A restore or a quorum recovery uses this to keep each task
     with its data, because the raft store may be out of date.

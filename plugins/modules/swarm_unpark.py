@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: swarm_unpark
 short_description: Release the Docker Swarm services that a restore or a quorum recovery has parked
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - M(quorate.swarm.swarm_restore) and M(quorate.swarm.swarm_recover) park services with local data, so that Swarm cannot start
     their tasks on empty volumes. This module starts each stopped task on the node with its data and restores the spec of the

@@ -68,7 +68,10 @@ def test_every_exception_is_needed(current):
 def test_only_the_listed_filters_have_tombstones_and_each_names_a_replacement():
     routing = yaml.safe_load((HERE.parents[1] / "meta/runtime.yml").read_text())["plugin_routing"]
     tombstones = {
-        name: route["tombstone"] for routes in routing.values() for name, route in routes.items() if "tombstone" in route
+        name: route["tombstone"]
+        for routes in routing.values()
+        for name, route in routes.items()
+        if "tombstone" in route
     }
     assert sorted(tombstones) == sorted(EXCEPTIONS["tombstones"])
     assert [name for name, tombstone in tombstones.items() if "quorate.swarm." not in tombstone["warning_text"]] == []

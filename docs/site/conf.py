@@ -46,6 +46,7 @@ _ANSIBLE_MODULE = re.compile(r"ansible_collections\.ansible\.builtin\.(\w+_modul
 _ANSIBLE_LABELS = {
     "action_plugins": f"{_ANSIBLE}/plugins/action.html",
     "ansible_configuration_settings": f"{_ANSIBLE}/reference_appendices/config.html",
+    "callback_plugins": f"{_ANSIBLE}/plugins/callback.html",
     "common_return_values": f"{_ANSIBLE}/reference_appendices/common_return_values.html",
 }
 

@@ -18,7 +18,7 @@ description:
   - Names a long step while it is still running, and again every minute.
   - Always shows warnings, and your own tasks with their failures and debug messages. Honours C(no_log).
 requirements:
-  - Set C(stdout_callback = quorate.swarm.summary) in C(ansible.cfg), or E(ANSIBLE_STDOUT_CALLBACK).
+  - Set C(stdout_callback = quorate.swarm.summary) in C(ansible.cfg), or C(ANSIBLE_STDOUT_CALLBACK).
 options:
   wait_notice:
     description: Seconds after which a step that is still running is printed.

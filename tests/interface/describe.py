@@ -8,6 +8,8 @@ Usage: python tests/interface/describe.py COLLECTIONS_PATH > tests/interface/rel
 A line is a name, and for an option or return value a tab and its type, default and "required" in JSON.
 """
 
+from __future__ import annotations
+
 import json
 import os
 import re

@@ -3,6 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The collection still offers everything that a released commit offered."""
 
+from __future__ import annotations
+
 import os
 from pathlib import Path
 

@@ -49,6 +49,7 @@
   run_once: true
 
 - name: "Wait up to {{ __swarm_wait.patience }} s for {{ __swarm_wait.goal }}"
+  # noqa name[template] -- the callback shows this name during the wait
   quorate.swarm.swarm_info:
     gather: [nodes, workloads]
     settle_timeout: "{{ __swarm_wait.patience }}"

@@ -72,6 +72,7 @@
     loop_var: swarm_joiner
 
 - name: "Wait up to {{ __swarm_prepare.seconds }} s for a quorum and for the workers to reconnect"
+  # noqa name[template] -- the callback shows this name during the wait
   quorate.swarm.swarm_info:
     <<: *look
     settle_timeout: "{{ __swarm_prepare.seconds }}"

@@ -49,6 +49,7 @@
   when: __swarm_delegates | default([]) | length > 0
 
 - name: "Wait up to {{ __swarm_wake.seconds }} s for {{ __swarm_wake.goal }}"
+  # noqa name[template] -- the callback shows this name during the wait
   quorate.swarm.swarm_info:
     gather: "{{ swarm_gather }}"
     settle_timeout: "{{ __swarm_wake.seconds }}"

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import json
+import re
 
 import pytest
 from cases import RED
@@ -41,3 +42,15 @@ def test_handlers_run_on_each_node_also_when_a_later_task_fails(site):
 def test_a_failed_task_without_a_name_is_called_by_its_module(site):
     run = maintain(site, [{"fail": {"msg": "it is full"}}])
     assert "m2 is in service as before: the task 'fail' failed: it is full" in run.output
+
+
+@pytest.mark.thorough
+def test_nodes_are_maintained_in_the_planned_order_whichever_host_is_first_in_the_inventory(site):
+    site.world.add_swarm(RED, ["m1", "m2", "m3"], ["w1", "w2", "w3", "w4"])
+    for node in site.world.swarms[RED]["nodes"].values():
+        if node["role"] == "worker":
+            node["labels"] = {"zone": "b" if node["hostname"] == "w2" else "a"}
+    (site.controller / "patch.yml").write_text(json.dumps([{"debug": {"msg": "patched {{ inventory_hostname }}"}}]))
+    run = site.play("maintain", "maintain_tasks=patch.yml", "maintain_workers_at_a_time=2", "maintain_confirmed=true")
+    order = re.findall(r"patched (\w\d)", run.output)
+    assert (order[:3], order[5:]) == (["m2", "m3", "m1"], ["w4", "w2"]), run.output

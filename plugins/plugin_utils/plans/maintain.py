@@ -33,8 +33,8 @@ _DUE_AGAIN = 6 * 86400
 def plan(play: Play) -> Plan:
     """Decide which nodes are maintained, and in which order.
 
-    Facts: C(nodes), for each host what its turn needs to know; C(turns), for each of TURNS the rounds that each host takes part
-    in; hosts of one round have their turn at the same time. C(fresh) is whether a node is due that no former run has begun,
+    Facts: C(nodes), for each host what its turn needs to know; C(turns), for each of TURNS the rounds up to that of each
+    host; hosts of one round have their turn at the same time. C(fresh) is whether a node is due that no former run has begun,
     C(managers) are asked in the end, and C(left_out) is what cannot be done.
     """
     _require_work(play.options)
@@ -95,9 +95,10 @@ def plan(play: Play) -> Plan:
                     words = [upgrade.words, f"its last maintenance took {last.seconds} s" if last else ""]
                     answer.lines += [f"{host}: {'; '.join(filter(None, words))}"] if any(words) else []
                     through = next((other for other in able if other != host), host)
-                    turns[turn][host] = [number]
+                    turns[turn][host] = list(range(1, number + 1))
                     steps[host] = {
                         **_step(node, upgrade),
+                        "round": number,
                         "reboot": _reboot(packages.get(host), play.options),
                         "cluster_id": swarm["cluster_id"],
                         "locks": bool(swarm["autolock"] and node.manager),

@@ -43,7 +43,7 @@
   run_once: true
 
 - name: Finish the nodes that a former run has begun
-  ansible.builtin.include_tasks: node.yml
+  ansible.builtin.include_tasks: round.yml
   loop: "{{ __maintain_plan.turns.begun[inventory_hostname] | default([]) }}"
   loop_control: &round
     loop_var: __maintain_round
@@ -94,17 +94,17 @@
   when: inventory_hostname in __maintain_rehearsal.steps
 
 - name: Maintain the managers, one after the other
-  ansible.builtin.include_tasks: node.yml
+  ansible.builtin.include_tasks: round.yml
   loop: "{{ __maintain_plan.turns.followers[inventory_hostname] | default([]) }}"
   loop_control: *round
 
 - name: Maintain the one that was the leader
-  ansible.builtin.include_tasks: node.yml
+  ansible.builtin.include_tasks: round.yml
   loop: "{{ __maintain_plan.turns.leader[inventory_hostname] | default([]) }}"
   loop_control: *round
 
 - name: Maintain the workers
-  ansible.builtin.include_tasks: node.yml
+  ansible.builtin.include_tasks: round.yml
   loop: "{{ __maintain_plan.turns.workers[inventory_hostname] | default([]) }}"
   loop_control: *round
 

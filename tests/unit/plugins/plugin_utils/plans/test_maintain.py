@@ -64,7 +64,7 @@ def order(answer: Plan) -> list[list[str]]:
     for turn in maintain.TURNS:
         hosts = answer.facts["turns"][turn]
         numbers = sorted({number for given in hosts.values() for number in given})
-        rounds += [[host for host, given in hosts.items() if number in given] for number in numbers]
+        rounds += [[host for host, given in hosts.items() if number == given[-1]] for number in numbers]
     return rounds
 
 

@@ -1,0 +1,3 @@
+---
+bugfixes:
+  - maintain - take the nodes in the order that the plan shows.

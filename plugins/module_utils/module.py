@@ -134,6 +134,9 @@ def run(work: t.Callable[[Host], dict[str, t.Any]], arguments: dict[str, t.Any],
         host.known.update(work(host))
     except SwarmError as error:
         end, said = module.fail_json, failure(error)
+    except OSError as error:
+        remedy = "Check the path, its permissions and the free space, and run again"
+        end, said = module.fail_json, failure(SwarmError("complete the operation on this host", str(error), remedy))
     if not module._diff:
         host.known.pop("diff", None)
     end(**said, **host.known)

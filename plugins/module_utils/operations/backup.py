@@ -66,6 +66,8 @@ def require_private_directory(directory: Path) -> None:
         facts = directory.stat()
     except FileNotFoundError:
         return
+    except OSError as error:
+        raise Refused(attempted, str(error.strerror), "Give a directory") from None
     if not stat.S_ISDIR(facts.st_mode):
         raise Refused(attempted, "it is not a directory", "Give a directory")
     if facts.st_uid != os.geteuid():

@@ -175,6 +175,12 @@ def test_file_in_the_place_of_the_directory_is_refused(tmp_path: Path) -> None:
         module.require_private_directory(tmp_path / "backups")
 
 
+def test_directory_below_a_file_is_refused(tmp_path):
+    (tmp_path / "file").touch()
+    with pytest.raises(Refused, match="file/backups: Not a directory"):
+        module.require_private_directory(tmp_path / "file/backups")
+
+
 # The whole sequence, on a host that behaves as a real one
 
 

@@ -88,8 +88,8 @@ error_details: {description: Facts about the error., returned: failure, type: di
 
 import typing as t
 
+from ..module_utils.address import host_of
 from ..module_utils.argspec import DAEMON, DOCKER
-from ..module_utils.engine.model import host_of
 from ..module_utils.errors import Refused
 from ..module_utils.host.addresses import HostAddress
 from ..module_utils.host.daemon import has_systemd

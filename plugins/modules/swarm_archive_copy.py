@@ -101,7 +101,7 @@ from ..module_utils.archive.places import ONE_PLACE, PLACE_ARGUMENTS, place_of
 from ..module_utils.archive.retention import KEEP
 from ..module_utils.host.files import remove_leftovers, told_as
 from ..module_utils.module import Host, run
-from ..module_utils.operations.store_archive import store_archive
+from ..module_utils.operations.backups.store_archive import store_archive
 
 ARGUMENTS: dict[str, t.Any] = {
     "archive": {"type": "path", "required": True},

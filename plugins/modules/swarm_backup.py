@@ -163,7 +163,7 @@ import typing as t
 
 from ..module_utils.argspec import DAEMON, DEAD_MAN, DOCKER, ESCROW, VOLUMES, WAIT
 from ..module_utils.module import Host, run
-from ..module_utils.operations.backup import Backup
+from ..module_utils.operations.backups.backup import Backup
 
 ARGUMENTS: dict[str, t.Any] = {
     "directory": {"type": "path", "default": "/var/backups/quorate-swarm"},

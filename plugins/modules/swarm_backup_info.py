@@ -184,13 +184,13 @@ import functools
 import typing as t
 from pathlib import Path
 
-from ..module_utils.archive import check
 from ..module_utils.archive.listing import describe, list_archives
 from ..module_utils.argspec import DAEMON, DOCKER, ESCROW, UNLOCK_KEYS, WAIT
 from ..module_utils.engine.private import require_programs
 from ..module_utils.host.data_root import state_directory
 from ..module_utils.host.packages import package_manager
 from ..module_utils.module import Host, run
+from ..module_utils.operations.backups import check
 from ..module_utils.state.directory import StateDir
 from ..module_utils.state.node_keys import parse_unlock_keys
 

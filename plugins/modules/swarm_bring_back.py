@@ -184,8 +184,8 @@ import typing as t
 
 from ..module_utils.argspec import DAEMON, DOCKER, ESCROW, UNLOCK_KEYS, VOLUMES, WAIT
 from ..module_utils.module import run
-from ..module_utils.operations.bring_back import BringBack
-from ..module_utils.operations.replay import Replay
+from ..module_utils.operations.objects.bring_back import BringBack
+from ..module_utils.operations.objects.replay import Replay
 
 ARGUMENTS: dict[str, t.Any] = {
     "objects": {"type": "list", "elements": "str", "required": True},

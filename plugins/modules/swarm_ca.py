@@ -72,7 +72,7 @@ import typing as t
 
 from ..module_utils.argspec import DOCKER, SETTLE, WAIT
 from ..module_utils.module import run
-from ..module_utils.operations.root_ca import rotate_root_ca
+from ..module_utils.operations.keys.root_ca import rotate_root_ca
 
 ARGUMENTS: dict[str, t.Any] = {"older_than": {"type": "float", "required": True}}
 

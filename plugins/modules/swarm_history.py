@@ -150,15 +150,15 @@ import fnmatch
 import typing as t
 from pathlib import Path
 
-from ..module_utils.archive.check import opened
 from ..module_utils.argspec import DAEMON, DOCKER, ESCROW, UNLOCK_KEYS
 from ..module_utils.errors import BadArchive, SwarmError
+from ..module_utils.file_names import NODE_KEY
 from ..module_utils.module import Host, run
+from ..module_utils.operations.backups.check import opened
 from ..module_utils.parsing.object_names import ObjectName, nearest_names, parse_object_names, resolve, suggestion
 from ..module_utils.parsing.times import parse_time
 from ..module_utils.raft.history import Event, History, differences, history
 from ..module_utils.raft.specs import Masked, Value
-from ..module_utils.state.layout import NODE_KEY
 from ..module_utils.state.node_keys import fitting_key, parse_node_key, parse_unlock_keys, raft_keys
 from ..module_utils.wait import wait_for
 

@@ -83,8 +83,8 @@ from ..module_utils.engine.survey import survey
 from ..module_utils.engine.workload import read_workloads
 from ..module_utils.errors import Refused
 from ..module_utils.module import Host, run
-from ..module_utils.operations.hold import Held, hold, release
-from ..module_utils.operations.membership import find_node
+from ..module_utils.operations.nodes.rules import find_node
+from ..module_utils.operations.workloads.hold import Held, hold, release
 
 ARGUMENTS: dict[str, t.Any] = {
     "node": {"type": "str", "required": True},

@@ -357,8 +357,8 @@ error_details:
 import typing as t
 
 from ..module_utils.argspec import DAEMON, DOCKER, SETTLE
-from ..module_utils.engine.report import report
 from ..module_utils.module import run
+from ..module_utils.operations.hosts.info import report
 
 GATHER = ["nodes", "services", "networks", "secrets", "configs", "disk"]
 ARGUMENTS: dict[str, t.Any] = {

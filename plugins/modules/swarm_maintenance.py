@@ -127,7 +127,7 @@ import typing as t
 
 from ..module_utils.argspec import DAEMON, DOCKER, VOLUMES
 from ..module_utils.module import Host, run
-from ..module_utils.operations.maintenance import Maintenance
+from ..module_utils.operations.nodes.maintenance import Maintenance
 
 ARGUMENTS: dict[str, t.Any] = {
     "node": {"type": "str", "required": True},

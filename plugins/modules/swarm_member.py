@@ -171,7 +171,7 @@ import typing as t
 
 from ..module_utils.argspec import DAEMON, DOCKER, WAIT
 from ..module_utils.module import run
-from ..module_utils.operations.member import become
+from ..module_utils.operations.nodes.join_leave import become
 
 ARGUMENTS: dict[str, t.Any] = {
     "state": {"type": "str", "required": True, "choices": ["manager", "worker", "absent"]},

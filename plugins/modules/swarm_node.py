@@ -178,7 +178,7 @@ import typing as t
 
 from ..module_utils.argspec import DOCKER, VOLUMES
 from ..module_utils.module import run
-from ..module_utils.operations.node import CHANGES, NodeChange
+from ..module_utils.operations.nodes.change import CHANGES, NodeChange
 
 ARGUMENTS: dict[str, t.Any] = {
     "node": {"type": "str", "required": True},

@@ -143,7 +143,7 @@ import typing as t
 from ..module_utils.argspec import DOCKER, VOLUMES, WAIT
 from ..module_utils.errors import Refused
 from ..module_utils.module import Host, run
-from ..module_utils.operations.rebalance import Rebalance
+from ..module_utils.operations.workloads.rebalance import Rebalance
 
 ARGUMENTS: dict[str, t.Any] = {
     "services": {"type": "list", "elements": "str", "default": []},

@@ -155,8 +155,8 @@ import typing as t
 
 from ..module_utils.argspec import DAEMON, DEAD_MAN, DOCKER, ESCROW, UNLOCK_KEYS, WAIT
 from ..module_utils.module import Host, run
-from ..module_utils.operations.force_new_cluster import WORKLOAD_OPTIONS
-from ..module_utils.operations.recover import Recover
+from ..module_utils.operations.recovery.force_new_cluster import WORKLOAD_OPTIONS
+from ..module_utils.operations.recovery.recover import Recover
 
 ARGUMENTS: dict[str, t.Any] = {
     "down_managers": {"type": "list", "elements": "str", "default": []},

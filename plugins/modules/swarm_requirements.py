@@ -66,7 +66,7 @@ import typing as t
 
 from ..module_utils.host.requirements import OPTIONAL_PROGRAMS
 from ..module_utils.module import run
-from ..module_utils.operations.prepare import Preparation
+from ..module_utils.operations.hosts.prepare import Preparation
 
 ARGUMENTS: dict[str, t.Any] = {
     "method": {"type": "str", "choices": ["auto", "packages", "venv"], "default": "auto"},

@@ -119,7 +119,7 @@ from ..module_utils.archive.restic_options import ONE_REPOSITORY, RESTIC_ARGUMEN
 from ..module_utils.archive.retention import KEEP
 from ..module_utils.host.files import told_as
 from ..module_utils.module import Host, run
-from ..module_utils.operations.store_archive import store_archive
+from ..module_utils.operations.backups.store_archive import store_archive
 
 ARGUMENTS: dict[str, t.Any] = {
     "archive": {"type": "path", "required": True},

@@ -215,8 +215,8 @@ import typing as t
 from ..module_utils.argspec import DAEMON, DEAD_MAN, DOCKER, ESCROW, UNLOCK_KEYS, WAIT
 from ..module_utils.host.temporary_address import HOLD, Loan
 from ..module_utils.module import Host, run
-from ..module_utils.operations.force_new_cluster import WORKLOAD_OPTIONS
-from ..module_utils.operations.restore import Restore
+from ..module_utils.operations.recovery.force_new_cluster import WORKLOAD_OPTIONS
+from ..module_utils.operations.recovery.restore import Restore
 
 ARGUMENTS: dict[str, t.Any] = {
     "archive": {"type": "path", "required": True},

@@ -118,7 +118,7 @@ error_details: {description: Facts about the error., returned: failure, type: di
 
 from ..module_utils.argspec import DAEMON, DEAD_MAN, DOCKER, ESCROW, UNLOCK_KEYS
 from ..module_utils.module import run
-from ..module_utils.operations.unlock import unlock
+from ..module_utils.operations.keys.unlock import unlock
 
 ARGUMENTS = {
     "restart_if_stuck": {"type": "bool", "default": False},

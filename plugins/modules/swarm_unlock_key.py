@@ -165,7 +165,7 @@ import typing as t
 from ..module_utils.argspec import DAEMON, DOCKER, ESCROW, SETTLE, UNLOCK_KEYS
 from ..module_utils.errors import Refused
 from ..module_utils.module import Host, run
-from ..module_utils.operations.unlock_key import look_after_key
+from ..module_utils.operations.keys.unlock_key import look_after_key
 
 ARGUMENTS: dict[str, t.Any] = {
     "autolock": {"type": "bool"},

@@ -78,7 +78,7 @@ from ..module_utils.engine.host_storage import HOST_STORAGE, HostStorage
 from ..module_utils.engine.storage import Policy
 from ..module_utils.engine.survey import survey
 from ..module_utils.module import Host, run
-from ..module_utils.operations.unpark import Unpark
+from ..module_utils.operations.recovery.unpark import Unpark
 
 
 def unpark(host: Host) -> dict[str, t.Any]:

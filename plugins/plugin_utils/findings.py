@@ -321,7 +321,7 @@ def _down_worker_remedy(scene: Scene, node: Node, removal: str) -> str:
 
 
 def _down_managers(scene: Scene) -> Found:
-    """A manager can vote in the quorum while its node is down for good (module_utils/operations/restart.py)."""
+    """A manager can vote in the quorum while its node is down for good (module_utils/operations/hosts/restart.py)."""
     for node in scene.nodes:
         if node.is_reachable and node.state == "down":
             seen = "this manager is reachable, but the swarm lists its node as down and gives it no tasks"

@@ -12,11 +12,11 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, Task
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.parking import PARKED
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import Place, qualifies
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.startable import CONFIGURATION
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.node_constraints import constraints_on
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts.startable import CONFIGURATION
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.constraints import constraints_on
 from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settings import (
     NetworkSettings,
     settings_for_rejoin,

@@ -9,7 +9,8 @@ import dataclasses
 import functools
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, host_of
+from ansible_collections.quorate.swarm.plugins.module_utils.address import host_of
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 
 Json = t.Dict[str, t.Any]
 Info = t.Mapping[str, t.Any]

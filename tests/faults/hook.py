@@ -16,35 +16,35 @@ from pathlib import Path
 
 #: Points that are no steps: for each file of module_utils the beginning of the line that follows, and the name of the point.
 BETWEEN = {
-    "operations/force_new_cluster": {
+    "operations/recovery/force_new_cluster": {
         "self.state.put_back(": "put the old state back",
         "self.host.start_engine(timeout=self.wait_timeout, unlock_key=self.old_key)": "start on the old state",
     },
-    "operations/changed_settings": {"put_back(engine)": "put the settings back"},
-    "operations/node": {
+    "operations/recovery/changed_settings": {"put_back(engine)": "put the settings back"},
+    "operations/nodes/change": {
         "engine.update_node(node.id,": "change the node",
         '_wait_for_membership(engine, node, ("follower", "leader")': "wait for the role",
         "reasons = watch(": "wait until it is drained",
         "engine.remove_node(": "remove the node",
     },
-    "operations/member": {
+    "operations/nodes/join_leave": {
         "try:\n        engine.join(": "join",
         "role, timeout = host.params": "wait until it has joined",
         "engine.leave(": "leave",
         "wait_for(\n        lambda: survey": "wait until it has left",
     },
-    "operations/maintenance": {
+    "operations/nodes/maintenance": {
         'paused = "pause" if': "pause the node",
         'self._change(availability="drain")': "drain the node",
         "labels: dict[str, t.Any] = {IN_MAINTENANCE: None}": "put the node back into service",
     },
-    "operations/root_ca": {"host.engine.rotate_root_ca()": "rotate the root CA"},
-    "operations/recreate": {
+    "operations/keys/root_ca": {"host.engine.rotate_root_ca()": "rotate the root CA"},
+    "operations/objects/recreate": {
         "self._create(change)": "create an object",
         "self._update(change)": "release a service",
         "self._attempt(lambda: self._wait(started))": "wait for the tasks",
     },
-    "operations/replay": {
+    "operations/objects/replay": {
         'self._set_node(node["ID"]': "change a node",
     },
     "state/directory": {"os.rename(aside, self.path)": "put the old state in its place"},

@@ -118,7 +118,7 @@ class Operation:
 
 class Backup(Operation):
     name = "backup"
-    modules = ("operations/backup",)
+    modules = ("operations/backups/backup",)
     last = "wait until reachable"
     worst = "copy"
     roles = ("backup/tasks/main.yml",)
@@ -143,10 +143,10 @@ class Restore(Operation):
 
     name = "restore"
     modules = (
-        "operations/restore",
-        "operations/force_new_cluster",
-        "operations/lone_manager",
-        "operations/changed_settings",
+        "operations/recovery/restore",
+        "operations/recovery/force_new_cluster",
+        "operations/recovery/lone_manager",
+        "operations/recovery/changed_settings",
         "state/directory",
     )
     roles = ("restore/tasks/on_host.yml", "swarm/tasks/join.yml", "swarm/tasks/bring_nodes_back.yml")
@@ -211,10 +211,10 @@ class RecoverQuorum(Operation):
 
     name = "recover_quorum"
     modules = (
-        "operations/recover",
-        "operations/force_new_cluster",
-        "operations/lone_manager",
-        "operations/changed_settings",
+        "operations/recovery/recover",
+        "operations/recovery/force_new_cluster",
+        "operations/recovery/lone_manager",
+        "operations/recovery/changed_settings",
         "state/directory",
     )
     roles = ("recover_quorum/tasks/main.yml", "swarm/tasks/bring_nodes_back.yml")
@@ -260,7 +260,7 @@ class RecoverQuorum(Operation):
 
 class RotateUnlockKey(Operation):
     name = "rotate_unlock_key"
-    modules = ("operations/unlock_key",)
+    modules = ("operations/keys/unlock_key",)
     roles = ("swarm/tasks/rotate.yml",)
     unreached: ClassVar[dict[str, str]] = {
         "step: switch autolock on": "the key is rotated",
@@ -294,7 +294,7 @@ class RejoinManager(Operation):
 
     name = "rejoin_manager"
     keeps_quorum = False  # two managers are left meanwhile, and one that is locked takes their quorum with it
-    modules = ("operations/node", "operations/member")
+    modules = ("operations/nodes/change", "operations/nodes/join_leave")
     roles = ("rejoin_manager/tasks/main.yml", "swarm/tasks/join.yml", "swarm/tasks/finish.yml")
     unreached: ClassVar[dict[str, str]] = {
         "step: wait until it is drained": "nothing is drained",
@@ -326,7 +326,7 @@ class Unlock(Operation):
     """All managers have lost their power and are locked."""
 
     name = "unlock"
-    modules = ("operations/unlock",)
+    modules = ("operations/keys/unlock",)
     last = "wait for a quorum"
     roles = ("unlock/tasks/main.yml",)
     unreached: ClassVar[dict[str, str]] = {
@@ -354,7 +354,7 @@ class DrainManagers(Operation):
     """A manager with a task of a service is drained."""
 
     name = "drain_managers"
-    modules = ("operations/node", "operations/member")
+    modules = ("operations/nodes/change", "operations/nodes/join_leave")
     roles = ("drain_managers/tasks/main.yml",)
     unreached: ClassVar[dict[str, str]] = {
         f"step: {name}": "of changes of role and membership"
@@ -394,7 +394,7 @@ class Maintain(Operation):
     """The first node that is due has its turn, with a task of the operator."""
 
     name = "maintain"
-    modules = ("operations/maintenance",)
+    modules = ("operations/nodes/maintenance",)
     roles = ("maintain/tasks/node.yml",)
     unreached: ClassVar[dict[str, str]] = {
         "task: Upgrade its packages": "no package is upgraded",
@@ -441,7 +441,7 @@ class RenewTrust(Operation):
     """A swarm gets a new root CA; the rotation of its unlock key is an operation of its own here."""
 
     name = "renew_trust"
-    modules = ("operations/root_ca",)
+    modules = ("operations/keys/root_ca",)
     roles = ("renew_trust/tasks/main.yml",)
     worst = "rotate the root CA"
     short = True
@@ -474,7 +474,7 @@ class BringBack(Operation):
     """A service was removed, and the secret that it needs."""
 
     name = "bring_back"
-    modules: Sequence[str] = ("operations/recreate",)
+    modules: Sequence[str] = ("operations/objects/recreate",)
     roles: Sequence[str] = ("swarm/tasks/create.yml",)
     unreached: ClassVar[dict[str, str]] = {"step: release a service": "the service is created, not updated"}
     worst = "create an object"
@@ -511,7 +511,7 @@ class Replay(BringBack):
     """A service was created from an archive with no task, and gets its tasks; and a node a label."""
 
     name = "replay"
-    modules = ("operations/replay", "operations/recreate")
+    modules = ("operations/objects/replay", "operations/objects/recreate")
     roles = ()
     unreached: ClassVar[dict[str, str]] = {"step: create an object": "an earlier run has created everything"}
     worst = "release a service"

@@ -21,6 +21,7 @@ from cryptography.x509.oid import NameOID
 from nacl.secret import SecretBox
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.client import Engine
+from ansible_collections.quorate.swarm.plugins.module_utils.file_names import SNAPSHOTS
 from ansible_collections.quorate.swarm.plugins.module_utils.host.daemon import Daemon
 from ansible_collections.quorate.swarm.plugins.module_utils.module import Host
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.objects import Cluster, StoreObject
@@ -28,7 +29,6 @@ from ansible_collections.quorate.swarm.plugins.module_utils.raft.seal import Raf
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.store import RaftContents, RaftMember, RaftPosition
 from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
 from ansible_collections.quorate.swarm.plugins.module_utils.state.directory import StateDir
-from ansible_collections.quorate.swarm.plugins.module_utils.state.layout import SNAPSHOTS
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import (
     LOCKED,
     NO_LEADER,

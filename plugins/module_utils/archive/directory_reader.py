@@ -13,8 +13,8 @@ import stat
 import typing as t
 from pathlib import Path
 
+from ..file_names import DOCKER_STATE
 from ..host.files import chunks_of
-from ..state.layout import DOCKER_STATE
 from . import limits
 from .manifest import MEMBER
 from .reader import DIRECTORY, FILE, ArchiveReader, Member, kind_of, open_regular_file

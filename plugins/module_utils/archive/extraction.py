@@ -11,8 +11,8 @@ import shutil
 from pathlib import Path
 
 from ..errors import SwarmError
+from ..file_names import WAL, WORKER
 from ..host.disk import sync_directory, write_with_holes
-from ..state.layout import WAL, WORKER
 from .formats import open_reader
 from .reader import DIRECTORY, FILE, ArchiveReader, is_macos_metadata
 from .verification import ArchiveFacts

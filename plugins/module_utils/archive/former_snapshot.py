@@ -10,9 +10,9 @@ import typing as t
 from pathlib import Path
 
 from ..errors import SwarmError
+from ..file_names import SNAPSHOTS
 from ..raft.snapshot import oldest_snapshot, snapshots
 from ..raft.wal import segments_from
-from ..state.layout import SNAPSHOTS
 from .extraction import extract_file
 from .formats import open_reader
 from .listing import of_same_manager

@@ -17,13 +17,13 @@ import typing as t
 from pathlib import Path
 
 from ..errors import BadArchive, Refused, SwarmError
+from ..file_names import NODE_CERTIFICATE, NODE_KEY
 from ..raft.cut import cut
 from ..raft.point_in_time import Point, find_point
 from ..raft.store import RaftContents
 from ..state import certificates, node_keys
 from ..state.facts import StateFacts, check_state, manifest_of, read_state
 from ..state.inventory import require_manifest
-from ..state.layout import NODE_CERTIFICATE, NODE_KEY
 from .extraction import extract
 from .verification import ArchiveFacts
 

@@ -10,8 +10,8 @@ import posixpath
 import typing as t
 from pathlib import Path
 
+from ..file_names import DOCKER_STATE, NO_WAL, REQUIRED, SNAPSHOTS, WAL
 from ..host.files import sha256_of
-from ..state.layout import DOCKER_STATE, NO_WAL, REQUIRED, SNAPSHOTS, WAL
 from .formats import open_reader
 from .manifest import MEMBER, STATE
 from .manifest_search import ManifestSearch

@@ -10,24 +10,13 @@ import hashlib
 import re
 import typing as t
 
+from ..address import host_of
+from ..state.inventory import KINDS
+
 Json = t.Mapping[str, t.Any]
 
 #: What `swarm_info` reports as C(state). See LocalState.state for how each is recognised.
 STATES = ("daemon_down", "inactive", "pending", "locked", "error", "worker", "quorum_lost", "unsettled", "manager")
-#: The kinds of objects in an inventory.
-KINDS = ("nodes", "services", "networks", "secrets", "configs")
-
-
-def split_address(address: str) -> tuple[str, int]:
-    """Host and port of C(ip:port), C([ip6]:port) or a bare address; the port is 2377 when there is none."""
-    host, dummy, port = address.rpartition(":")
-    if host.endswith("]") or (host and ":" not in host):
-        return host.strip("[]"), int(port)
-    return address.strip("[]"), 2377
-
-
-def host_of(address: str) -> str:
-    return split_address(address)[0]
 
 
 @dataclasses.dataclass(frozen=True)

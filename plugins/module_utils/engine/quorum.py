@@ -9,8 +9,9 @@ import collections
 import dataclasses
 import typing as t
 
+from ..address import host_of
 from ..errors import Refused
-from .model import Node, find_nodes, host_of
+from .model import Node, find_nodes
 
 
 @dataclasses.dataclass(frozen=True)

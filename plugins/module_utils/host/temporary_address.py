@@ -21,11 +21,11 @@ import typing as t
 from pathlib import Path
 
 from ..errors import Refused
-from ..state.layout import KNOWN_MANAGERS
+from ..file_names import KNOWN_MANAGERS
+from ..operations.recovery.fence import probe
 from ..wait import wait_for
 from .addresses import ENGINE_INTERFACES, HostAddress
 from .daemon import Runner, command, has_systemd, leave_behind
-from .fence import probe
 
 #: Seconds for which the address stays in any case, because the manager with it is only being started.
 HOLD = 900

@@ -14,8 +14,8 @@ import typing as t
 from pathlib import Path
 
 from ..errors import Refused
+from ..file_names import WAL
 from ..host.disk import sync_directory, sync_tree
-from ..state.layout import WAL
 from . import wal
 from .crc32c import crc32c
 from .protobuf import Region, message

@@ -16,7 +16,7 @@ import re
 import typing as t
 from pathlib import Path
 
-from ..state.layout import SNAPSHOTS
+from ..file_names import SNAPSHOTS
 from .crc32c import crc32c
 from .protobuf import Region, head, message
 from .wal import bad, names, reading

@@ -17,7 +17,7 @@ import dataclasses
 import typing as t
 from pathlib import Path
 
-from ..state.layout import SNAPSHOTS, WAL
+from ..file_names import SNAPSHOTS, WAL
 from . import wal
 from .objects import Change, Cluster, StoreObject, changes_of, objects_of, written_at
 from .protobuf import ProtobufError, Region

@@ -19,8 +19,8 @@ import typing as t
 from pathlib import Path
 
 from ..errors import BadArchive
+from ..file_names import NO_WAL, WAL
 from ..host.files import chunks_of, is_zeros
-from ..state.layout import NO_WAL, WAL
 from ..wait import wait_for
 from .crc32c import crc32c
 from .protobuf import ProtobufError, Region

@@ -19,9 +19,9 @@ import time
 from pathlib import Path
 
 from ..errors import BadArchive, Refused
+from ..file_names import SNAPSHOTS, WORKER
 from ..host.disk import require_room, room, sync_directory, sync_tree, write_with_holes
 from ..host.files import chunks_of
-from .layout import SNAPSHOTS, WORKER
 
 #: Folders of ours beside the state directory. Whatever has this prefix and is not in use was left by a killed run.
 _WORK_PREFIX = ".quorate-swarm-"

@@ -15,13 +15,13 @@ import time
 import typing as t
 from pathlib import Path
 
-from ..engine.model import host_of
+from ..address import host_of
 from ..errors import BadArchive, MissingLibrary, SwarmError, WrongKey
+from ..file_names import DOCKER_STATE, KNOWN_MANAGERS, NODE_CERTIFICATE, NODE_KEY, RAFT, REQUIRED, ROOT_CA
 from ..moment import moment_text
 from ..raft import store as raft_store
 from . import certificates, node_keys
 from .inventory import inventory_of_store, position_facts
-from .layout import DOCKER_STATE, KNOWN_MANAGERS, NODE_CERTIFICATE, NODE_KEY, RAFT, REQUIRED, ROOT_CA
 from .network_settings import NetworkSettings
 
 Found = t.TypeVar("Found")

@@ -7,7 +7,10 @@ from __future__ import annotations
 
 import typing as t
 
-from ..engine.model import KINDS, host_of
+from ..address import host_of
+
+#: The kinds of objects in an inventory.
+KINDS = ("nodes", "services", "networks", "secrets", "configs")
 from ..errors import BadArchive
 from ..raft.store import RaftContents, RaftPosition
 

@@ -14,10 +14,10 @@ import typing as t
 from pathlib import Path
 
 from ..errors import PermissionDenied, Refused, SwarmError
+from ..file_names import NODE_KEY
 from ..host.disk import replace_file
 from ..raft import store as raft_store
 from . import node_keys
-from .layout import NODE_KEY
 
 #: The copy, beside the state directory: an engine may empty that (docs/how_swarm_behaves.md, Unlock).
 _COPY = "quorate-swarm-node.key"

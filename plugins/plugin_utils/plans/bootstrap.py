@@ -9,13 +9,13 @@ import collections
 import dataclasses
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.address import host_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import quorum
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event, impact_of
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import host_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import Place, qualifies
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.membership import changed_spec, spec_of
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.rules import changed_spec, spec_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet
 from ansible_collections.quorate.swarm.plugins.plugin_utils.joining import (
     inventory_network,

@@ -15,9 +15,9 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage impor
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment, moment_text
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.maintenance import as_in_service
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.membership import Absence, Visit
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.node import SHORT_JOB
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.change import SHORT_JOB
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.maintenance import as_in_service
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.rules import Absence, Visit
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import NO_ANSWER, Answer, Info, Json, Plan, Play, part
 from ansible_collections.quorate.swarm.plugins.plugin_utils.upgrades import NEWEST, Upgrade, upgrade_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import SITE_PREFIX, shared_volumes, workloads_of

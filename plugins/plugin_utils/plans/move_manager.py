@@ -14,7 +14,8 @@ import dataclasses
 import ipaddress
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, host_of
+from ansible_collections.quorate.swarm.plugins.module_utils.address import host_of
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.host.addresses import ENGINE_INTERFACES
 from ansible_collections.quorate.swarm.plugins.plugin_utils import delegation, fleet, host_names, joining

@@ -9,8 +9,8 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.argspec import DEAD_MAN
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import majority
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.startable import CONFIGURATION
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts.startable import CONFIGURATION
 from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet, host_names, parking
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Answers, Info, Json, Plan, Play, part
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import bring_nodes_back

@@ -5,7 +5,8 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, host_of
+from ansible_collections.quorate.swarm.plugins.module_utils.address import host_of
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet, joining
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Plan, Play

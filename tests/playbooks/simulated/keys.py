@@ -9,7 +9,7 @@ import time
 
 from simulated_swarm import Json
 
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.unlock_key import rotation_policy
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.keys.unlock_key import rotation_policy
 from simulated.call import STEPS, Call, Failed
 from simulated.facts import fingerprint, new_key, root_ca_of
 

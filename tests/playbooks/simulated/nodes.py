@@ -12,7 +12,7 @@ from simulated_swarm import Json
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import model
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.membership import (
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.rules import (
     IN_MAINTENANCE,
     MAINTAINED,
     Absence,

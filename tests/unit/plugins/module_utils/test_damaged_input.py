@@ -19,8 +19,8 @@ import subprocess
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive import check
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.backups import check
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import objects, snapshot, store, wal
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.crc32c import crc32c
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.protobuf import ProtobufError, Region, message

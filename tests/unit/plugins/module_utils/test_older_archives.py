@@ -13,11 +13,11 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive import check as archive_check
 from ansible_collections.quorate.swarm.plugins.module_utils.archive import listing
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
-from ansible_collections.quorate.swarm.plugins.module_utils.operations import force_new_cluster
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.restore import Restore
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.backups import check as archive_check
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery import force_new_cluster
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery.restore import Restore
 from ansible_collections.quorate.swarm.plugins.module_utils.state.node_keys import parse_unlock_key
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import FakeApi
 from ansible_collections.quorate.swarm.tests.unit.fake_host import FakeHost

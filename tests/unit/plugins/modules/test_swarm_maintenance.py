@@ -8,8 +8,9 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.operations import maintenance, node
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.membership import Absence, Visit
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes import change as node
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes import maintenance
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.rules import Absence, Visit
 from ansible_collections.quorate.swarm.plugins.modules import swarm_maintenance
 from ansible_collections.quorate.swarm.tests.unit.conftest import RunModule
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import (

@@ -13,10 +13,10 @@ import requests.exceptions
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorate.swarm.plugins.module_utils import module
-from ansible_collections.quorate.swarm.plugins.module_utils.engine import startable
 from ansible_collections.quorate.swarm.plugins.module_utils.host import daemon
 from ansible_collections.quorate.swarm.plugins.module_utils.host.addresses import HostAddress
-from ansible_collections.quorate.swarm.plugins.module_utils.operations import member
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts import startable
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes import join_leave as member
 from ansible_collections.quorate.swarm.plugins.module_utils.state.certificates import Certificate
 from ansible_collections.quorate.swarm.plugins.modules import swarm_member
 from ansible_collections.quorate.swarm.tests.unit.conftest import RunModule

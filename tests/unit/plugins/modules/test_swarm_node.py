@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.operations import node as node_module
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes import change as node_module
 from ansible_collections.quorate.swarm.plugins.modules import swarm_node
 from ansible_collections.quorate.swarm.tests.unit.conftest import RunModule
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import (

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.rebalance import SCALED
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads.rebalance import SCALED
 from ansible_collections.quorate.swarm.plugins.modules import swarm_rebalance
 from ansible_collections.quorate.swarm.tests.unit.conftest import RunModule
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import (

@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.host import daemon, environment_builder, private_environment
-from ansible_collections.quorate.swarm.plugins.module_utils.operations import prepare
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts import prepare
 from ansible_collections.quorate.swarm.plugins.modules.swarm_requirements import main
 
 MISSING, BROKEN = {"nacl": "is not installed"}, {"docker": "is broken (TypeError)"}

@@ -14,9 +14,9 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive import check as module
 from ansible_collections.quorate.swarm.plugins.module_utils.archive import writing
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, Refused, WrongKey
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.backups import check as module
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.history import history
 from ansible_collections.quorate.swarm.plugins.module_utils.state import facts as state_facts
 from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys

@@ -8,18 +8,17 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.address import host_of, split_address
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import (
     STATES,
     Cluster,
     LocalState,
     Node,
     find_nodes,
-    host_of,
     inventory_difference,
     inventory_of,
     is_token_of,
     item_of,
-    split_address,
     version_tuple,
 )
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import (

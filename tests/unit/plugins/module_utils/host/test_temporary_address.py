@@ -14,13 +14,13 @@ import pytest
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import DaemonFailed, Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.host import temporary_address
 from ansible_collections.quorate.swarm.plugins.module_utils.host.addresses import HostAddress
-from ansible_collections.quorate.swarm.plugins.module_utils.host.fence import Peer
 from ansible_collections.quorate.swarm.plugins.module_utils.host.temporary_address import (
     Loan,
     placement,
     require_free,
     take,
 )
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery.fence import Peer
 from ansible_collections.quorate.swarm.tests.unit.plugins.conftest import Clock
 
 HOST = [

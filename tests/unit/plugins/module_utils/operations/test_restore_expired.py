@@ -10,7 +10,7 @@ import time
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.restore import Restore
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery.restore import Restore
 from ansible_collections.quorate.swarm.tests.unit.fake_host import FakeHost
 from ansible_collections.quorate.swarm.tests.unit.plugins.module_utils.test_older_archives import ARCHIVES, UNLOCK_KEYS
 

@@ -16,7 +16,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.recover import Recover
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery.recover import Recover
 from ansible_collections.quorate.swarm.tests.unit.fake_host import FakeHost
 
 RELEASED = Path(__file__).parents[3] / "fixtures/released"

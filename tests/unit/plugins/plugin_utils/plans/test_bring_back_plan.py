@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.recreate import Entry
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.objects.recreate import Entry
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import bring_back
 from ansible_collections.quorate.swarm.tests.unit.hosts import UNREACHABLE, fleet, info, node, play
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 from dataclasses import asdict
 from typing import Any
 
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.recreate import Entry
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.objects.recreate import Entry
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import replay
 from ansible_collections.quorate.swarm.tests.unit.hosts import fleet, play
 

@@ -1,0 +1,144 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Verify an archive level by level, and say what each level has found.
+
+It may be one that somebody made by hand. What is wrong with it is raised as open_archive() does.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import shutil
+import tempfile
+import typing as t
+from pathlib import Path
+
+from ...archive import verification
+from ...archive.listing import Listed
+from ...archive.opened import Opened, naming_the_archive, open_archive
+from ...errors import SwarmError
+from ...host.disk import require_room
+from ...state.directory import StateDir
+from ...state.inventory import inventory_of_store, uncommitted_facts
+from .drill import Drill, folder_beside
+
+#: Verifies an archive, and tells what is known of it then.
+Verify = t.Callable[[Path], t.Dict[str, t.Any]]
+#: What each level adds to the one before it, in order.
+LEVELS = ("manifest", "files", "raft", "boot")
+#: Bytes that the packages of an engine take, packed and unpacked.
+_ENGINE_SIZE = 400 << 20
+#: What only a manifest could say.
+_UNKNOWN = (
+    "when it was made",
+    "whether the engine was stopped while it was made",
+    "whether its files are those that were copied, because there are no checksums of them",
+    "whether the end of the raft log was lost at the border of a record",
+)
+
+
+def entry_of(listed: Listed, verify: Verify | None, *, allow_foreign: bool) -> dict[str, t.Any]:
+    """Describe one archive as swarm_backup_info does, with what its verification tells, where there is one."""
+    problem = listed.problem
+    found: dict[str, t.Any] = {"manifest": listed.manifest}
+    if verify is not None and (problem is None or (listed.is_foreign and allow_foreign)):
+        try:
+            found.update(verify(listed.path))
+            problem = None
+        except SwarmError as error:
+            problem = error
+    found["manifest"] = {name: value for name, value in (found["manifest"] or {}).items() if name != "files"} or None
+    return {
+        "path": str(listed.path),
+        "size": listed.size,
+        "good": problem is None,
+        "problem": str(problem) if problem else None,
+        "error": problem.kind if problem else None,
+        **found,
+    }
+
+
+def contents_of(
+    path: Path, *, level: str, unlock_keys: t.Collection[bytes], folder: Path, at: str | None = None
+) -> dict[str, t.Any]:
+    """Verify an archive at the level C(files) or C(raft), and tell what that level knows of it.
+
+    For C(raft), the folder is a private one on a file system with room for its state, and C(at) is as for open_archive().
+    """
+    if level == "files":
+        archive = verification.verify(path, allow_missing_manifest=True)
+        result: dict[str, t.Any] = {"manifest": archive.manifest}
+        if not archive.manifest:
+            result["unknown"] = list(_UNKNOWN)
+        if archive.warnings:
+            result["warnings"] = archive.warnings
+        return result
+    with opened(path, unlock_keys=unlock_keys, at=at, folder=folder) as found:
+        return _told(found)
+
+
+def boot(
+    path: Path,
+    *,
+    unlock_keys: t.Collection[bytes],
+    place: StateDir,
+    wait_timeout: int,
+    at: str | None = None,
+    unpack: t.Callable[[Path], None] | None = None,
+) -> dict[str, t.Any]:
+    """Verify an archive at the level C(boot): let its swarm come back, and tell what came, beside what C(raft) tells.
+
+    That is done in a private folder beside a state directory, which need not exist. Another engine than that of this host is
+    unpacked there first.
+    """
+    with folder_beside(place) as folder, opened(path, unlock_keys=unlock_keys, at=at, folder=folder) as found:
+        told, root = _told(found), None
+        if unpack:
+            root = folder / "engine"
+            root.mkdir()
+            require_room(root, _ENGINE_SIZE, attempted="unpack the engine for the drill")
+            unpack(root)
+        drill = Drill(
+            found.copy,
+            found.facts,
+            unlock_key=found.unlock_key,
+            hostname=found.manifest["node"]["hostname"],
+            folder=folder,
+            wait_timeout=wait_timeout,
+            root=root,
+        )
+        return {**told, "boot": {**drill.run(), "certificate_reissued": found.reissued}}
+
+
+def _told(found: Opened) -> dict[str, t.Any]:
+    """What the level C(raft) knows."""
+    facts, contents, warnings = found.facts, found.contents, list(found.facts.warnings)
+    if found.reissued:
+        warnings.append(f"its node certificate expired at {found.reissued['expired']}: a restore has to issue it again")
+    if not contents.cluster.root_ca_key:
+        warnings.append("the swarm uses an external CA, which was not tested and must be reachable during a restore")
+    volumes = ", ".join(sorted(volume.name for volume in contents.of_kind("volumes")))
+    if volumes:
+        warnings.append(f"the archive has the definitions of these cluster volumes, but not their data: {volumes}")
+    return {
+        "manifest": found.manifest,
+        "unknown": [] if found.archive.manifest else list(_UNKNOWN),
+        "inventory": inventory_of_store(contents, sizes=True),
+        "managers": [{"id": member.node_id, "address": member.address} for member in contents.members],
+        "uncommitted": uncommitted_facts(contents),
+        "unlock_key_is_current": facts.key_is_current,
+        "restorable_until": facts.root_ca_expires if contents.cluster.root_ca_key else facts.certificate_expires,
+        "warnings": warnings,
+        **({"point": found.point.as_dict()} if found.point else {}),
+    }
+
+
+@contextlib.contextmanager
+def opened(path: Path, *, unlock_keys: t.Collection[bytes], folder: Path, at: str | None = None) -> t.Iterator[Opened]:
+    """Open an archive in a folder of its own, which is removed at the end. See open_archive()."""
+    with tempfile.TemporaryDirectory(prefix="quorate-swarm-", dir=folder) as work:
+        archive = verification.verify(path, allow_missing_manifest=True, room=shutil.disk_usage(work).free)
+        found = open_archive(archive, Path(work, "swarm"), unlock_keys=unlock_keys, at=at)
+        with naming_the_archive(archive, found.copy):
+            yield found

@@ -1,0 +1,221 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Prove that a swarm comes back from an archive, by starting it where nobody notices.
+
+A private engine (engine/private.py) starts from a copy that was verified, and forces a new cluster, as a restore does, and then everything
+that a restore compares is compared. No service of the swarm runs there: the copy has no tasks of this node in it, and the
+engine has neither an image nor a runtime to make a container with.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import ipaddress
+import json
+import os
+import shutil
+import typing as t
+from pathlib import Path
+
+from ...address import host_of
+from ...engine.client import Engine
+from ...engine.private import PrivateEngine
+from ...errors import EngineError, Unreachable, Unsettled, WrongKey
+from ...file_names import DOCKER_STATE, NODE_KEY
+from ...host.critical import Steps
+from ...raft.cut import forget_others
+from ...raft.store import RaftContents
+from ...state.directory import StateDir
+from ...state.facts import StateFacts
+from ...state.node_keys import parse_node_key, raft_keys, unlock_key_text
+from ...wait import wait_for
+from ..recovery.lone_manager import LoneManager, other_managers
+
+#: The private engine is given that many times the time of one wait, and then ends, whatever happens.
+_LIMIT = 5
+#: moby/swarmkit manager/controlapi/ca_rotation.go, validateHasAtLeastOneExternalCA().
+_EXTERNAL_CA_UNREACHABLE = "at least one valid, reachable external CA"
+
+
+@contextlib.contextmanager
+def folder_beside(place: StateDir) -> t.Iterator[Path]:
+    """A private folder for a drill, beside a state directory, whose leftovers of killed runs are removed."""
+    place.remove_leftovers("drill")
+    folder = place.new_work_folder("drill")
+    try:
+        yield folder
+    finally:
+        shutil.rmtree(folder, ignore_errors=True)
+
+
+class Drill:
+    """One drill.
+
+    Args:
+        copy: The state directory, somewhere in the folder. It is used up.
+        facts: What is in it, its raft store decoded. An engine could start from it.
+        unlock_key: What opens it; None without autolock.
+        hostname: What the engine takes for the name of its host.
+        folder: Of folder_beside().
+        wait_timeout: Seconds to wait until the engine has loaded the state, and again until it leads.
+        root: Where the programs of another engine are than that of this host, see PrivateEngine.
+    """
+
+    def __init__(
+        self,
+        copy: Path,
+        facts: StateFacts,
+        *,
+        unlock_key: bytes | None,
+        hostname: str,
+        folder: Path,
+        wait_timeout: int,
+        root: Path | None = None,
+    ) -> None:
+        self._copy, self._facts, self._unlock_key, self._wait_timeout = copy, facts, unlock_key, wait_timeout
+        self._steps = Steps()
+        addresses = addresses_of(facts)
+        limit = _LIMIT * wait_timeout
+        self._private = PrivateEngine(folder, addresses=addresses, hostname=hostname, limit=limit, root=root)
+        self._lone = LoneManager(
+            self._private.engine,
+            self._private.state,
+            addresses,
+            wait_timeout,
+            self._steps,
+            key=unlock_key,
+            alive=self._private.require_running,
+        )
+
+    def run(self, look: t.Callable[[Engine], None] | None = None) -> dict[str, t.Any]:
+        """Let the swarm come back, and remove every trace of it.
+
+        Args:
+            look: Called with the engine while the swarm is there, instead of a proof of the unlock key.
+
+        Returns: what LoneManager.take_over() does, and C(engine_version), C(key) (what was proven of the unlock key),
+        C(containers) (how many there were) and C(steps).
+
+        Raises:
+            SwarmError: The swarm does not come back, with the reason.
+        """
+        facts, private = self._facts, self._private
+        with private:
+            if other_managers(facts):
+                (self._copy / DOCKER_STATE).unlink(missing_ok=True)  # else it would wait for them
+            else:
+                self._name_local_address()
+            self._lone.open_key(self._copy, facts)
+            forget_others(self._copy, raft_keys(parse_node_key((self._copy / NODE_KEY).read_bytes())))
+            os.rename(self._copy, private.state)
+            with self._steps.step("start"):
+                private.start()
+                if not (other_managers(facts) and self._lone.wait_until_up()):
+                    self._lone.wait_until_loaded()
+            result = self._take_over()
+            if look:
+                look(private.engine)
+            else:
+                self._require_cluster_volumes()
+                if facts.sealed:
+                    with self._steps.step("restart and unlock"):
+                        self._prove_key()
+            return {
+                **result,
+                "engine_version": private.engine.version()["Version"],
+                "key": "proven" if facts.sealed and not look else "not_needed",
+                "containers": self._require_nothing_ran(),
+                "steps": self._steps.taken,
+            }
+
+    def _take_over(self) -> dict[str, t.Any]:
+        """Force a new cluster and compare it with the archive, also when the swarm has an external CA.
+
+        After it has forced the cluster, the engine writes the unchanged settings back. Only that write needs the
+        external CA, which a private engine cannot reach (moby/moby daemon/cluster/swarm.go, Init()).
+        """
+        try:
+            return self._lone.take_over(self._facts)
+        except EngineError as error:
+            if _EXTERNAL_CA_UNREACHABLE not in error.cause:
+                raise
+        with self._steps.step("continue without the external CA"):
+            self._lone.wait_until_leading(self._facts.node_id)
+        return self._lone.take_over(self._facts)  # it leads now, so this only compares
+
+    def _require_cluster_volumes(self) -> None:
+        """Verify that the engine lists every cluster (CSI) volume of the archive."""
+        archived = list(t.cast(RaftContents, self._facts.contents).of_kind("volumes"))
+        if not archived:
+            return
+        listed = self._private.engine.call("GET", "/volumes", attempted="list the cluster volumes")["Volumes"] or []
+        restored = {volume["ClusterVolume"]["ID"] for volume in listed if volume.get("ClusterVolume")}
+        missing = sorted(volume.name for volume in archived if volume.id not in restored)
+        if missing:
+            raise EngineError(
+                "restore the cluster volumes",
+                f"the engine does not list {', '.join(missing)}",
+                "Run the drill on a host with Docker Engine 23.0 or newer",
+            )
+
+    def _name_local_address(self) -> None:
+        """Tell the engine its own address: one that joined looks for the route to the manager that it joined, and here is none.
+
+        moby/moby daemon/cluster/noderunner.go and cluster.go, newNodeRunner().
+        """
+        state, own = self._facts.docker_state, self._facts.address
+        if own and not state.get("LocalAddr"):
+            content = json.dumps({**state, "LocalAddr": host_of(own)})
+            (self._copy / DOCKER_STATE).write_text(content, encoding="utf-8")
+
+    def _prove_key(self) -> None:
+        """Kill and start the engine: it has to be locked, reject another key, and accept the archive's."""
+        engine = self._private.engine
+
+        def state() -> str:
+            self._private.require_running()
+            return engine.local_state().state
+
+        self._private.start()
+        wait_for(
+            state,
+            lambda state: state == "locked",
+            attempted="see the restarted manager locked",
+            timeout=self._wait_timeout,
+            tolerate=(Unreachable, Unsettled),
+        )
+        try:
+            engine.unlock(unlock_key_text(os.urandom(32)))
+        except WrongKey:
+            engine.unlock(unlock_key_text(self._unlock_key or b""))
+            self._lone.wait_until_leading(self._facts.node_id)
+            return
+        raise EngineError("see another unlock key rejected", "the engine accepted one that was made up")
+
+    def _require_nothing_ran(self) -> int:
+        """See that there is no container, and never was one, and return how many there are."""
+        containers, events = self._private.engine.containers(), self._private.engine.container_events()
+        if containers or events:
+            raise EngineError(
+                "let the swarm come back without running anything of it",
+                f"the private engine has {len(containers)} containers and noted {len(events)} events about some",
+                "Report this: nothing can run there",
+            )
+        return len(containers)
+
+
+def addresses_of(facts: StateFacts) -> set[str]:
+    """The addresses that an engine needs on its host to start from a state directory. Its data path may name a device."""
+    known = [facts.docker_state.get(name) for name in ("LocalAddr", "AdvertiseAddr", "ListenAddr", "DataPathAddr")]
+    found = {host_of(address) for address in [facts.address, *known] if address}
+    return {address for address in found if _is_of_a_host(address)}
+
+
+def _is_of_a_host(address: str) -> bool:
+    """Whether it is an IP address, and not one that stands for all of a host's."""
+    try:
+        parsed = ipaddress.ip_address(address)
+    except ValueError:
+        return False
+    return not parsed.is_unspecified and not parsed.is_loopback

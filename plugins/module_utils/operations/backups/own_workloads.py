@@ -1,0 +1,69 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Take the applications on this manager safely through a stop of its engine."""
+
+from __future__ import annotations
+
+import time
+import typing as t
+
+from ...engine.impact import Event, impact_of
+from ...engine.model import Node
+from ...engine.storage import Policy
+from ...engine.workload import read_workloads
+from ...errors import SwarmError
+from ...module import Host
+from ..hosts.standalone import remember_containers, start_containers
+from ..workloads.hold import REPORTED, hold, release
+from ..workloads.outage import wait_until_running
+
+
+class OwnWorkloads:
+    """The tasks and standalone containers of the manager on this host.
+
+    Attributes:
+        impact: What a stop will do to them.
+        interrupted: After resume(), C(name) and C(seconds) of each outage.
+    """
+
+    def __init__(self, host: Host, node: Node) -> None:
+        self._host, self._node = host, node
+        workloads = read_workloads(host.engine, Policy.from_options(host.params), here=node.id)
+        self.impact = impact_of(workloads, [node.id], Event.RESTART)
+        self.interrupted: list[dict[str, t.Any]] = []
+        self._stopped_at: float | None = None
+
+    @property
+    def is_empty(self) -> bool:
+        return not self.impact.effects and not self.impact.containers
+
+    def hold(self) -> None:
+        """Keep the tasks with local data on this node, and record the standalone containers."""
+        remember_containers(self._host)
+        hold(self._host.engine, self.impact, timeout=self._host.params["wait_timeout"])
+
+    def note_stop(self) -> None:
+        """Note that the outage begins."""
+        self._stopped_at = time.time()
+
+    def resume_containers(self) -> None:
+        """Start only the standalone containers, on a node that is not ready. The holds stay, so no task leaves its data."""
+        try:
+            start_containers(self._host)
+        except SwarmError as error:
+            self._host.warn(f"The standalone containers may still be stopped. {error}")
+
+    def resume(self) -> None:
+        """Wait until all that ran before runs again, and release the holds. Raises SwarmError for what does not run."""
+        engine, timeout, began = self._host.engine, self._host.params["wait_timeout"], self._stopped_at
+        containers = start_containers(self._host)
+        containers_back = time.time()
+        if self.impact.effects:
+            release(engine, self._node.id, timeout=timeout, grace=REPORTED if began else 0)
+        if began:
+            ran = [task for effect in self.impact.effects for task in effect.tasks if task.state == "running"]
+            self.interrupted = wait_until_running(engine, ran, timeout=timeout, began=began)
+            names = [name for dummy, name in self.impact.containers if name not in containers.removed]
+            self.interrupted += [{"name": name, "seconds": round(containers_back - began, 1)} for name in names]
+        containers.require_started()

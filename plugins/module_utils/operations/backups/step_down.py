@@ -1,0 +1,27 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Make the manager on this host hand over its leadership, through the Engine API of another manager."""
+
+from __future__ import annotations
+
+from ...engine.model import Node
+from ...module import Host
+from ..nodes.change import CHANGES, NodeChange
+
+
+def step_down_through(peer_docker_host: str, host: Host, node: Node, *, check: bool) -> None:
+    """Do what swarm_node with C(step_down) does on the peer: a demoted manager cannot promote itself again.
+
+    With C(check), only the guards run. Raises SwarmError.
+    """
+    options = {
+        **host.params,
+        **dict.fromkeys(CHANGES),
+        "docker_host": peer_docker_host,
+        "node": node.id,
+        "state": "present",
+        "replaces": None,
+        "step_down": True,
+    }
+    NodeChange(Host(options, host.run, check=check, hide=host.hide, warn=host.warn)).run()

@@ -1,0 +1,127 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Install the libraries and programs that this host lacks, without touching the engine."""
+
+from __future__ import annotations
+
+import functools
+import os
+import sys
+import typing as t
+
+from ...errors import DaemonFailed, MissingLibrary, PermissionDenied, Refused
+from ...host import environment_builder, private_environment
+from ...host.daemon import Daemon
+from ...host.library_probe import MISSING
+from ...host.packages import PackageManager, package_manager
+from ...host.requirements import REQUIREMENTS, described, program_problems
+from ...host.unsupported import limitations
+from ...module import Host
+
+_ATTEMPTED = "prepare this host"
+
+
+def is_distribution_python() -> bool:
+    """Whether the distribution's python3-* packages are visible to this interpreter."""
+    return sys.prefix == sys.base_prefix and os.path.realpath(sys.executable) == os.path.realpath("/usr/bin/python3")
+
+
+class Preparation:
+    """One run of swarm_requirements. Its result grows in C(host.known), so a failure also reports what was done."""
+
+    def __init__(self, host: Host) -> None:
+        self._host, self._method, self._result = host, host.params["method"], host.known
+
+    def run(self) -> dict[str, t.Any]:
+        """Install all that can be installed. Raises MissingLibrary, naming everything that is left."""
+        has_environment = private_environment.is_installed()
+        uses_environment = has_environment and self._method != "packages"
+        python = private_environment.location() / "bin/python" if uses_environment else sys.executable
+        libraries = environment_builder.probe(self._host.run, python)
+        programs = program_problems(self._host.params["programs"])
+        self._result.update(
+            changed=False,
+            problems=described({**libraries, **programs}),
+            packages=[],
+            environment=str(private_environment.location()) if has_environment else None,
+            environment_changed=False,
+            limitations=limitations(),
+        )
+        programs = self._install_programs(programs)
+        if self._method != "venv" and not uses_environment:
+            libraries = self._install_libraries(libraries)
+        if self._method == "packages":
+            if has_environment and not libraries:
+                self._remove_environment()
+        elif libraries or (self._method == "venv" and not has_environment):
+            self._build_environment()
+            libraries = {}
+        if libraries or programs:
+            cause = "; ".join(described({**libraries, **programs}))
+            remedy = "Enable a repository with working packages (on Enterprise Linux: EPEL), or install them by hand"
+            if libraries:
+                remedy += ". For the libraries, prepare_method=auto uses a virtual environment instead"
+            raise MissingLibrary(_ATTEMPTED, cause, remedy, requirements=[*libraries, *programs])
+        return self._result
+
+    def _begin_change(self) -> None:
+        if os.geteuid() != 0:
+            raise PermissionDenied(_ATTEMPTED, "installing needs root", "Run the task with become")
+        if not self._host.check:
+            Daemon(self._host.run).claim()
+
+    @functools.cached_property
+    def _manager(self) -> PackageManager | None:
+        """The package manager with fresh lists, or None if this host has neither apt nor dnf."""
+        try:
+            manager = package_manager(self._host.run)
+        except Refused:
+            return None
+        self._begin_change()
+        try:
+            manager.refresh()
+        except DaemonFailed as error:  # one dead repository does not make the others useless
+            self._host.warn(f"The package lists may be outdated: {error.cause}")
+        return manager
+
+    def _install(self, packages: list[str]) -> bool:
+        """Install all of these packages, or none. Returns whether the package manager can provide them."""
+        if self._manager is None or not self._manager.can_install(packages):
+            return False
+        if not self._host.check:
+            self._manager.install(packages)
+        self._result.update(changed=True, packages=sorted({*self._result["packages"], *packages}))
+        return True
+
+    def _install_programs(self, problems: dict[str, str]) -> dict[str, str]:
+        """Returns the problems that are left."""
+        left = {name: problem for name, problem in problems.items() if not self._install([REQUIREMENTS[name].package])}
+        return left if self._host.check else program_problems(self._host.params["programs"])
+
+    def _install_libraries(self, problems: dict[str, str]) -> dict[str, str]:
+        """Returns the problems that are left. Broken libraries are not replaced, because other software may use them."""
+        if set(problems.values()) != {MISSING} or not is_distribution_python():
+            return problems
+        if not self._install([REQUIREMENTS[name].package for name in problems]):
+            return problems
+        return {} if self._host.check else environment_builder.probe(self._host.run, sys.executable)
+
+    def _build_environment(self) -> None:
+        self._begin_change()
+        wheels, package = self._host.params["wheels"], f"{private_environment.PYTHON}-venv"
+        environment_builder.require_buildable(wheels)
+        if not environment_builder.has_venv() and not self._install([package]):
+            cause = "; ".join(
+                [*self._result["problems"], f"a virtual environment needs {package}, which is unavailable"]
+            )
+            raise MissingLibrary(_ATTEMPTED, cause, "Check the package repositories of this host")
+        if not self._host.check:
+            environment_builder.build(self._host.run, wheels)
+        self._result.update(changed=True, environment=str(private_environment.location()), environment_changed=True)
+
+    def _remove_environment(self) -> None:
+        self._begin_change()
+        if not self._host.check:
+            environment_builder.remove()
+        self._result.update(changed=True, environment=None, environment_changed=True)

@@ -1,0 +1,186 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Check that the engine of this host could start again, before anything stops it.
+
+A running engine reads its configuration, certificates and raft store from memory, so damage on disk shows only at the
+next start. By then the last good copy is gone. Nothing is changed here, and no unlock key is needed.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import ipaddress
+import os
+import typing as t
+from pathlib import Path
+
+from ...address import host_of
+from ...engine.model import LocalState
+from ...errors import MissingLibrary, Refused, SwarmError, Unreachable, Unsettled
+from ...file_names import DOCKER_STATE, NODE_CERTIFICATE, RAFT, WAL
+from ...host.daemon_config import read_config
+from ...host.unsupported import REMEDY, unsupported_engine
+from ...module import Host
+from ...state.facts import StateFacts, read_state
+from ...wait import watch
+
+CONFIGURATION, ADDRESS, STATE, CERTIFICATE, RAFT_STORE = "configuration", "address", "state", "certificate", "raft"
+KINDS = (CONFIGURATION, ADDRESS, STATE, CERTIFICATE, RAFT_STORE)
+
+#: Seconds for which the same place of a file must look damaged. A running engine may be in the middle of writing it.
+_CONFIRM = 3.0
+_REPLACE_MANAGER = (
+    "Do not restart this engine. Replace its state with quorate.swarm.rejoin_manager; if it is the only manager, "
+    "first join a second one while it still runs, or else restore a backup"
+)
+_REPLACE_WORKER = "Run 'docker swarm leave' on this host, then quorate.swarm.bring_nodes_back"
+
+
+@dataclasses.dataclass(frozen=True)
+class StartProblem:
+    """One reason why the engine would not start, or would start without its swarm. C(kind) is one of KINDS."""
+
+    kind: str
+    message: str
+    remedy: str
+
+    def as_dict(self) -> dict[str, str]:
+        return dataclasses.asdict(self)
+
+
+def start_problems(host: Host, *, kinds: t.Collection[str] = KINDS) -> list[StartProblem]:
+    """Why the engine, running or not, would not start as a member of a swarm. Warns about what cannot be checked.
+
+    Args:
+        host: This host.
+        kinds: What to check. A caller that replaces the state directory asks for C([CONFIGURATION]).
+    """
+    problems = list(_configuration_problems(host)) if CONFIGURATION in kinds else []
+    if set(kinds) - {CONFIGURATION}:
+        problems += _state_problems(host, with_raft=RAFT_STORE in kinds)
+    return [problem for problem in problems if problem.kind in kinds]
+
+
+def require_startable(host: Host, *, kinds: t.Collection[str] = KINDS, attempted: str = "stop the engine") -> None:
+    """Raise Refused if start_problems() finds any. They are in its details as C(start_problems)."""
+    problems = start_problems(host, kinds=kinds)
+    if problems:
+        raise Refused(
+            attempted,
+            f"the engine would not start again: {'; '.join(problem.message for problem in problems)}",
+            ". ".join(dict.fromkeys(problem.remedy for problem in problems)),
+            start_problems=[problem.as_dict() for problem in problems],
+        )
+
+
+def _configuration_problems(host: Host) -> t.Iterator[StartProblem]:
+    unsupported = unsupported_engine(host.params.get("docker_host") or "")
+    if unsupported and host.params.get("service_name", "docker") == "docker":  # else the user has named its service
+        yield StartProblem(CONFIGURATION, f"{unsupported}, which is not supported", REMEDY)
+    config = read_config(host.daemon)
+    if config is None:
+        live_restore = "the daemon configuration" if _info(host).get("LiveRestoreEnabled") else ""
+    else:
+        # The file decides: an engine still reports live-restore after the setting was removed and reloaded.
+        live_restore = config.live_restore_source
+        remedy = f"Correct {config.path} or the command line of dockerd"
+        rejection = config.rejection(host.run)
+        if rejection:
+            yield StartProblem(CONFIGURATION, rejection, remedy)
+        for address in config.api_addresses:
+            if _is_gone(host, address):
+                yield StartProblem(CONFIGURATION, f"the API address {address} is not on this host", remedy)
+    if live_restore:
+        message = f"live-restore is enabled in {live_restore}, which is incompatible with swarm mode"
+        yield StartProblem(CONFIGURATION, message, f"Remove live-restore from {live_restore}")
+
+
+def _state_problems(host: Host, *, with_raft: bool) -> t.Iterator[StartProblem]:
+    directory = host.state.path
+    if not _has_state(host):
+        return
+    facts = read_state(directory, with_raft=False)
+    if facts.docker_state.get("JoinInProgress") and not (directory / NODE_CERTIFICATE).exists():
+        return  # a join that never succeeded leaves nothing to lose
+    is_manager = facts.role == "manager" if facts.role else (directory / WAL).exists()
+    for cause in dict.fromkeys(error.cause for error in facts.problems if _is_unchecked(error)):
+        host.warn(f"The certificates and keys in {directory} were not checked: {cause}.")
+    for error in _lasting_damage(lambda: read_state(directory, with_raft=with_raft and is_manager)):
+        yield _as_problem(error, directory, _REPLACE_MANAGER if is_manager else _REPLACE_WORKER)
+    listen_address = str(facts.docker_state.get("ListenAddr") or "")
+    if is_manager and _is_gone(host, listen_address):
+        yield StartProblem(
+            ADDRESS,
+            f"the listen address {listen_address} of the manager is not on this host",
+            f"Add {host_of(listen_address)} to this host again, or run quorate.swarm.move_manager while the engine still runs",
+        )
+
+
+def _has_state(host: Host) -> bool:
+    """Whether the state directory can be read, and holds a swarm or should hold one."""
+    try:
+        names = os.listdir(host.state.path)
+    except PermissionError:
+        host.warn(f"{host.state.path} was not checked: permission denied. Run the task with become.")
+        return False
+    except OSError:
+        names = []
+    if DOCKER_STATE in names:
+        return True
+    is_local = bool(names) or host.engine.base_url.startswith("unix:")
+    return is_local and LocalState.from_info(_info(host)).local_node_state in ("active", "locked")
+
+
+def _lasting_damage(read: t.Callable[[], StateFacts]) -> list[SwarmError]:
+    """The problems that every read finds in the same place. A write in progress moves on, but damage stays."""
+
+    def place(error: SwarmError) -> tuple[t.Any, t.Any]:
+        return error.details.get("path"), error.details.get("offset")
+
+    def read_again() -> list[SwarmError]:
+        places = {place(error) for error in read().problems}
+        return [error for error in suspected if place(error) in places]
+
+    suspected = [error for error in read().problems if not _is_unchecked(error)]
+    if not suspected:
+        return []
+    return watch(read_again, lambda left: not left, first=suspected, timeout=_CONFIRM)
+
+
+def _is_unchecked(error: SwarmError) -> bool:
+    """Whether an error is a limit of this collection, and says nothing about the file."""
+    return isinstance(error, MissingLibrary) or "FIPS" in error.cause
+
+
+def _as_problem(error: SwarmError, directory: Path, remedy: str) -> StartProblem:
+    path, offset = Path(error.details.get("path") or directory / RAFT), error.details.get("offset")
+    message = f"{path}{'' if offset is None else f' at offset {offset}'}: {error.cause}"
+    if directory / RAFT in (path, *path.parents):
+        return StartProblem(RAFT_STORE, f"the raft store is damaged: {message}", remedy)
+    if path.parent == (directory / NODE_CERTIFICATE).parent:
+        return StartProblem(CERTIFICATE, message, error.remedy if "clock" in error.remedy else remedy)
+    return StartProblem(STATE, message, remedy)
+
+
+def _is_gone(host: Host, address: str) -> bool:
+    """Whether binding to C(IP:port) would fail because this host does not have that IP address."""
+    try:
+        ip = ipaddress.ip_address(host_of(address))
+    except ValueError:  # a name, or only a port
+        return False
+    if ip.is_unspecified or ip.is_loopback:
+        return False
+    with contextlib.suppress(OSError):
+        if Path(f"/proc/sys/net/ipv{ip.version}/ip_nonlocal_bind").read_bytes().strip() == b"1":
+            return False
+    return all(ipaddress.ip_address(own.address) != ip for own in host.addresses)
+
+
+def _info(host: Host) -> t.Mapping[str, t.Any]:
+    """GET /info; empty if the engine is down or hangs."""
+    try:
+        return host.engine.info()
+    except (Unreachable, Unsettled):
+        return {}

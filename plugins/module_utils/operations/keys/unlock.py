@@ -1,0 +1,190 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Unlock a locked manager with the key that fits, without waiting for its engine for ever."""
+
+from __future__ import annotations
+
+import time
+import typing as t
+
+from ...engine.client import PATIENT, QUICK
+from ...engine.model import LocalState
+from ...engine.quorum import QuorumHealth, majority
+from ...engine.survey import DECISIVE, survey
+from ...errors import EngineError, NotAManager, Refused, SwarmError, Unreachable, Unsettled, WrongKey
+from ...file_names import NODE_KEY
+from ...module import Host
+from ...state import kept_key, node_keys
+from ...state.facts import read_state
+from ...wait import wait_for
+from ..hosts.restart import restart_engine
+from ..hosts.standalone import start_containers
+from ..hosts.startable import require_startable
+
+_UNLOCK = "unlock this manager"
+#: States of a manager that is unlocked, and whose swarm has no leader that is known to it.
+_WITHOUT_QUORUM = ("pending", "quorum_lost", "unsettled")
+#: Seconds in which an engine answers a request that needs its swarm's control lock, unless the lock is held. Measured:
+#: 0.01 s on engines 20.10 and 28.5.
+_CONTROL_LOCK = 3.0
+
+
+def quorum_numbers(health: QuorumHealth | None, known_managers: int = 0) -> dict[str, int | None]:
+    """C(managers), C(majority) and C(reachable), as the swarm shows them, or by the number of managers that the state directory
+    knows. What is not known is None."""
+    if health is not None:
+        return {"managers": health.managers, "majority": health.majority, "reachable": health.reachable}
+    least = majority(known_managers) if known_managers else None
+    return {"managers": known_managers or None, "majority": least, "reachable": None}
+
+
+def unlock(host: Host) -> dict[str, t.Any]:
+    """Unlock the manager on this host with the first key that fits, and wait for a quorum.
+
+    What is known so far is in the result, also of an error. In check mode, whether there will be a quorum cannot be told.
+
+    Raises:
+        WrongKey: A key is malformed, or none fits.
+        NotAManager: There is nothing that could be locked.
+        SwarmError: The manager is locked still, or is none any more; or the state directory cannot be used.
+    """
+    steps = host.steps
+    host.known.update(
+        state=None,
+        cluster_id=None,
+        quorum=quorum_numbers(None),
+        unlock_key_fingerprint=None,
+        kek_version=None,
+        recovered=False,
+    )
+    key = _find_key(host)
+    end = time.monotonic() + host.params["wait_timeout"]
+    if key is not None:
+        host.known["unlock_key_fingerprint"] = node_keys.fingerprint(key)
+        if host.check:
+            return {"changed": True, "outcome": "unlocked", "stuck": False}
+        with steps.step("unlock"):
+            _hand_in(host, node_keys.unlock_key_text(key))
+    with steps.step("wait for a quorum"):
+        found = survey(host.engine, timeout=max(0.0, end - time.monotonic()))
+    host.known["state"] = found.state
+    if found.health is not None:
+        host.known["quorum"] = quorum_numbers(found.health)
+    waits = found.state in _WITHOUT_QUORUM
+    if found.error is not None and not waits and found.state != "worker":
+        raise found.error
+    stuck = waits and _is_stuck(host)
+    if stuck and host.params["restart_if_stuck"]:
+        _restart(host)
+        return {"changed": True, "outcome": "locked_again", "stuck": host.check}
+    outcome = "already_unlocked" if key is None else "unlocked_without_quorum" if waits else "unlocked"
+    return {"changed": key is not None, "outcome": outcome, "stuck": stuck}
+
+
+def _restart(host: Host) -> None:
+    """Free an engine that waits for a quorum. Its manager is locked afterwards."""
+    require_startable(host)
+    if host.check:
+        return
+    with host.steps.step("restart"):
+        restart_engine(host)
+    host.known["state"] = host.engine.local_state().state
+    containers = start_containers(host)
+    for name, reason in {**containers.waiting, **containers.failed}.items():
+        host.warn(f"The container {name} is not running after the restart: {reason}")
+
+
+def _find_key(host: Host) -> bytes | None:
+    """Find the unlock key that fits, and ask nothing of the swarm. None when the manager is not locked."""
+    keys = node_keys.parse_unlock_keys(host.params["unlock_keys"])
+    # An engine that is just being started answers late; an unlocked one without a leader, after 20 s
+    # (docs/how_swarm_behaves.md, Loss of the quorum).
+    local = wait_for(
+        lambda: host.engine.local_state(timeout=PATIENT),
+        lambda dummy: True,
+        attempted="find out whether this manager is locked",
+        timeout=DECISIVE,
+        tolerate=(Unsettled,),
+        remedy=host.daemon.see_journal,
+    )
+    host.known["state"] = local.state
+    _require_member(local)
+    directory = host.state.path
+    facts = read_state(directory, live=True)
+    host.known.update(
+        cluster_id=local.cluster_id or facts.cluster_id,
+        kek_version=facts.kek_version,
+        quorum=quorum_numbers(None, len(facts.known_managers)),
+    )
+    if local.state != "locked":
+        return None
+    path = directory / NODE_KEY
+    node_key = node_keys.parse_node_key(kept_key.read_key_file(path))
+    if not node_key.sealed:
+        raise Refused(
+            _UNLOCK,
+            f"its engine says that it is locked, but {path} is not sealed, so it is not the key file of this engine",
+            "Give the state directory of this engine as state_directory",
+        )
+    try:
+        return node_keys.fitting_key(node_key, keys, attempted=_UNLOCK)
+    except WrongKey:
+        found = kept_key.lost_key(directory, keys)
+        if found is None:
+            raise
+        host.known["recovered"] = True
+        host.hide(node_keys.unlock_key_text(found))
+        return found
+
+
+def _require_member(local: LocalState) -> None:
+    causes = {
+        "inactive": "its engine is in no swarm",
+        "worker": "it is a worker, and workers are never locked",
+        "error": f"its swarm is in state error: {local.error}",
+    }
+    if local.state in causes:
+        raise NotAManager(_UNLOCK, causes[local.state], "Run this on a manager; swarm_info tells what a host is")
+
+
+def _hand_in(host: Host, key: str) -> None:
+    """Hand the key to the engine. It takes the key at once, but answers only when there is a quorum."""
+    try:
+        host.engine.unlock(key, timeout=QUICK)
+    except Unsettled:
+        pass
+    except EngineError as error:
+        if error.details.get("status") != 409:  # not locked: somebody else was faster
+            raise
+
+    def has_taken_it() -> bool:
+        try:
+            return host.engine.local_state().state != "locked"
+        except Unsettled:
+            return True  # a locked engine answers at once; one that hangs asks its swarm, so it is unlocked
+
+    wait_for(
+        has_taken_it,
+        bool,
+        attempted="see this manager unlocked",
+        timeout=QUICK,
+        remedy=f"The key fits, and the engine does not take it. {host.daemon.see_journal}",
+    )
+
+
+def _is_stuck(host: Host) -> bool:
+    """Whether a request holds the engine's swarm control lock, as an unlock does until there is a quorum.
+
+    Asks for an unlock without a key. Nothing can come of that in any state, and the engine refuses it at once (400
+    or 409) unless the lock is held (moby daemon/cluster/swarm.go, UnlockSwarm).
+    """
+    try:
+        host.engine.unlock("", timeout=_CONTROL_LOCK)
+    except Unsettled:
+        return True
+    except Unreachable:
+        raise
+    except SwarmError:
+        pass
+    return False

@@ -1,0 +1,420 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Change a node of a swarm from one of its managers, and wait until the change is seen.
+
+operations/nodes/rules.py decides which changes are allowed.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import functools
+import time
+import typing as t
+from pathlib import Path
+
+from ...engine import releases
+from ...engine.client import Engine
+from ...engine.impact import Event, Impact, evicted_services, impact_of
+from ...engine.model import Node
+from ...engine.storage import Policy
+from ...engine.survey import survey, wait_until_settled
+from ...engine.workload import Workloads, read_workloads
+from ...errors import QuorumLost, Refused, SwarmError, TimedOut, Unsettled
+from ...module import Host
+from ...state.directory import StateDir
+from ...wait import wait_for, watch
+from ..workloads.hold import Held, hold, release
+from ..workloads.move_first import move_first
+from . import drain
+from . import rules as membership
+from .constraints import carry_over
+
+Json = t.Dict[str, t.Any]
+#: Whether there was a change, and the node before and after it.
+Change = t.Tuple[bool, t.Optional[Json], t.Optional[Json]]
+
+#: What may be changed of a node that stays.
+CHANGES = ("role", "availability", "labels", "step_down")
+#: Seconds after which the managers are not going to take a worker out of the quorum any more.
+_FORGOTTEN = 20
+#: Seconds in which the leader takes a change of role on.
+_TAKEN_ON = 3.0
+#: Seconds for which a demoted leader must have been a ready worker before it is promoted again.
+_SETTLED = 3.0
+#: Seconds for which a running job is waited for although the user has allowed to go on.
+SHORT_JOB = 15
+#: What a manager may answer while the leader changes, which a demotion can bring about.
+_PASSING = (Unsettled, QuorumLost)
+
+
+class NodeChange:
+    """One change of one node, as the options of swarm_node say it."""
+
+    def __init__(self, host: Host) -> None:
+        self.host, self.engine, self.params = host, host.engine, host.params
+        self.timeout: float = host.params["wait_timeout"]
+        given = [name for name in CHANGES if self.params[name]]
+        if self.params["state"] == "absent" and given:
+            cause = f"with state=absent, {', '.join(given)} would have no meaning"
+            raise Refused(f"change node {self.params['node']}", cause, "Leave one or the other out")
+        found = survey(host.engine)
+        found.require_manager()
+        self.nodes: t.Sequence[Node] = found.nodes
+        self.this_node_id = found.local.node_id if found.local else ""
+
+    def run(self) -> Json:
+        """Make the change, and return the result of swarm_node."""
+        self.host.known["drained"] = None
+        changed, before, after = self._change(membership.find_node(self.nodes, self.params["node"]))
+        return {"changed": changed, "node": after, "diff": {"before": before or {}, "after": after or {}}}
+
+    def _change(self, node: Node | None) -> Change:
+        if node is None:
+            if self.params["state"] == "absent":
+                return False, None, None
+            attempted = f"change node {self.params['node']}"
+            raise Refused(attempted, "the swarm has no such node", "Correct the name or the ID")
+        if self.params["state"] == "absent":
+            return self._remove(node)
+        if self.params["replaces"] is not None:
+            return self._replace(node)
+        return self._step_down(node) if self.params["step_down"] else self._update(node)
+
+    def _remove(self, node: Node) -> Change:
+        force = self.params["force"]
+        if not force:
+            # One that has left is ready for some seconds more; one that is a working manager has not.
+            working = node.manager is not None and node.manager.reachable
+            node = self._settled(node, "down", "ready" if working else "down")
+        demote = membership.removal_needs_demotion(
+            self.engine.nodes(), node, force=force, this_node_id=self.this_node_id
+        )
+        if not self.host.check:
+            remove_node(self.engine, node, demote=demote, force=force, timeout=self.timeout)
+        return True, _shown(node, membership.spec_of(node)), None
+
+    def _update(self, node: Node) -> Change:
+        role = self.params["role"]
+        change = {name: self.params[name] for name in ("role", "availability", "labels")}
+        before = membership.spec_of(node)
+        after = membership.changed_spec(before, **change)
+        if before["Role"] != after["Role"]:
+            if role == "manager":
+                node = self._settled(node, "ready", "down")
+                membership.require_promotable(node)
+                _require_joinable(self.engine, self.nodes, node, attempted=f"promote {node.name}")
+            else:
+                membership.require_demotable(self.nodes, node, this_node_id=self.this_node_id)
+        if (before["Role"], before["Labels"]) != (after["Role"], after["Labels"]):
+            changed_node = dataclasses.replace(node, role=after["Role"], labels=after["Labels"])
+            self._eviction(changed_node, Event.DRAIN).require_data_stays(f"change the role or labels of {node.name}")
+        load = self._load(node) if self.params["availability"] == "drain" else None
+        begins = before["Availability"] != "drain"
+        if load is not None and begins:
+            self._require_drainable(load)
+        changed = before != after
+        if not self.host.check:
+            if load is not None and begins:
+                load = self._load_after_jobs(load)
+                move_first(self.engine, load.leaving, load.first, timeout=self.timeout)
+                hold(self.engine, load.impact, timeout=self.timeout)
+            if changed:
+                change_node(self.engine, node, **change, timeout=self.timeout)
+            elif role is not None and (node.manager is not None) != (role == "manager"):
+                # An earlier change of role that has not come true yet.
+                self._finish_change_of_role(node, role)
+            if load is not None:
+                undo_to = before["Availability"] if begins else None
+                wait_until_drained(self.engine, load, undo_to=undo_to, timeout=self.timeout)
+                Held(self.engine, node.id).forget_note()
+                self.host.known["drained"].update(load.as_dict())
+        return changed, _shown(node, before), _shown(node, after)
+
+    def _require_drainable(self, load: drain.Load) -> None:
+        load.impact.require_data_stays(f"drain {load.node.name}")
+        if not self.params["allow_stranded"]:
+            drain.require_room(load)
+
+    def _load_after_jobs(self, load: drain.Load) -> drain.Load:
+        """Wait for the jobs on the node, and check it again: it may have received new tasks meanwhile."""
+        if not any(effect.is_job for effect in load.impact.effects):
+            return load
+        wait_for_jobs(self.engine, load, timeout=self.timeout, go_on=self.params["allow_stranded"])
+        del self._workloads
+        current = self._load(load.node)
+        self._require_drainable(current)
+        return current
+
+    def _replace(self, node: Node) -> Change:
+        """Give a new node what its host had before, and remove the former nodes after that: what is cut off loses nothing."""
+        node = self._settled(node, "ready")
+        given, former = membership.succession(self.nodes, node, self.params["replaces"])
+        before = membership.spec_of(node)
+        former_ids = [*self.params["replaces"], *(entry.id for entry in former)]
+        carried, self.host.known["constraints"] = carry_over(
+            self.engine, node, former_ids, check=self.host.check, timeout=self.timeout
+        )
+        if not self.host.check:
+            if given:
+                change = {"availability": given["Availability"], "labels": given["Labels"]}
+                change_node(self.engine, node, **change, timeout=self.timeout)
+            for entry in former:
+                remove_node(self.engine, entry, demote=False, force=True, timeout=self.timeout)
+        return bool(given or former or carried), _shown(node, before), _shown(node, {**before, **given})
+
+    def _settled(self, node: Node, *wanted: str) -> Node:
+        """Wait until a node is in one of these states, and return it as it was seen last, also if it is not.
+
+        After a change of leader even a ready node is unknown for some seconds (docs/how_swarm_behaves.md, Change of
+        leader), and a node that has left is ready for some 15 seconds more.
+        """
+        return watch(
+            lambda: next((seen for seen in self.engine.nodes() if seen.id == node.id), node),
+            lambda seen: seen.state in wanted,
+            first=node,
+            timeout=self.timeout,
+            tolerate=_PASSING,
+        )
+
+    def _finish_change_of_role(self, node: Node, role: str) -> None:
+        """Wait for an earlier change of role, and demote a worker that the managers never take out of the quorum once more.
+
+        One that was demoted shortly before the quorum was lost may have joined the quorum again before it learned of it.
+        The managers look at a member only when its role changes (moby/swarmkit manager/role_manager.go).
+        """
+        is_worker = role == "worker"
+        try:
+            wait_for_role(self.engine, node, role, timeout=min(_FORGOTTEN, self.timeout) if is_worker else self.timeout)
+        except TimedOut:
+            if not is_worker:
+                raise
+            membership.require_demotable(self.engine.nodes(), node, this_node_id=self.this_node_id)
+            self.engine.set_role(node.id, "manager")
+            time.sleep(_TAKEN_ON)
+            change_node(self.engine, node, role=role, timeout=self.timeout)
+
+    @functools.cached_property
+    def _workloads(self) -> Workloads:
+        return read_workloads(self.engine, Policy.from_options(self.params), here=self.this_node_id)
+
+    def _eviction(self, changed: Node, event: Event) -> Impact:
+        """What happens to the tasks whose constraints a node no longer meets, such as C(node.role==manager)."""
+        return impact_of(self._workloads, [changed.id], event, service_ids=evicted_services(self._workloads, changed))
+
+    def _hand_over(self, node: Node) -> None:
+        """Hand the leadership over. The node is a worker for a moment, so tasks that need a manager are held."""
+        impact = self._eviction(dataclasses.replace(node, role="worker"), Event.RESTART)
+        impact.require_data_stays(f"make {node.name} hand over its leadership")
+        if self.host.check:
+            return
+        is_held_already = bool(Held(self.engine, node.id).records)  # by an operation that releases it later
+        hold(self.engine, impact, timeout=self.timeout)
+        try:
+            hand_over(self.engine, node, timeout=self.timeout)
+        finally:
+            if impact.effects and not is_held_already:
+                release(self.engine, node.id, timeout=self.timeout, grace=0)
+
+    def _load(self, node: Node) -> drain.Load:
+        """What a drain of this node is about, which is noted for the result as well."""
+        load = drain.load_of(node, self._workloads, Event.DRAIN, avoid=self.params["avoid"])
+        self.host.known["drained"] = {
+            **load.as_dict(),
+            "containers": self._workloads.containers.get(node.id),
+        }
+        return load
+
+    def _step_down(self, node: Node) -> Change:
+        leads = membership.leads(self.nodes, node, this_node_id=self.this_node_id)
+        if leads:
+            self._hand_over(node)
+        facts = _shown(node, membership.spec_of(node))
+        return leads, {**facts, "leader": leads}, {**facts, "leader": False}
+
+
+def _shown(node: Node, spec: t.Mapping[str, t.Any]) -> Json:
+    """A node as it is returned, with this spec."""
+    return {
+        "id": node.id,
+        "hostname": node.hostname,
+        "role": spec["Role"],
+        "availability": spec["Availability"],
+        "labels": dict(spec["Labels"]),
+        "state": node.state,
+    }
+
+
+def _require_joinable(engine: Engine, nodes: t.Iterable[Node], node: Node, *, attempted: str) -> None:
+    """Refuse to make a node a manager where the others are known to break by that.
+
+    It depends on the size of the raft snapshot, which a user who may not read the state directory does not see.
+    """
+    others = [other for other in nodes if other.id != node.id]
+    size = StateDir(Path(engine.root_dir() or "") / "swarm").snapshot_size()
+    releases.require_joinable(attempted, releases.Profile.of(others, snapshot_size=size))
+
+
+def change_node(engine: Engine, node: Node, *, timeout: float, **change: t.Any) -> None:
+    """Change a node's spec in one write, as membership.changed_spec() does, and wait until a change of role is real.
+
+    Raises:
+        TimedOut: The spec is changed, but the node did not follow in time.
+    """
+    engine.update_node(node.id, functools.partial(membership.changed_spec, **change), attempted=f"change {node.name}")
+    if change.get("role"):
+        wait_for_role(engine, node, change["role"], timeout=timeout)
+
+
+def wait_for_role(engine: Engine, node: Node, role: str, *, timeout: float) -> None:
+    """Wait until a node's part in the quorum is that of its role. Raises TimedOut."""
+    _wait_for_membership(engine, node, ("follower", "leader") if role == "manager" else ("worker",), timeout=timeout)
+
+
+def _wait_for_membership(engine: Engine, node: Node, wanted: t.Container[str], *, timeout: float) -> None:
+    wait_for(
+        lambda: membership.membership(engine.nodes(), node.id),
+        lambda seen: seen in wanted,
+        attempted=f"see the change of {node.name} in the node list",
+        timeout=timeout,
+        tolerate=_PASSING,
+        remedy=f"See the journal of the engine on {node.hostname or 'that node'}; the managers must reach it at port 2377",
+    )
+
+
+def wait_for_jobs(
+    engine: Engine, load: drain.Load, *, timeout: float, go_on: bool, allowed_by: str = "allow_stranded"
+) -> None:
+    """Wait until the jobs on a node have ended, before anything else is stopped there.
+
+    With C(go_on) only short jobs are waited for. Else it raises TimedOut.
+    """
+    jobs = [effect.service for effect in load.impact.effects if effect.is_job]
+    if jobs:
+        jobs = watch(
+            lambda: drain.running_jobs(load, engine.tasks()),
+            lambda names: not names,
+            first=jobs,
+            timeout=min(timeout, SHORT_JOB) if go_on else timeout,
+            tolerate=_PASSING,
+        )
+    if jobs and not go_on:
+        cause = f"the job {', '.join(jobs)} is still running there after {timeout:g} s"
+        remedy = f"Run again when it has ended, raise wait_timeout, or set {allowed_by} to go on without waiting"
+        raise TimedOut(f"drain {load.node.name}", cause, remedy, node_id=load.node.id)
+
+
+def wait_until_drained(engine: Engine, load: drain.Load, *, undo_to: str | None, timeout: float) -> None:
+    """Wait until the tasks of a node that is drained have stopped, and run elsewhere if they can.
+
+    When that does not happen, the node gets the availability C(undo_to) back, if there is one. Tasks that have moved stay
+    where they are.
+
+    Raises:
+        TimedOut: The cause says which tasks of which services are missing.
+    """
+    node = load.node
+
+    def look() -> list[str]:
+        tasks = engine.tasks()
+        load.gaps.look(tasks, time.monotonic())
+        reasons = drain.undrained(load, tasks)
+        if not reasons and Held(engine, node.id).revive(with_global=False):
+            return ["tasks that their restart policy has left dead do not run again yet"]
+        return reasons
+
+    reasons = watch(
+        look,
+        lambda reasons: not reasons,
+        first=["the managers do not say where its tasks are"],
+        timeout=timeout,
+        tolerate=(SwarmError,),
+    )
+    if not reasons:
+        return
+    outcome, remedy = "", "Look at docker service ps of these services, or give wait_timeout more seconds"
+    if undo_to is not None:
+        outcome = f"; it was made {undo_to} again"
+        try:
+            change_node(engine, node, availability=undo_to, timeout=0)
+        except SwarmError as error:
+            outcome = f"; it is still drained, because making it {undo_to} again failed: {error.cause}"
+            remedy = f"docker node update --availability {undo_to} {node.id}"
+    cause = f"not within {timeout:g} s: {'; '.join(reasons)}{outcome}"
+    raise TimedOut(f"drain {node.name}", cause, remedy, node_id=node.id, reasons=reasons)
+
+
+def remove_node(engine: Engine, node: Node, *, demote: bool, force: bool, timeout: float) -> None:
+    """Remove a node, after demoting it when it is a member of the raft cluster."""
+    if demote:
+        change_node(engine, node, role="worker", timeout=timeout)
+    engine.remove_node(node.id, force=force)
+    _wait_for_membership(engine, node, ("absent",), timeout=timeout)
+
+
+def hand_over(engine: Engine, node: Node, *, timeout: float) -> None:
+    """Make the leader a follower, by the engine of another manager.
+
+    Swarm has no command for it. Stopping the leader blocks the API of all managers for 10 to 20 s; demoting it blocks
+    nobody, and it can be promoted again at once (docs/how_swarm_behaves.md, Change of leader). When something fails in
+    between it is promoted again before the error is raised. Each of the four waits may take so many seconds.
+
+    Raises:
+        Refused: The quorum would not hold without the node, or the node could not come back.
+        Unsettled: The swarm did not settle before or afterwards, or the node did not follow.
+    """
+    nodes = wait_until_settled(engine, timeout=timeout)
+    if not membership.leads(nodes, node, this_node_id=engine.local_state().node_id):
+        return
+    attempted = f"make {node.name} hand over its leadership"
+    _require_joinable(engine, nodes, node, attempted=attempted)
+    try:
+        engine.set_role(node.id, "worker")
+        _wait_until_replaced(engine, node, timeout=timeout)
+        engine.set_role(node.id, "manager")
+        wait_for_role(engine, node, "manager", timeout=timeout)
+    except SwarmError as error:
+        outcome, remedy = "and it was promoted again", error.remedy
+        try:
+            wait_for(
+                lambda: engine.set_role(node.id, "manager"),
+                lambda dummy: True,
+                attempted=f"promote {node.name} again",
+                timeout=timeout,
+                tolerate=(SwarmError,),
+            )
+        except SwarmError as second:
+            outcome = f"and it could not be promoted again: {second.cause}"
+            remedy = f"Promote it as soon as the swarm has a leader: docker node promote {node.id}"
+        raise Unsettled(attempted, f"{error.cause}; {outcome}", remedy, node_id=node.id) from error
+    wait_until_settled(engine, timeout=timeout)
+
+
+def _wait_until_replaced(engine: Engine, node: Node, *, timeout: float) -> None:
+    """Wait until another manager leads and the node has been a ready worker for a while.
+
+    Right after its demotion it may still show the state it had as a manager. Promoted then, while it waits for its
+    certificate as a worker, it took half a minute to become a manager again (seen in 3 of 4 such cases, engines 20.10
+    and 28.5); promoted some seconds later, 0.7 s.
+    """
+    since: list[float] = []
+
+    def look() -> str:
+        nodes = engine.nodes()
+        led = any(other.manager is not None and other.manager.leader for other in nodes if other.id != node.id)
+        state = next((seen.state for seen in nodes if seen.id == node.id), "unknown")
+        seen = f"{membership.membership(nodes, node.id)}, {state}, {'another leader' if led else 'no other leader'}"
+        if seen != "worker, ready, another leader":
+            since.clear()
+            return seen
+        since.append(time.monotonic())
+        return "settled" if since[-1] - since[0] >= _SETTLED else seen
+
+    wait_for(
+        look,
+        lambda seen: seen == "settled",
+        attempted=f"see another leader than {node.name}",
+        timeout=timeout,
+        tolerate=(SwarmError,),
+    )

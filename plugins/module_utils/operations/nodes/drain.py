@@ -1,0 +1,151 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a drained node has to get rid of, whether another node may take it, and when that is done. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import math
+import typing as t
+
+from ...engine.impact import Event, Fate, Impact, impact_of
+from ...engine.model import Node, Task
+from ...engine.placement import ENDED, REPLACED
+from ...engine.workload import Workloads
+from ...errors import Refused
+
+
+@dataclasses.dataclass
+class Gaps:
+    """For how long services have no task that runs, as far as somebody looks.
+
+    Attributes:
+        known: IDs of the services that had one.
+        seconds: By service ID.
+    """
+
+    known: frozenset[str]
+    seconds: dict[str, float] = dataclasses.field(default_factory=dict)
+    _last: float = math.inf
+
+    def look(self, tasks: t.Iterable[Task], now: float) -> None:
+        for service_id in self.known - _running(tasks):
+            self.seconds[service_id] = self.seconds.get(service_id, 0.0) + now - min(self._last, now)
+        self._last = now
+
+
+def _running(tasks: t.Iterable[Task]) -> frozenset[str]:
+    """IDs of services that run. A task that is being stopped serves nobody, and jobs come to an end."""
+    return frozenset(task.service_id for task in tasks if task.state == "running" and task.desired == "running")
+
+
+@dataclasses.dataclass(frozen=True)
+class Load:
+    """What a node has to get rid of.
+
+    Attributes:
+        services: Names by service ID of the services that have tasks on it.
+        movable: Service IDs and slots of the tasks that go to another node. Those of global services only stop.
+        stranded: Service IDs of movable tasks that no other node may take, or that are held on their data.
+        leaving: IDs of the node, and of those that should not take anything.
+        first: Service IDs of tasks whose replacements can run before they stop.
+        gaps: What it costs the services.
+        impact: The answer of the workload model.
+    """
+
+    node: Node
+    services: t.Mapping[str, str]
+    movable: frozenset[tuple[str, int]]
+    stranded: frozenset[str]
+    leaving: frozenset[str]
+    first: frozenset[str]
+    gaps: Gaps
+    impact: Impact
+
+    def as_dict(self) -> dict[str, t.Any]:
+        """What the modules return of it."""
+        kinds = {"services": self.services, "moved_first": self.first, "stranded": self.stranded}
+        gaps = {name: self.gaps.seconds.get(service_id) for service_id, name in self.services.items()}
+        interrupted = [{"name": name, "seconds": round(gap, 1)} for name, gap in sorted(gaps.items()) if gap]
+        return {**{kind: self.names(service_ids) for kind, service_ids in kinds.items()}, "interrupted": interrupted}
+
+    def names(self, service_ids: t.Iterable[str]) -> list[str]:
+        return sorted(self.services[service_id] for service_id in service_ids)
+
+
+def load_of(node: Node, workloads: Workloads, event: Event, *, avoid: t.Iterable[str]) -> Load:
+    """Find out what a node has to get rid of, and what of it no other node may take.
+
+    Nodes whose ID or host name is to be avoided should not take anything.
+    """
+    here, avoided = _alive(workloads.tasks, node), set(avoid)
+    names = {service["ID"]: service["Spec"]["Name"] for service in workloads.services}
+    leaving = {node.id, *(other.id for other in workloads.nodes.values() if avoided & {other.id, other.hostname})}
+    impact = impact_of(workloads, [node.id], event, avoid=leaving)
+    return Load(
+        node,
+        services={task.service_id: names.get(task.service_id, task.service_id) for task in here},
+        movable=frozenset((task.service_id, task.slot) for task in here if task.slot and task.desired not in REPLACED),
+        stranded=frozenset(effect.service_id for effect in impact.stranded),
+        leaving=frozenset(leaving),
+        first=frozenset(effect.service_id for effect in impact.with_fate(Fate.MOVES_FIRST)),
+        gaps=Gaps(_running(workloads.tasks)),
+        impact=impact,
+    )
+
+
+def running_jobs(load: Load, tasks: t.Iterable[Task]) -> list[str]:
+    """Names of the jobs that still run on the node. A drain does not stop them."""
+    jobs = {effect.service_id for effect in load.impact.effects if effect.is_job}
+    alive = _alive(tasks, load.node) if load.node.state == "ready" else []
+    return load.names(jobs.intersection(task.service_id for task in alive))
+
+
+def _alive(tasks: t.Iterable[Task], node: Node) -> list[Task]:
+    """Tasks of services that have not ended on a node. A task without service is a plain container in a network."""
+    return [task for task in tasks if task.node_id == node.id and task.service_id and task.state not in ENDED]
+
+
+def require_room(load: Load, *, allowed_by: str = "allow_stranded") -> None:
+    """Refuse to drain a node when a service has nowhere to go, but for the option that allows it."""
+    if load.stranded:
+        names = load.names(load.stranded)
+        raise Refused(
+            f"drain {load.node.name}",
+            f"{len(names)} service(s) have tasks there that no other node may take: {', '.join(names)}; a node may when "
+            "it is ready and active, is not to be drained as well, meets the placement constraints, and the task has no local data",
+            f"Make another node active, change the constraints, or set {allowed_by} to stop these tasks all the same",
+            services=names,
+        )
+
+
+def undrained(load: Load, tasks: t.Sequence[Task]) -> list[str]:
+    """Say what keeps a node from being drained: tasks of it that go on, and tasks that do not run elsewhere yet.
+
+    The tasks of a node that is down are replaced elsewhere, but nobody hears that they have stopped. A slot without a
+    task that should run is one that the service has given up. Stranded services and jobs are not waited for.
+    """
+    stopping = [task for task in _alive(tasks, load.node) if task.desired != "complete"]
+    alive = [task.service_id for task in stopping] if load.node.state == "ready" else []
+    reasons = [
+        f"{alive.count(service_id)} task(s) of {load.services.get(service_id, service_id)} have not stopped"
+        for service_id in sorted(set(alive))
+    ]
+    heirs: dict[tuple[str, int], list[Task]] = {}
+    for task in tasks:
+        slot = (task.service_id, task.slot)
+        if slot in load.movable and task.node_id != load.node.id and task.desired not in REPLACED:
+            heirs.setdefault(slot, []).append(task)
+    for service_id in sorted(load.services.keys() - load.stranded):
+        waiting = [
+            task
+            for slot, found in heirs.items()
+            if slot[0] == service_id and not any(task.state in ("running", "complete") for task in found)
+            for task in found
+        ]
+        if waiting:
+            errors = "; ".join(sorted({task.error for task in waiting if task.error}))
+            words = f" ({errors})" if errors else ""
+            reasons.append(f"{len(waiting)} task(s) of {load.services[service_id]} do not run elsewhere yet{words}")
+    return reasons

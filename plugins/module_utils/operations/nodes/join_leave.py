@@ -1,0 +1,406 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Make this host a manager or a worker of a swarm, or take it out."""
+
+from __future__ import annotations
+
+import contextlib
+import typing as t
+from pathlib import Path
+
+from ...engine.client import QUICK
+from ...engine.survey import DECISIVE, Survey, survey
+from ...errors import (
+    DaemonFailed,
+    EngineError,
+    PermissionDenied,
+    QuorumLost,
+    Refused,
+    SwarmError,
+    TimedOut,
+    Unreachable,
+    Unsettled,
+)
+from ...file_names import NODE_CERTIFICATE
+from ...host.daemon_config import read_config
+from ...module import Host
+from ...state import certificates, rejoin_record
+from ...state.facts import read_state
+from ...state.network_settings import NetworkSettings
+from ...wait import wait_for, watch
+from ..hosts.startable import CONFIGURATION, require_startable
+from ..recovery import fence
+from . import rejoin
+from .rules import membership
+
+Json = t.Dict[str, t.Any]
+
+_NOWHERE: Json = {"state": "absent", "node_id": None, "cluster_id": None, "address": None}
+#: Seconds for which a service is never up that fails over its swarm's state again and again (docs/how_swarm_behaves.md,
+#: Stop and start).
+_STEADY = 30.0
+_BOTH_WAYS = "that the managers and this host reach one another at port 2377"
+
+
+def become(host: Host) -> Json:
+    """Do what the options of swarm_member say, and return its result."""
+    params, directory = host.params, host.state.path
+    wanted, cluster_id = params["state"], params["cluster_id"]
+    if params["join_token"] == "":
+        remedy = "Run docker swarm join-token on a manager to see why, then run again"
+        raise Refused(f"make this host a {wanted}", "join_token is empty", remedy)
+    host.daemon.claim()
+    # A worker that finds no manager stays pending. Only a manager may be in an election that is worth waiting for.
+    is_lost_worker = params["rejoin"] and read_state(directory, with_raft=False).role == "worker"
+    found = survey(host.engine, timeout=QUICK if is_lost_worker else DECISIVE)
+    before = after = _facts(found, directory)
+    if cluster_id and before["state"] != "absent" and before["cluster_id"] is None:
+        host.warn(f"Could not see whether this host is in swarm {cluster_id}: install cryptography.")
+    quarantine: Path | None = None
+    is_meant = before["cluster_id"] in (None, cluster_id)
+    rejoins = params["rejoin"] and found.state != "inactive" and not _is_member(found) and is_meant
+    record = rejoin.unfinished(host)
+    if rejoins:
+        record = rejoin.record_of_node(host, before["node_id"] or "", record)
+    will_enter = wanted != "absent" and (rejoins or found.state == "inactive")
+    network = rejoin.network_settings(host, record if will_enter else None)
+    if rejoins and record:
+        _require_configuration(host, found)
+        _require_way_back(host)
+        if not host.check:
+            record = rejoin.save(host, record, with_containers=found.state != "daemon_down")
+            quarantine = leave(host, found, force=True)
+            record = rejoin.save(host, record, with_containers=found.state == "daemon_down")
+        found = Survey("inactive")
+    step = member_step(
+        found,
+        wanted=wanted,
+        cluster_id=before["cluster_id"],
+        expected_cluster_id=cluster_id,
+        has_state=found.state in ("inactive", "daemon_down") and not rejoins and _has_files(directory),
+        init=params["init"],
+        can_join=bool(params["join_token"] and params["remote_addresses"]),
+        force=params["force"],
+    )
+    if step == "leave" and found.state == "daemon_down" and params["start_engine"]:
+        _require_valid_configuration(host)
+    nodes = found.nodes if step == "none" else ()
+    if step != "none" and host.check:
+        after = {**_NOWHERE, "state": wanted}
+    elif step == "leave":
+        quarantine, after = leave(host, found, force=params["force"], start=params["start_engine"]), _NOWHERE
+    elif step != "none":
+        entered = enter(host, network, creates=step == "init")
+        after, nodes = _facts(entered, directory), entered.nodes
+        if cluster_id and after["cluster_id"] not in (None, cluster_id):
+            raise Refused(
+                f"join swarm {cluster_id}",
+                f"this host is now in swarm {after['cluster_id']}, to which the token and the addresses belong",
+                "Let it leave (state absent), and correct the token and the addresses",
+                cluster_id=after["cluster_id"],
+            )
+    finishes = record is not None and params["finish_rejoin"]
+    if record and finishes and not host.check:
+        if wanted == "absent":
+            rejoin_record.discard(directory)
+        else:
+            rejoin.finish(host, record)
+    return {
+        "changed": step != "none" or finishes,
+        **after,
+        "rejoin_unfinished": record is not None and not finishes,
+        "nodes": [node.as_dict() for node in nodes] or None,
+        "previous_node_id": before["node_id"],
+        "quarantine": str(quarantine) if quarantine else None,
+        "diff": {"before": before, "after": after},
+    }
+
+
+def _facts(found: Survey, directory: Path) -> Json:
+    """What this host is, by its engine, or where that does not say, by the certificate on its disk."""
+    local = found.local
+    node_id, cluster_id = (local.node_id, local.cluster_id) if local else ("", "")
+    if found.state != "inactive" and not (node_id and cluster_id):
+        with contextlib.suppress(SwarmError, OSError):
+            certificate = certificates.describe((directory / NODE_CERTIFICATE).read_bytes())
+            node_id, cluster_id = node_id or certificate.node_id, cluster_id or certificate.cluster_id
+    return {
+        "state": "absent" if found.state == "inactive" else found.state,
+        "node_id": node_id or None,
+        "cluster_id": cluster_id or None,
+        "address": (local.node_address if local else "") or None,
+    }
+
+
+def _is_member(found: Survey) -> bool:
+    """Whether this host is a manager that its swarm counts on. One that was demoted a moment ago is none."""
+    node = found.this_node
+    return found.state == "manager" and node is not None and node.role == "manager" and node.manager is not None
+
+
+def _require_configuration(host: Host, found: Survey) -> None:
+    """Refuse to let this host leave when its daemon configuration would keep it from joining again."""
+    attempted = "let this host leave its swarm and join it anew"
+    require_startable(host, kinds=[CONFIGURATION], attempted=attempted)
+    # A reload does not switch live-restore off when the setting was only removed from the file.
+    with contextlib.suppress(Unsettled):
+        if found.local and host.engine.info().get("LiveRestoreEnabled"):
+            cause = "its engine runs with live-restore, which is incompatible with swarm mode"
+            raise Refused(attempted, cause, 'Set "live-restore": false in daemon.json, and run systemctl reload docker')
+
+
+def _require_valid_configuration(host: Host) -> None:
+    """Refuse to put the state of a stopped engine aside when the engine would not start without it either."""
+    config = read_config(host.daemon)
+    rejection = config.rejection(host.run) if config else ""
+    if rejection:
+        raise Refused("take this host out of its swarm", rejection, "Correct the daemon configuration first")
+
+
+def _require_way_back(host: Host) -> None:
+    """Refuse to let this host leave when it reaches no manager, and so could not join anew."""
+    peers = fence.probe_all(host.params["remote_addresses"], cluster_id=host.params["cluster_id"])
+    if all(peer.state != "alive" for peer in peers):
+        answers = "; ".join(f"{peer.address}: {peer.detail}" for peer in peers)
+        raise Refused(
+            "let this host leave its swarm and join it anew",
+            f"it reaches no manager of it ({answers}), and so could leave, but not join",
+            "Nothing was changed. Repair the network first",
+        )
+
+
+def _has_files(directory: Path) -> bool:
+    """Whether there is anything in a state directory. An engine that is in no swarm keeps it empty."""
+    try:
+        return any(directory.iterdir())
+    except FileNotFoundError:
+        return False
+    except OSError as error:
+        attempted = f"see that {directory} holds no state that joining a swarm would delete"
+        raise PermissionDenied(attempted, error.strerror or str(error), "Run the task with become") from error
+
+
+# -- what is needed ------------------------------------------------------------------------------------------------
+
+
+def member_step(
+    found: Survey,
+    *,
+    wanted: str,
+    cluster_id: str | None,
+    expected_cluster_id: str | None,
+    has_state: bool,
+    init: bool,
+    can_join: bool,
+    force: bool,
+) -> str:
+    """Decide what makes this host C(manager), C(worker) or C(absent), as it is wanted. Pure.
+
+    Args:
+        cluster_id: The swarm that this host is in, or None when that is not known.
+        expected_cluster_id: The swarm that is meant, or None for any.
+        has_state: Whether the state directory holds a swarm's state.
+        can_join: Whether there is a token and an address to join with.
+
+    Returns: C(none), C(init), C(join) or C(leave).
+    """
+    attempted = "take this host out of its swarm" if wanted == "absent" else f"make this host a {wanted}"
+    if found.state == "inactive":
+        return "none" if wanted == "absent" else _entry(attempted, wanted, has_state, init, can_join)
+    if expected_cluster_id and cluster_id and cluster_id != expected_cluster_id:
+        if wanted == "absent":
+            return "none"
+        raise Refused(
+            attempted,
+            f"it is in another swarm, {cluster_id} instead of {expected_cluster_id}",
+            "If that swarm is not needed here, let it leave first (state absent)",
+            cluster_id=cluster_id,
+        )
+    if wanted == "absent":
+        return _exit(attempted, found, has_state=has_state, force=force)
+    if found.state not in ("manager", "worker"):
+        raise _uncertain(attempted, found)
+    if found.state == wanted:
+        return "none"
+    raise Refused(attempted, f"it is a {found.state} already", **_by_manager(found, wanted))
+
+
+def _by_manager(found: Survey, role: str) -> Json:
+    """What an error says when a manager has to give this host its role."""
+    verb, node_id = "Promote" if role == "manager" else "Demote", found.local.node_id if found.local else ""
+    how = f"quorate.swarm.swarm_node with node {node_id} and role {role}"
+    return {"remedy": f"{verb} it from a manager: {how}", "node_id": node_id}
+
+
+def _uncertain(attempted: str, found: Survey) -> SwarmError:
+    error = t.cast(SwarmError, found.error)
+    return type(error)(attempted, error.cause, error.remedy, **error.details)
+
+
+def _entry(attempted: str, wanted: str, has_state: bool, init: bool, can_join: bool) -> str:
+    """How a host that is in no swarm gets into one."""
+    if has_state:
+        raise Refused(
+            attempted,
+            "its engine is in no swarm, but the state directory holds the state of one, which creating or joining a "
+            "swarm deletes",
+            "Restore it (quorate.swarm.swarm_restore), or move the directory away if it is not needed",
+        )
+    if can_join:
+        return "join"
+    if not init:
+        raise Refused(
+            attempted,
+            "it is in no swarm, and there is none to join",
+            "Give join_token and remote_addresses of a swarm, or set init to create a new one",
+        )
+    if wanted != "manager":
+        raise Refused(attempted, "a new swarm begins with a manager", "Set state to manager, or give a join_token")
+    return "init"
+
+
+def _exit(attempted: str, found: Survey, *, has_state: bool, force: bool) -> str:
+    """How a host gets out of its swarm."""
+    if found.state == "daemon_down":
+        if not force:
+            raise _uncertain(attempted, found)
+        return "leave" if has_state else "none"
+    if found.state == "worker" or force:
+        return "leave"
+    if found.error is not None:
+        remedy = "Repair it first, or set force to leave all the same"
+        raise Refused(attempted, f"{found.error.cause}; leaving deletes its state", remedy)
+    if found.health is not None and found.health.managers == 1:
+        raise Refused(
+            attempted,
+            "it is the last manager, and with it the swarm is gone",
+            "Promote another node and demote this one, or set force to erase the swarm",
+        )
+    cause = "it is a manager, and would leave a dead member behind in the quorum"
+    raise Refused(attempted, cause, **_by_manager(found, "worker"))
+
+
+# -- in and out ----------------------------------------------------------------------------------------------------
+
+
+def enter(host: Host, network: NetworkSettings, *, creates: bool) -> Survey:
+    """Create a swarm, or join one, and wait until this side is ready.
+
+    An engine that joins answers after 20 s at the latest and may go on in the background, so its state counts, not its
+    answer (docs/how_swarm_behaves.md, Time limits). A join that ends in an error is undone, because the engine refuses to
+    join again until it has left.
+
+    Raises:
+        EngineError: The engine refused; nothing has changed.
+        Refused: The token was that of the other role.
+        TimedOut: This host has not become what it should, or is still trying.
+    """
+    params, engine = host.params, host.engine
+    addresses = network.as_request()
+    if params["availability"]:
+        addresses["Availability"] = params["availability"]
+    if creates:
+        engine.init(addresses, autolock=params["autolock"])
+        return _wait_until_member(host)
+    try:
+        engine.join(addresses, token=params["join_token"], remote_addresses=params["remote_addresses"])
+    except Unreachable:
+        raise
+    except SwarmError as error:
+        if survey(engine, timeout=0).state == "inactive":
+            message = error.details.get("message") or error.cause
+            remedy = f"Check the token, the addresses, and {_BOTH_WAYS}"
+            if "advertised address" in message:
+                remedy = (
+                    "Correct advertise_address, open port 2377 of this host to the managers, and remove the node without a "
+                    "host name that this has left in the node list (swarm_node with state absent and force)"
+                )
+            attempted = f"join the swarm at {', '.join(params['remote_addresses'])}"
+            raise EngineError(attempted, f"the engine answered: {message}", remedy, **error.details) from error
+    return _wait_until_member(host)
+
+
+def _wait_until_member(host: Host) -> Survey:
+    role, timeout = host.params["state"], host.params["wait_timeout"]
+    attempted = f"see this host as a {role} of the swarm"
+
+    def role_of(found: Survey) -> str:
+        if found.state != "manager":
+            return found.state
+        is_reachable = membership(found.nodes, found.local.node_id if found.local else "") in ("leader", "follower")
+        return "manager" if is_reachable else "pending"
+
+    # A host that is to be a manager may look like a worker until it has joined the quorum, but never the other way.
+    final = (role, "manager", "error", "inactive")
+    found = watch(
+        lambda: survey(host.engine, timeout=0),
+        lambda found: role_of(found) in final,
+        first=Survey("unsettled"),
+        timeout=timeout,
+        tolerate=(Unsettled, QuorumLost),
+    )
+    seen, words = role_of(found), found.local.error if found.local else ""
+    if seen == role:
+        return found
+    if seen in ("manager", "worker"):
+        cause = f"it has joined as a {seen}, so the token was that of {seen}s"
+        raise Refused(attempted, cause, **_by_manager(found, role))
+    if seen == "error":
+        host.engine.leave()
+    if seen in ("error", "inactive"):
+        cause = f"the engine gave up: {words or 'it is in no swarm'}"
+        raise EngineError(attempted, cause, f"Check the addresses, and {_BOTH_WAYS}")
+    cause = f"not within {timeout:g} s; its state is {seen}" + (f" ({words})" if words else "")
+    raise TimedOut(attempted, cause, "It may go on trying: run again, or let it leave (state absent, force)")
+
+
+def leave(host: Host, found: Survey, *, force: bool, start: bool = True) -> Path | None:
+    """Take this host out of its swarm, and have its engine running and in none.
+
+    Where the engine does not answer, its service is stopped first, because one that fails over its state is started again
+    and again, and the state is put aside. Without C(start), that engine stays stopped.
+
+    Returns: where that state is now.
+
+    Raises:
+        Refused: The service is up all the same, so that it is another engine that was asked, or the state cannot be
+            renamed.
+        DaemonFailed: The service did not stop, or not start again; the state stays where it was put.
+        TimedOut: The engine runs, and is not out of its swarm.
+    """
+    engine = host.engine
+    aside: Path | None = None
+    if found.state != "daemon_down":
+        # It first stops the tasks, which may take longer than we wait for an answer.
+        with contextlib.suppress(Unsettled):
+            engine.leave(force=force)
+    else:
+        daemon = host.daemon
+        if _has_files(host.state.path):
+            if daemon.active_for() > _STEADY:
+                raise Refused(
+                    "put the state of a stopped engine aside",
+                    f"no engine answers at {engine.base_url}, but the service of this host is up",
+                    "Correct docker_host or service_name",
+                )
+            host.state.require_renamable()
+            daemon.stop()
+            aside = host.state.put_aside()
+        if not start:
+            return aside
+        try:
+            daemon.start()
+        except SwarmError as error:
+            if aside is None:
+                raise
+            cause = f"{error.cause}; the old state is in {aside}"
+            raise DaemonFailed(error.attempted, cause, error.remedy, quarantine=str(aside)) from error
+        engine.close()
+    wait_for(
+        lambda: survey(engine, timeout=0).state,
+        lambda seen: seen == "inactive",
+        attempted="see this host out of its swarm",
+        timeout=host.params["wait_timeout"],
+    )
+    return aside

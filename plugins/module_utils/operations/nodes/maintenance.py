@@ -1,0 +1,235 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Take a node out of service, so that its host can be worked on, and put it back.
+
+What the node was before is kept in a label of it. So whoever comes next can go on where a run was cut off, and no other node
+is taken out of service meanwhile.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import functools
+import typing as t
+
+from ...engine.impact import Event
+from ...engine.model import Node, is_version
+from ...engine.quorum import managers_of, stop_reasons
+from ...engine.storage import Policy
+from ...engine.survey import survey
+from ...engine.workload import Workloads, read_workloads
+from ...errors import EngineError, Refused, SwarmError, TimedOut
+from ...host.critical import uninterrupted
+from ...module import Host
+from ...moment import moment, moment_text
+from ...raft import wal
+from ..workloads.hold import Held, hold, release
+from ..workloads.move_first import move_first
+from ..workloads.outage import drained_from, wait_until_running
+from .change import hand_over, wait_for_jobs, wait_for_role, wait_until_drained
+from .drain import Load, load_of, require_room
+from .rules import IN_MAINTENANCE, MAINTAINED, Absence, Visit, changed_spec, find_node, leads
+
+# -- decisions -----------------------------------------------------------------------------------------------------
+
+
+def require_others_in_service(nodes: t.Iterable[Node], node: Node, together: t.Sequence[str]) -> None:
+    """Refuse to take a node out of service while others are, but for those with these IDs."""
+    others = [other.name for other in nodes if IN_MAINTENANCE in other.labels and other.id not in (node.id, *together)]
+    if others:
+        raise Refused(
+            f"take {node.name} out of service",
+            f"{', '.join(others)} is still in maintenance",
+            "If no other run is at work there, run again: it goes on with that node",
+            nodes=others,
+        )
+
+
+def require_quorum_without(nodes: t.Sequence[Node], node: Node, *, allow_outage: bool) -> None:
+    """Refuse to take a manager out of service when the quorum would not hold without it.
+
+    Of one or two managers none can be spared, which may be allowed.
+    """
+    reasons = list(stop_reasons(nodes, [node.id]))
+    members = managers_of(nodes)
+    few = len(members) <= 2 and all(other.is_reachable for other in members if other != node)
+    if reasons and not (few and allow_outage):
+        remedy = "Set allow_outage to accept that nobody can manage the swarm meanwhile" if few else reasons[0].remedy
+        raise Refused(f"take {node.name} out of service", reasons[0].message, remedy)
+
+
+def as_in_service(workloads: Workloads) -> Workloads:
+    """The workloads with the availability that nodes in maintenance will have again."""
+    places = []
+    for place in workloads.places:
+        absence = Absence.of(place.node.labels)
+        node = dataclasses.replace(place.node, availability=absence.availability) if absence else place.node
+        places.append(place.with_node(node))
+    return dataclasses.replace(workloads, places=places)
+
+
+# -- acting --------------------------------------------------------------------------------------------------------
+
+
+class Maintenance:
+    """Takes a node out of service, or puts it back, by way of the manager on this host.
+
+    Attributes:
+        node: The node as it was seen last.
+        absence: What it was before; None when it is in service.
+        interrupted: The outages of services, once it is back.
+    """
+
+    def __init__(self, host: Host) -> None:
+        self.host, self.engine, self.params = host, host.engine, host.params
+        self.timeout: float = self.params["wait_timeout"]
+        found = survey(host.engine, settled=True)
+        found.require_manager()
+        node = find_node(found.nodes, self.params["node"])
+        if node is None:
+            raise Refused(
+                f"maintain node {self.params['node']}", "the swarm has no such node", "Correct the name or the ID"
+            )
+        self.nodes, self.node, self.here = found.nodes, node, found.this_node
+        self.absence = Absence.of(node.labels)
+        self.interrupted: list[dict[str, t.Any]] = []
+
+    @property
+    def is_begun(self) -> bool:
+        """Whether this run has taken the node out of service already."""
+        return self.absence is not None and self.absence.run == self.params["run"] and self.node.availability == "drain"
+
+    def begin(self) -> Load:
+        """Take the node out of service: hand its leadership over, and drain it. Or go on with that.
+
+        Returns: what it has to get rid of.
+
+        Raises:
+            Refused: The quorum does not hold without it, a service has no other place, or another node is out of service.
+            SwarmError: It failed, and the node is back in service.
+        """
+        node, together = self.node, self.params["together"]
+        require_others_in_service(self.nodes, node, together)
+        require_quorum_without(self.nodes, node, allow_outage=self.params["allow_outage"])
+        workloads = read_workloads(
+            self.engine, Policy.from_options(self.params), here=self.here.id if self.here else ""
+        )
+        load = load_of(node, as_in_service(workloads), Event.MAINTAIN, avoid=together)
+        load.impact.require_data_stays(f"take {node.name} out of service")
+        if not self.params["allow_outage"]:
+            require_room(load, allowed_by="allow_outage")
+        has_others = node.manager is not None and len(managers_of(self.nodes)) > 1
+        hands_over = has_others and leads(self.nodes, node, this_node_id=self.here.id if self.here else "")
+        if self.host.check:
+            return load
+        before = self.absence or Absence(node.role, node.availability, moment_text(), "")
+        self.absence = dataclasses.replace(before, run=self.params["run"])
+        with uninterrupted():
+            try:
+                hold(self.engine, load.impact, timeout=self.timeout)
+                paused = "pause" if node.availability == "active" else None  # no other task comes meanwhile
+                self._change(availability=paused, labels={IN_MAINTENANCE: str(self.absence)})
+                # Somebody else may have begun with another node at the same moment.
+                require_others_in_service(self.engine.nodes(), node, together)
+                go_on = self.params["allow_outage"]
+                wait_for_jobs(self.engine, load, timeout=self.timeout, go_on=go_on, allowed_by="allow_outage")
+                if hands_over:
+                    hand_over(self.engine, node, timeout=self.timeout)
+                move_first(self.engine, load.leaving, load.first, timeout=self.timeout)
+                self._change(availability="drain")
+                wait_until_drained(self.engine, load, undo_to=None, timeout=self.timeout)
+            except SwarmError as error:
+                raise self._undone(error, self.absence) from error
+        return load
+
+    def end(self) -> bool:
+        """Put the node back into service, as it was, when its engine is back and knows all that the others know.
+
+        Returns: whether it was out of service.
+
+        Raises:
+            Refused: Another run works on it.
+            TimedOut: It has not come back.
+            EngineError: Its engine has not the version that it should have.
+        """
+        absence, timeout = self.absence, self.timeout
+        if absence is None:
+            return False
+        attempted = f"put {self.node.name} back into service"
+        if absence.run != self.params["run"]:
+            raise Refused(attempted, "another run has gone on with it meanwhile", "Leave it to that run")
+        found = survey(self.engine, timeout=timeout, settled=True, awaited=[self.node.id])
+        found.require_manager()
+        self.node = node = next((seen for seen in found.nodes if seen.id == self.node.id), self.node)
+        if node.state != "ready" or (node.manager is not None and not node.manager.reachable):
+            cause = f"it is {node.state}" if node.state != "ready" else "the other managers do not reach it"
+            raise TimedOut(
+                attempted,
+                f"{cause} after {timeout:g} s",
+                "See the journal of its engine; when it is repaired, run again",
+                node_id=node.id,
+            )
+        wanted = self.params["engine_version"]
+        if not is_version(node.engine_version, wanted):
+            cause = f"its engine is {node.engine_version} and not {wanted}"
+            raise EngineError(attempted, cause, "See which programs its service starts, and run again", node_id=node.id)
+        if self.host.check:
+            return True
+        self._change(role=absence.role, availability=absence.availability)
+        try:
+            self._resume_tasks(absence)
+        except TimedOut:
+            self._change(labels={IN_MAINTENANCE: None})
+            raise
+        labels: dict[str, t.Any] = {IN_MAINTENANCE: None}
+        if self.params["work"]:
+            seconds = moment(moment_text()) - moment(absence.since)
+            labels[MAINTAINED] = str(Visit(moment_text(), max(0, int(seconds)), self.params["work"]))
+        self._change(labels=labels)
+        if absence.role != node.role:
+            wait_for_role(self.engine, node, absence.role, timeout=timeout)
+        elif node.manager is not None and self.here and self.here.id == node.id:
+            self._wait_for_log()
+        return True
+
+    def _resume_tasks(self, absence: Absence) -> None:
+        """Wait until the tasks that have waited for the node run again, and release their holds."""
+        if absence.availability != "active":
+            Held(self.engine, self.node.id).forget_note()
+            return
+        release(self.engine, self.node.id, timeout=self.timeout, grace=0)
+        stopped = drained_from(self.engine.tasks(), self.node.id, absence.since)
+        self.interrupted = wait_until_running(self.engine, stopped, timeout=self.timeout)
+
+    def _change(self, **change: t.Any) -> None:
+        self.engine.update_node(
+            self.node.id, functools.partial(changed_spec, **change), attempted=f"change {self.node.name}"
+        )
+
+    def _wait_for_log(self) -> None:
+        """Wait until this manager has the raft log of the others. Without it, the next one could not be spared."""
+        newest = self.engine.touch_node(self.node.id)
+        attempted = f"see the raft log of the others on {self.node.name}"
+        wal.wait_for_entry(self.host.state.path, newest, attempted=attempted, timeout=self.timeout)
+
+    def _undone(self, error: SwarmError, absence: Absence) -> SwarmError:
+        """Put the node back into service, and return the error with a word on whether that was possible."""
+
+        def change(spec: dict[str, t.Any]) -> dict[str, t.Any]:
+            if spec["Labels"].get(IN_MAINTENANCE) != str(absence):  # another run goes on with it
+                return spec
+            return changed_spec(spec, availability=absence.availability, labels={IN_MAINTENANCE: None})
+
+        try:
+            self.engine.update_node(self.node.id, change, attempted=f"change {self.node.name}")
+        except SwarmError as second:
+            outcome, remedy = f"; it is still out of service: {second.cause}", "Run again: it goes on with that node"
+        else:
+            outcome, remedy = "; it is back in service", error.remedy
+            try:
+                if not any(node.id == self.node.id and IN_MAINTENANCE in node.labels for node in self.engine.nodes()):
+                    release(self.engine, self.node.id, timeout=self.timeout, grace=0)
+            except SwarmError as second:
+                outcome += f", but its tasks are still held: {second.cause}"
+        return type(error)(f"take {self.node.name} out of service", f"{error.cause}{outcome}", remedy, **error.details)

@@ -1,0 +1,241 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide which change of a node is needed, and which is refused, by raising Refused. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ...engine.model import Node, find_nodes
+from ...engine.quorum import Reason, majority, managers_of
+from ...errors import Refused
+
+Json = t.Mapping[str, t.Any]
+
+#: Label of a node in maintenance, see Absence.
+IN_MAINTENANCE = "quorate.swarm.maintenance"
+#: Label of a node that has had one, see Visit.
+MAINTAINED = "quorate.swarm.maintained"
+
+
+@dataclasses.dataclass(frozen=True)
+class Absence:
+    """What a node in maintenance was before, since when it is out of service, and which run works on it."""
+
+    role: str
+    availability: str
+    since: str
+    run: str
+
+    @classmethod
+    def of(cls, labels: t.Mapping[str, str]) -> Absence | None:
+        """What the labels of a node say; None when it is in service."""
+        words = labels.get(IN_MAINTENANCE, "").split(" ", 3)
+        return cls(*words) if len(words) == 4 else None
+
+    def __str__(self) -> str:
+        return f"{self.role} {self.availability} {self.since} {self.run}"
+
+
+@dataclasses.dataclass(frozen=True)
+class Visit:
+    """The last maintenance of a node: when it ended, how many seconds it took, and what was done."""
+
+    ended: str
+    seconds: int
+    work: str
+
+    @classmethod
+    def of(cls, labels: t.Mapping[str, str]) -> Visit | None:
+        """What the labels of a node say; None when it has had none."""
+        ended, dummy, rest = labels.get(MAINTAINED, "").partition(" ")
+        seconds, dummy, work = rest.partition(" ")
+        return cls(ended, int(seconds), work) if seconds.isdigit() else None
+
+    def __str__(self) -> str:
+        return f"{self.ended} {self.seconds} {self.work}"
+
+
+def find_node(nodes: t.Sequence[Node], wanted: str) -> Node | None:
+    """Return the node with this ID, or the only one with this host name; None when there is none.
+
+    Several nodes have the name of a host that left and joined again. That is refused.
+    """
+    found = find_nodes(nodes, wanted)
+    if len(found) > 1:
+        shown = ", ".join(f"{node.id} ({node.role}, {node.state})" for node in found)
+        raise Refused(
+            f"find node {wanted}", f"{len(found)} nodes have this host name: {shown}", "Name the node by its ID"
+        )
+    return found[0] if found else None
+
+
+def membership(nodes: t.Iterable[Node], node_id: str) -> str:
+    """Say in one word what a node is to the quorum.
+
+    Returns:
+        C(leader), C(follower) or C(unreachable) for a member of the raft cluster; C(outside) for a manager by role that
+        is no member, because it has not joined yet, or because a forced new cluster dropped it
+        (docs/how_swarm_behaves.md, Forced new cluster); C(worker); C(absent) when the swarm has no such node.
+    """
+    node = next((node for node in nodes if node.id == node_id), None)
+    if node is None:
+        return "absent"
+    if node.manager is None:
+        return "outside" if node.role == "manager" else "worker"
+    if not node.manager.reachable:
+        return "unreachable"
+    return "leader" if node.manager.leader else "follower"
+
+
+def demotion_reasons(nodes: t.Iterable[Node], node: Node) -> list[Reason]:
+    """Reasons why this node may not leave the quorum: the managers that stay must hold the majority of themselves.
+
+    Swarm's own guard has the same aim, but gives no numbers (docs/how_swarm_behaves.md, Members).
+    """
+    if node.manager is None:
+        return []
+    staying = [other for other in managers_of(nodes) if other.id != node.id]
+    if not staying:
+        return [Reason("last_manager", f"{node.name} is the last manager", "Promote another node first")]
+    reachable = sum(other.manager is not None and other.manager.reachable for other in staying)
+    needed = majority(len(staying))
+    if reachable >= needed:
+        return []
+    message = f"without {node.name}, {reachable} of {len(staying)} managers are reachable, {needed} are needed"
+    remedy = "Bring unreachable managers back first, or demote those that are gone for good"
+    return [Reason("demotion_loses_quorum", message, remedy)]
+
+
+def require_demotable(nodes: t.Sequence[Node], node: Node, *, this_node_id: str) -> None:
+    """Refuse to demote a node when the quorum would not hold, when it is the one we are asking, or when Swarm cannot.
+
+    A manager by role that is no member of the raft cluster cannot be demoted (moby/swarmkit manager/controlapi/node.go:
+    "can't find manager in raft memberlist").
+    """
+    attempted = f"demote {node.name}"
+    if node.id == this_node_id:
+        raise Refused(
+            attempted,
+            "this is the manager that was asked, and a demoted manager can neither watch its demotion nor undo it",
+            "Run this on another manager",
+        )
+    if node.role == "manager" and node.manager is None:
+        raise Refused(
+            attempted,
+            "it is a manager by its role, but no member of the quorum, and so cannot be demoted; it has not joined yet, or "
+            "a forced new cluster has left it out",
+            "Wait until it is a reachable manager, or remove it (state absent) and let its host join again",
+        )
+    for reason in demotion_reasons(nodes, node):
+        raise Refused(attempted, reason.message, reason.remedy, code=reason.code)
+
+
+def leads(nodes: t.Sequence[Node], node: Node, *, this_node_id: str) -> bool:
+    """Whether a manager leads the swarm. One that does, and may not be demoted for a moment, is refused."""
+    seen = membership(nodes, node.id)
+    if seen in ("absent", "outside", "worker"):
+        attempted = f"make {node.name} hand over its leadership"
+        raise Refused(attempted, "it is not a manager of this swarm", "Name a manager")
+    if seen == "leader":
+        require_demotable(nodes, node, this_node_id=this_node_id)
+    return seen == "leader"
+
+
+def changed_spec(
+    spec: Json,
+    *,
+    role: str | None = None,
+    availability: str | None = None,
+    labels: t.Mapping[str, t.Any] | None = None,
+) -> dict[str, t.Any]:
+    """Return a node's API spec with these changes: what is None stays, labels are merged, a label of None goes."""
+    changed = dict(spec)
+    if role is not None:
+        changed["Role"] = role
+    if availability is not None:
+        changed["Availability"] = availability
+    if labels is not None:
+        merged = {**(spec.get("Labels") or {}), **labels}
+        # what YAML reads as true is written as "true"
+        texts = {name: str(text).lower() if isinstance(text, bool) else text for name, text in merged.items()}
+        changed["Labels"] = {name: str(text) for name, text in texts.items() if text is not None}
+    return changed
+
+
+def spec_of(node: Node) -> dict[str, t.Any]:
+    """The API spec of a node, as far as an operator sets it."""
+    return {"Role": node.role, "Availability": node.availability, "Labels": dict(node.labels)}
+
+
+def require_promotable(node: Node) -> None:
+    """Refuse to promote a node that could not become a manager now."""
+    if node.state != "ready":
+        remedy = "Start its engine, and see that it reaches the managers"
+        raise Refused(f"promote {node.name}", f"it is {node.state}, not ready", remedy)
+
+
+def removal_needs_demotion(nodes: t.Sequence[Node], node: Node, *, force: bool, this_node_id: str) -> bool:
+    """Decide whether a node must be demoted before it is removed, or refuse the removal.
+
+    A member of the raft cluster cannot be removed. A manager by role that is no member, as a forced new
+    cluster leaves it, can.
+    """
+    if node.manager is not None:
+        require_demotable(nodes, node, this_node_id=this_node_id)
+    if node.state != "down" and not force:
+        raise Refused(
+            f"remove {node.name}",
+            f"it is {node.state}, not down; removed now, it would go on running tasks as if it were still a member",
+            "Let it leave first (swarm_member with state absent, after a demotion), or set force",
+        )
+    return node.manager is not None
+
+
+def succession(nodes: t.Sequence[Node], node: Node, replaces: t.Sequence[str]) -> tuple[dict[str, t.Any], list[Node]]:
+    """Decide what a node gets of the nodes that its host was before. A member of the quorum is refused as one.
+
+    Those are named by C(replaces), the one whose labels count first. Nodes that are down, out of the quorum, and of the
+    same host name and address are former ones too: a run that was interrupted has left them.
+
+    Returns: the availability and the labels for its API spec, empty when it has some of its own or there are none to
+        give; and its former nodes.
+    """
+
+    def is_former(other: Node) -> bool:
+        same_host = other.hostname == node.hostname and bool(node.places & other.places)
+        return other.id in replaces or (same_host and other.state == "down" and other.manager is None)
+
+    def rank(other: Node) -> tuple[int, bool, int]:
+        """Those that are named come first, then managers, then those that were changed last."""
+        place = replaces.index(other.id) if other.id in replaces else len(replaces)
+        return (place, other.role != "manager", -other.version)
+
+    former = sorted((other for other in nodes if other.id != node.id and is_former(other)), key=rank)
+    for other in former:
+        if other.manager is not None:
+            attempted = f"let {node.name} take the place of {other.id}"
+            remedy = "Demote it first, if the quorum holds without it"
+            raise Refused(attempted, "that one is a member of the quorum", remedy)
+    heritage = next((other for other in former if not _is_bare(other) and not _is_waiting(other)), None)
+    if former and replaces and _is_waiting(node):
+        heritage = heritage or former[-1]
+    elif _is_bare(node):
+        heritage = heritage or next(filter(_is_waiting, former), None)
+    else:
+        heritage = None
+    if heritage is None:
+        return {}, former
+    return {"Availability": heritage.availability, "Labels": dict(heritage.labels)}, former
+
+
+def _is_bare(node: Node) -> bool:
+    """Whether nobody has given a node anything that would be lost with it."""
+    return not node.labels and node.availability == "active"
+
+
+def _is_waiting(node: Node) -> bool:
+    """Whether a node is as it was when it joined paused, so that it got no task before it replaced another node."""
+    return not node.labels and node.availability == "pause"

@@ -1,0 +1,402 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Recreate removed objects of a swarm, and set named services back to their version in an archive.
+
+This file plans: it refuses before any change, and reports whatever is left out or substituted. recreate.py acts.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import functools
+import typing as t
+
+from ...engine.creation import (
+    VXLAN_IDS,
+    body_of,
+    creation_order,
+    differences,
+    id_of,
+    ingress_of,
+    name_of,
+    obstacles,
+    replaces_tasks,
+    with_created,
+    with_ids,
+)
+from ...engine.hold_label import without_hold
+from ...engine.homes import Homes, Site, Whereabouts, find_homes
+from ...engine.model import Node
+from ...engine.parking import without_parking
+from ...engine.placement import Place, may_run, qualifies
+from ...engine.storage import Policy, local_data, mounts_of
+from ...engine.successors import Successors
+from ...engine.workload import volumes_of
+from ...errors import Refused, SwarmError, UpdateFailed
+from ...module import Host
+from ...parsing.object_names import parse_object_names
+from ...raft.lookup import Lookup
+from ...raft.past import KINDS, PastObject
+from ..workloads.place import is_paused_here, occupied_slots, recorded_slots, resume_nodes, resumed, without_placing
+from .former_swarm import Json, Objects, former_swarm, look_up_here, read_objects
+from .recreate import Change, Entry, Recreation
+from .selection import PREDEFINED, Selection, choose, key_of, named, needed_by, resolved_words
+
+_DATA_REMEDY = (
+    "Nothing was changed. Make the node available, or put the only copy of the data on a node that may run the service. "
+    "If the data is not needed, list it in disposable_volumes, or set allow_empty_volumes to true"
+)
+
+
+def lasting_spec(service: Json) -> Json:
+    """The spec of a service without the temporary changes of this collection."""
+    return without_placing(without_hold(without_parking(service["Spec"])))
+
+
+def wants_tasks(spec: Json) -> bool:
+    """Whether a service asks for a number of tasks. A global one is content with none."""
+    return "ReplicatedJob" in spec["Mode"] or bool((spec["Mode"].get("Replicated") or {}).get("Replicas"))
+
+
+class BringBack:
+    """Brings back what the option C(objects) names, on a manager with a quorum."""
+
+    def __init__(self, host: Host) -> None:
+        self.host, self.engine, self.params = host, host.engine, host.params
+        self.names = parse_object_names(self.params["objects"])
+        self.attempted = f"bring back {', '.join(map(str, self.names))}"
+        self.live = read_objects(self.engine)
+        self.by_name = {(kind, name_of(found)): found for kind in KINDS for found in self.live[kind]}
+        self.ids: dict[str, str] = {}  # for each former ID the one that stands for it now
+        # What _read() finds in the archive or the log:
+        self.is_same_swarm = True
+        self.known: dict[str, PastObject] = {}
+        self.words: list[str] = []
+        self.selection = Selection()
+        self.wanted: dict[str, PastObject] = {}  # to create or set back
+        self.then: Objects = {}
+        self.archived: Lookup | None = None
+
+    def run(self) -> Json:
+        """Returns: C(changed). The other return values are in C(host.known), so that a failure has them too."""
+        try:
+            return self._run()
+        except SwarmError as error:
+            path, name = self.params["archive"], self.params["archive_name"]
+            if path and name:
+                error.attempted, error.cause = error.attempted.replace(path, name), error.cause.replace(path, name)
+            raise
+
+    def _run(self) -> Json:
+        self._read()
+        changes = self._changes()
+        changes += self._unfinished({id_of(change.now) for change in changes if change.now})
+        for change in changes:
+            if change.entry.kind == "services":
+                self._plan_tasks(change)
+        self._require_possible(changes)
+        entries = [*(change.entry for change in changes), *self._unchanged(changes)]
+        paused = [node["Description"]["Hostname"] for node in self.live["nodes"] if is_paused_here(node)]
+        left_out = [
+            {"kind": kind, "name": name, "reason": why} for (kind, name), why in sorted(self.selection.left_out.items())
+        ]
+        self.host.known.update(left_out=left_out, replaced=self._replaced(), resumed_nodes=paused)
+        try:
+            if not self.host.check:
+                resume_nodes(self.engine)
+            changed = self._prepare() or bool(changes or paused)
+            if changes and not self.host.check:
+                Recreation(self.engine, self.ids, self.params["wait_timeout"]).apply(changes)
+                self._require_running(changes)
+        finally:
+            self.host.known["objects"] = [dataclasses.asdict(entry) for entry in entries]
+        return {"changed": changed}
+
+    # -- what the archive or the log has ---------------------------------------------------------------------------
+
+    def _read(self) -> None:
+        with former_swarm(self.host) as former:
+            self.host.known["source_cluster_id"] = former.cluster_id
+            self.is_same_swarm = former.cluster_id == self.live["swarm"][0]["ID"]
+            self._require_source(former.cluster_id)
+            self.known = former.objects
+            self.words = resolved_words(self.names, self.known.values(), self.by_name)
+            self.selection = self._select()
+            chosen = [*self.selection.missing, *self._to_update()]
+            for found in self.known.values():
+                if key_of(found) in PREDEFINED:
+                    self.ids[found.id] = self.engine.swarm_network(found.name)
+                elif key_of(found) in self.by_name and found.kind != "services":
+                    self.ids[found.id] = id_of(self.by_name[key_of(found)])
+            # Services may refer to several objects that had one name in turn. The last one stands for all.
+            needed = sorted(
+                needed_by(chosen, self.known.values()), key=lambda found: (not found.removed, found.removed)
+            )
+            by_key = {key_of(found): found for found in [*needed, *chosen] if found.id not in self.ids}
+            for key in by_key:
+                self.selection.left_out.pop(key, None)
+            self.wanted = former.with_values({found.id for found in by_key.values()})
+            if self.params["archive"]:
+                self.archived = former.look_up(self._service_names())
+            if self.wanted or self.params["everything"]:
+                self.then = former.read(self.wanted.values(), timeout=self.params["wait_timeout"])
+
+    def _require_source(self, cluster_id: str) -> None:
+        if not self.is_same_swarm and not self.params["allow_other_swarm"]:
+            raise Refused(
+                self.attempted,
+                f"the archive {self.params['archive']} is of swarm {cluster_id}, and this is swarm {self.live['swarm'][0]['ID']}",
+                "Use an archive of this swarm, or set allow_other_swarm to true to copy from the other one",
+            )
+
+    def _select(self) -> Selection:
+        return choose(self.words, self.known.values(), self.by_name)
+
+    def _to_update(self) -> list[PastObject]:
+        """The existing services that get their former spec."""
+        return named(self.words, self.known.values(), self.by_name) if self.params["archive"] else []
+
+    def _service_names(self) -> set[str]:
+        return {found.name for found in self.wanted.values() if found.kind == "services"}
+
+    @functools.cached_property
+    def here(self) -> Lookup:
+        """What the store of this manager has."""
+        return look_up_here(self.host, self._service_names())
+
+    @property
+    def source(self) -> Lookup:
+        """What the store has from which the objects come."""
+        return self.archived or self.here
+
+    @functools.cached_property
+    def successors(self) -> Successors:
+        nodes = [Node.from_api(node) for node in self.live["nodes"]]
+        return Successors({**self.here.hostnames, **self.source.hostnames}, nodes, self.params["nodes"])
+
+    @functools.cached_property
+    def answers(self) -> dict[str, Json]:
+        """What the private engine has returned for each object, by its former ID."""
+        return {id_of(found): found for kind in KINDS for found in self.then.get(kind, ())}
+
+    def _former_body(self, past: PastObject) -> tuple[Json, list[str]]:
+        """The body that recreates an object, and what is substituted in it."""
+        answer = self.answers[past.id]
+        if past.kind == "services":
+            return self.successors.carry_over(lasting_spec(answer))
+        if past.kind == "networks":
+            # NetworkSpec{driver_config=2{options=2}}: only the spec shows that somebody chose them.
+            has_vxlan_ids = any(option.part(1).text() == VXLAN_IDS for option in past.spec.part(2).parts(2))
+            return body_of(
+                past.kind, answer, has_address_ranges=past.has_address_ranges, has_vxlan_ids=has_vxlan_ids
+            ), []
+        return body_of(past.kind, answer, payload=past.payload), []
+
+    def _has_other_value(self, past: PastObject) -> bool:
+        """Whether the existing object of that name has another value or, for a service, another registry login."""
+        return self.source.digests.get(past.id) != self.here.digests.get(id_of(self.by_name[key_of(past)]))
+
+    # -- the plan --------------------------------------------------------------------------------------------------
+
+    def _changes(self) -> list[Change]:
+        """What is created or updated, in the order in which it is done."""
+        asked_for = {found.id for found in [*self.selection.missing, *self.selection.present]}
+        changes = []
+        for past in self.wanted.values():
+            body, substitutions = self._former_body(past)
+            if self.params["everything"] and body.get("Ingress") and ingress_of(self.live):
+                self.selection.left_out[key_of(past)] = "ingress"
+                continue
+            entry = Entry(past.kind, past.name, past.time, bool(past.removed), past.id in asked_for, created=False)
+            entry.substitutions = substitutions
+            change = Change(entry, past.id, body, self.by_name.get(key_of(past), {}))
+            if past.kind == "services":
+                change.registry_login = past.registry_login
+                self._plan_references(change, past)
+            if change.now:
+                self._plan_update(change, past)
+            if not change.now or entry.differences:
+                changes.append(change)
+        return sorted(
+            changes, key=lambda each: (KINDS.index(each.entry.kind), creation_order(each.entry.kind, each.body))
+        )
+
+    def _plan_references(self, change: Change, service: PastObject) -> None:
+        """Name each secret, config and network that a service gets in place of the one that it had."""
+        recreated = {key_of(found): found.id for found in self.wanted.values()}
+        for found in needed_by([service], self.known.values()):
+            what = f"{found.kind[:-1]} {found.name}"
+            if recreated.get(key_of(found), found.id) != found.id:
+                change.body = with_ids(change.body, {found.id: recreated[key_of(found)]})
+                change.entry.substitutions.append(f"a later version of {what}")
+            elif key_of(found) not in self.by_name or self.ids[found.id] == found.id:
+                continue
+            elif self._has_other_value(found):
+                change.entry.substitutions.append(f"the existing {what}, which has ANOTHER VALUE")
+            elif found.kind == "networks" and not self.params["everything"]:
+                change.entry.substitutions.append(f"the existing {what}, which is not the one that it had")
+
+    def _plan_update(self, change: Change, past: PastObject) -> None:
+        now = lasting_spec(change.now)
+        # Another count of docker service update --force would restart the tasks.
+        template = {**change.body["TaskTemplate"], "ForceUpdate": now["TaskTemplate"].get("ForceUpdate", 0)}
+        change.body = {**change.body, "TaskTemplate": template}
+        wanted = with_ids(change.body, self.ids)
+        change.entry.exists = True
+        change.entry.differences = list(differences(wanted, now))
+        change.replaces_tasks = replaces_tasks(wanted, now)
+        if not change.replaces_tasks:
+            # Swarm would replace the tasks even for a field that is empty instead of absent.
+            template = {**now["TaskTemplate"], "Placement": template.get("Placement")}
+            change.body = {**change.body, "TaskTemplate": template, "EndpointSpec": now.get("EndpointSpec")}
+        if not self._has_other_value(past):
+            return
+        if change.registry_login:
+            change.entry.differences.append("RegistryLogin")
+            change.replaces_tasks = True
+        else:  # no update removes a login (moby daemon/cluster/services.go, UpdateService)
+            change.entry.substitutions.append("its current registry login")
+
+    def _unfinished(self, planned: t.Container[str]) -> list[Change]:
+        """The services that an earlier run has left with a temporary placement."""
+        return [
+            Change(Entry("services", name_of(now), exists=True, resumed=True), now["ID"], lasting_spec(now), now)
+            for now in self.live["services"]
+            if recorded_slots(now["Spec"]) and now["ID"] not in planned
+        ]
+
+    def _nodes(self) -> list[Json]:
+        """The nodes as they will be when the tasks start."""
+        return [{**node, "Spec": resumed(node["Spec"])} for node in self.live["nodes"]]
+
+    @functools.cached_property
+    def site(self) -> Site:
+        places = {node["ID"]: Place.from_api(node) for node in self._nodes()}
+        return Site(places, self.params["volumes"], self.successors, Policy.from_options(self.params))
+
+    @functools.cached_property
+    def cluster_volumes(self) -> set[str]:
+        """The cluster volumes of this swarm and their groups, as mounts name them."""
+        names: set[str] = set()
+        for volume in volumes_of(self.engine):
+            if volume.get("ClusterVolume"):
+                names.update((volume["Name"], f"group:{volume['ClusterVolume']['Spec'].get('Group', '')}"))
+        return names
+
+    def _plan_tasks(self, change: Change) -> None:
+        """Find out whether a service can run, and where its tasks have to start."""
+        change.entry.cannot_run = self._why_not_runnable(change.body)
+        change.is_stuck = bool(change.entry.cannot_run) and wants_tasks(change.body)
+        if not local_data(change.body, self.site.policy):
+            return
+        change.homes = homes = self._homes(change)
+        change.entry.data = [*homes.lines, *(f"possibly WITHOUT ITS DATA, as {problem}" for problem in homes.problems)]
+        if change.entry.cannot_run:
+            homes.slots = {}
+        if change.now and homes.slots and not homes.kept:
+            change.entry.stops_first = change.now["ServiceStatus"]["RunningTasks"] > 0
+
+    def _why_not_runnable(self, spec: Json) -> str:
+        if "Replicated" in spec["Mode"] and not wants_tasks(spec):
+            return ""
+        for mount in mounts_of(spec):
+            if mount.get("Type") == "cluster" and mount["Source"] not in self.cluster_volumes:
+                return f"the cluster volume {mount['Source']} does not exist"
+        if any(may_run(place, spec["TaskTemplate"]) for place in self.site.places.values()):
+            return ""
+        constraints = (spec["TaskTemplate"].get("Placement") or {}).get("Constraints")
+        return f"no active node meets its requirements ({', '.join(constraints or ['platform', 'drivers'])})"
+
+    def _homes(self, change: Change) -> Homes:
+        spec, now, site = change.body, change.now, self.site
+        if not now:
+            return find_homes(spec, site, self._whereabouts(change), expects_data=self._expects_data())
+        occupied = occupied_slots(now["Spec"], self.engine.tasks(service_id=now["ID"]))
+        recorded = recorded_slots(now["Spec"])
+        may_stay = all(
+            node in site.places and qualifies(site.places[node], spec["TaskTemplate"]) for node in occupied.values()
+        )
+        kept = occupied if may_stay and not change.replaces_tasks else {}
+        was = Whereabouts(recorded, recorded) if recorded else self._whereabouts(change)
+        homes = find_homes(
+            spec,
+            site,
+            Whereabouts({**occupied, **was.nodes}, recorded or occupied or was.slots),
+            expects_data=self._expects_data() and not recorded,
+            service_id=now["ID"],
+            kept=kept,
+            must_place=(spec.get("UpdateConfig") or {}).get("Order") == "start-first",
+        )
+        if change.entry.resumed and len(kept) == len(recorded):
+            homes.slots, homes.kept = recorded, kept
+        return homes
+
+    def _expects_data(self) -> bool:
+        return self.is_same_swarm
+
+    def _whereabouts(self, change: Change) -> Whereabouts:
+        past = self.known[change.former_id]
+
+        def read(lookup: Lookup) -> Whereabouts:
+            return Whereabouts.of(
+                [task for task in lookup.tasks if task.service_name == past.name], past.id, past.removed
+            )
+
+        was = read(self.source)
+        if self.is_same_swarm or change.now:  # its tasks may have moved since the archive was made
+            return Whereabouts({**was.nodes, **read(self.here).nodes}, was.slots)
+        return was
+
+    def _require_possible(self, changes: t.Sequence[Change]) -> None:
+        services = [found for found in self.wanted.values() if found.kind == "services"]
+        relied_on = {key_of(found) for found in [*self.selection.present, *needed_by(services, self.known.values())]}
+        problems = [
+            f"network {network['Name']} exists, but the swarm never allocated it (docker network rm {network['Name']})"
+            for network in self.live["networks"]
+            if not network["Driver"] and ("networks", network["Name"]) in relied_on
+        ]
+        live: t.Mapping[str, t.Sequence[Json]] = self.live
+        for change in changes:
+            problems += obstacles(change.entry.kind, change.body, live)
+            live = with_created(live, change.entry.kind, change.body)
+            is_plugin = "PluginSpec" in change.body.get("TaskTemplate", ())
+            if is_plugin and not change.now and not self.engine.info().get("ExperimentalBuild"):
+                problems.append(
+                    f'service {change.entry.name} is a plugin service, which needs "experimental": true in daemon.json'
+                )
+        if problems:
+            raise Refused(
+                self.attempted, "; ".join(problems), "Nothing was changed. Repair that, or leave the object out"
+            )
+        problems = [
+            f"service {change.entry.name}: {problem}" for change in changes for problem in change.homes.problems
+        ]
+        if problems and not self.site.policy.allow_empty:
+            raise Refused(self.attempted, "; ".join(problems), _DATA_REMEDY)
+
+    def _replaced(self) -> list[Json]:
+        """The secrets and configs that were asked for, and exist with another value than the last former one."""
+        present = {key_of(found) for found in self.selection.present if found.kind in ("secrets", "configs")}
+        ordered = sorted(self.known.values(), key=lambda found: (not found.removed, found.removed))
+        former = {
+            key_of(found): found for found in ordered if key_of(found) in present and (found.removed or self.archived)
+        }
+        return [
+            {"kind": kind, "name": name}
+            for (kind, name), found in sorted(former.items())
+            if self._has_other_value(found)
+        ]
+
+    def _unchanged(self, changes: t.Sequence[Change]) -> list[Entry]:
+        """The existing objects to report beside the changes."""
+        return []
+
+    def _prepare(self) -> bool:
+        """Do what has to precede the changes. Returns whether that changes anything."""
+        return False
+
+    def _require_running(self, changes: t.Iterable[Change]) -> None:
+        stuck = [f"service {each.entry.name}: {each.entry.cannot_run}" for each in changes if each.is_stuck]
+        if stuck:
+            raise UpdateFailed("start all services", "; ".join(stuck), "Everything else was done")

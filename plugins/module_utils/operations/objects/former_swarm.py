@@ -1,0 +1,139 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read what a swarm contained, from an archive or from the raft log of this manager.
+
+A private engine gets a copy of the store with the removed objects put back, and returns them through the Engine API. So no code
+of ours translates a spec.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import shutil
+import typing as t
+from pathlib import Path
+
+from ...engine.client import Engine
+from ...engine.private import require_programs
+from ...errors import BadArchive
+from ...file_names import NODE_KEY
+from ...module import Host
+from ...raft.lookup import Lookup, look_up
+from ...raft.past import PastObject, past_objects, put_back
+from ...raft.store import RaftContents
+from ...state.facts import check_state
+from ...state.node_keys import fitting_key, open_node_key, parse_node_key, parse_unlock_keys, raft_keys
+from ...wait import wait_for
+from ..backups.check import opened
+from ..backups.drill import Drill, folder_beside
+
+Json = t.Dict[str, t.Any]
+Objects = t.Dict[str, t.List[Json]]
+Result = t.TypeVar("Result")
+
+
+class FormerSwarm:
+    """A copy of a manager's state directory.
+
+    Attributes:
+        objects: All that its store knows, by ID, removed ones included. Services and networks have their specs.
+    """
+
+    def __init__(self, copy: Path, unlock_key: bytes | None, cluster_id: str, folder: Path) -> None:
+        self.cluster_id = cluster_id
+        self._copy, self._unlock_key, self._folder = copy, unlock_key, folder
+        self._node_key = parse_node_key((copy / NODE_KEY).read_bytes())
+        self._keys = raft_keys(self._node_key, unlock_key)
+        self.objects = past_objects(copy, self._keys, lambda kind, dummy: kind in ("services", "networks"))
+
+    def look_up(self, service_names: t.Container[str]) -> Lookup:
+        """See raft.lookup.look_up()."""
+        return look_up(self._copy, self._keys, service_names)
+
+    def with_values(self, ids: t.Collection[str]) -> dict[str, PastObject]:
+        """These objects by ID, with the values of secrets and configs."""
+        found = past_objects(self._copy, self._keys, lambda dummy, object_id: object_id in ids)
+        return {object_id: found[object_id] for object_id in ids}
+
+    def read(self, wanted: t.Iterable[PastObject], *, timeout: int) -> Objects:
+        """Return read_objects() of the copy, and C(cluster_volumes). Those wanted are in it even if they were removed.
+
+        This uses the copy up.
+        """
+        put_back(self._copy, self._keys, [found for found in wanted if found.removed])
+        if self._node_key.sealed:
+            # The swarm in the copy may have had another unlock key then. The folder is root's alone.
+            (self._copy / NODE_KEY).write_bytes(open_node_key(self._node_key, self._unlock_key or b""))
+        facts = check_state(self._copy, decode=True)
+        contents = t.cast(RaftContents, facts.contents)
+        hostname = next((node.name for node in contents.of_kind("nodes") if node.id == facts.node_id), "")
+        read: Objects = {"cluster_volumes": [{"Name": volume.name} for volume in contents.of_kind("volumes")]}
+        drill = Drill(self._copy, facts, unlock_key=None, hostname=hostname, folder=self._folder, wait_timeout=timeout)
+        drill.run(lambda engine: read.update(read_objects(engine)))
+        return read
+
+
+@contextlib.contextmanager
+def former_swarm(host: Host) -> t.Iterator[FormerSwarm]:
+    """Open the archive of the option C(archive), or else a copy of this manager's state. Nothing is left behind."""
+    require_programs()
+    with folder_beside(host.state) as folder:
+        if host.params["archive"]:
+            keys = parse_unlock_keys(host.params["unlock_keys"])
+            with opened(Path(host.params["archive"]), unlock_keys=keys, folder=folder) as found:
+                yield FormerSwarm(found.copy, found.unlock_key, found.contents.cluster_object.id, folder)
+            return
+        copy = folder / "copy"
+        host.state.require_room()
+
+        def copy_state() -> bytes | None:
+            shutil.rmtree(copy, ignore_errors=True)
+            host.state.copy_to(copy)
+            key = _own_unlock_key(host, copy)
+            check_state(copy, unlock_key=key)
+            return key
+
+        yield FormerSwarm(copy, _while_running(host, copy_state), host.engine.cluster().id, folder)
+
+
+def look_up_here(host: Host, service_names: t.Container[str]) -> Lookup:
+    """Run raft.lookup.look_up() on the store of this running manager."""
+    path = host.state.path
+
+    def read() -> Lookup:
+        keys = raft_keys(parse_node_key((path / NODE_KEY).read_bytes()), _own_unlock_key(host, path))
+        return look_up(path, keys, service_names, is_led=True)
+
+    return _while_running(host, read)
+
+
+def _while_running(host: Host, read: t.Callable[[], Result]) -> Result:
+    """Read the store of the running engine, and retry when its last record was half written."""
+    attempted = f"read {host.state.path} while its engine runs"
+    return wait_for(read, lambda dummy: True, attempted=attempted, timeout=10, tolerate=(BadArchive,))
+
+
+def _own_unlock_key(host: Host, state_dir: Path) -> bytes | None:
+    """The key that opens this manager's state directory, or a copy of it; None without autolock."""
+    texts = list(host.params["unlock_keys"] or ())
+    current = host.engine.unlock_key()
+    if current:
+        host.hide(current)
+        texts.insert(0, current)
+    node_key = parse_node_key((state_dir / NODE_KEY).read_bytes())
+    return fitting_key(node_key, parse_unlock_keys(texts), attempted=f"open {host.state.path}")
+
+
+def read_objects(engine: Engine) -> Objects:
+    """What a swarm has of each kind, as its API returns it. C(swarm) has one entry, without the join tokens."""
+    networks = engine.networks()
+    return {
+        "networks": [found for found in networks if found["Scope"] == "swarm"],
+        "config_only": [found for found in networks if found.get("ConfigOnly")],
+        "secrets": engine.secrets(),
+        "configs": engine.configs(),
+        "services": engine.services(),
+        "nodes": engine.node_objects(),
+        "swarm": [{name: value for name, value in engine.swarm().items() if name != "JoinTokens"}],
+    }

@@ -1,0 +1,245 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Carry out what bring_back or replay has planned: create objects, update services, and verify the result."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ...engine.client import Engine
+from ...engine.creation import VXLAN_IDS, body_of, differences, id_of, is_restarted, name_of, with_ids
+from ...engine.homes import Homes
+from ...engine.model import Task
+from ...errors import EngineError, SwarmError, TimedOut, Unsettled, UpdateFailed
+from ...raft.past import KINDS
+from ...wait import wait_for, watch
+from ..workloads.place import Placer, confined, write_spec
+from .former_swarm import Json, read_objects
+
+#: Seconds for the leader to allocate a network, which takes it one raft write.
+_ALLOCATION = 30
+#: Seconds for it to begin a rolling update. It begins none where the tasks already match the spec.
+_UPDATE_START = 5
+
+
+@dataclasses.dataclass
+class Entry:
+    """One element of the return value C(objects), see the documentation of swarm_bring_back."""
+
+    kind: str
+    name: str
+    time: str | None = None
+    was_removed: bool | None = None
+    asked_for: bool | None = None
+    exists: bool = False
+    created: bool | None = None
+    released: bool = False
+    held: bool = False
+    resumed: bool = False
+    cannot_run: str = ""
+    differences: list[str] = dataclasses.field(default_factory=list)
+    substitutions: list[str] = dataclasses.field(default_factory=list)
+    data: list[str] = dataclasses.field(default_factory=list)
+    stops_first: bool = False
+
+
+@dataclasses.dataclass
+class Change:
+    """An object to create, or a service to update.
+
+    Attributes:
+        former_id: The ID by which the bodies of other changes refer to it.
+        body: What it should be. It has the value of a secret.
+        now: The service as it is now; empty for what is created.
+        replaces_tasks: Whether the update replaces the tasks that the service has.
+        is_stuck: Whether the service should get tasks now and cannot, which fails the run at its end.
+        homes: Where the tasks of a service have to start.
+    """
+
+    entry: Entry
+    former_id: str
+    body: Json = dataclasses.field(repr=False)
+    now: Json = dataclasses.field(default_factory=dict, repr=False)
+    registry_login: str = dataclasses.field(default="", repr=False)
+    replaces_tasks: bool = False
+    is_stuck: bool = False
+    homes: Homes = dataclasses.field(default_factory=Homes)
+
+
+def differences_from(kind: str, wanted: Json, found: Json) -> list[str]:
+    """The fields in which an object of the swarm differs from a body, apart from the value of a secret or config."""
+    has = body_of(
+        kind,
+        found,
+        has_address_ranges=bool((wanted.get("IPAM") or {}).get("Config")),
+        has_vxlan_ids=VXLAN_IDS in (wanted.get("Options") or {}),
+    )
+    return [path for path in differences(wanted, has) if path != "Data"]
+
+
+def runs(service: Json, tasks: t.Iterable[Task] = ()) -> bool:
+    """Whether a service has all its tasks running, or completed for good. A job only has to exist."""
+    spec, status = service["Spec"], service["ServiceStatus"]
+    if _update_state(service) == "updating":
+        return False
+    newest = {task.slot or task.node_id: task for task in sorted(tasks, key=lambda task: task.created)}
+    completed = 0 if is_restarted(spec, "complete") else sum(task.state == "complete" for task in newest.values())
+    if "Replicated" in spec["Mode"]:
+        return bool(status["RunningTasks"] + completed >= (spec["Mode"]["Replicated"].get("Replicas") or 0))
+    if "Global" in spec["Mode"]:
+        return bool(status["RunningTasks"] == status["DesiredTasks"] and status["RunningTasks"] + completed > 0)
+    return True
+
+
+def _update_state(service: Json) -> str:
+    return str((service.get("UpdateStatus") or {}).get("State") or "")
+
+
+def _has_failed(service: Json) -> bool:
+    return _update_state(service).startswith(("paused", "rollback"))
+
+
+class Recreation:
+    """Applies changes in their order, and records the outcome in their entries.
+
+    Args:
+        ids: For each former ID the one that stands for it now. Those of created objects are added.
+        timeout: Seconds for each wait.
+    """
+
+    def __init__(self, engine: Engine, ids: dict[str, str], timeout: int) -> None:
+        self._engine, self._ids, self._timeout = engine, ids, timeout
+        self._placers: dict[str, Placer] = {}
+        self._failures: list[SwarmError] = []
+
+    def apply(self, changes: t.Sequence[Change]) -> None:
+        """Raises SwarmError when an object could not be created, or a service that should run does not."""
+        for change in changes:
+            if change.now:
+                self._update(change)
+            else:
+                self._create(change)
+            if change.entry.created is False:
+                change.entry.created = True
+            change.entry.differences = []
+        started = {
+            self._ids[change.former_id]: change
+            for change in changes
+            if change.entry.kind == "services" and not change.entry.held and not change.entry.cannot_run
+        }
+        for service_id, change in list(started.items()):
+            if change.homes.slots:
+                spec = with_ids(change.body, self._ids)
+                self._placers[service_id] = Placer(self._engine, service_id, spec, change.homes.slots, self._timeout)
+                if not self._attempt(self._placers[service_id].start):
+                    del started[service_id]
+        self._attempt(lambda: self._wait(started))
+        self._compare(changes)
+        if len(self._failures) == 1:
+            raise self._failures[0]
+        if self._failures:
+            raise UpdateFailed("start all services", " ".join(map(str, self._failures)))
+
+    def _attempt(self, step: t.Callable[[], None]) -> bool:
+        """Run a step whose failure must not keep other services from starting. Returns whether it succeeded."""
+        try:
+            step()
+        except (TimedOut, UpdateFailed) as error:
+            self._failures.append(error)
+            return False
+        return True
+
+    def _first_body(self, change: Change) -> Json:
+        """What is sent first: a service whose tasks are placed gets no new one yet."""
+        body, homes = with_ids(change.body, self._ids), change.homes
+        if not homes.slots:
+            return body
+        return confined(body, homes.slots, homes.kept, [node.id for node in self._engine.nodes()])
+
+    def _create(self, change: Change) -> None:
+        made = self._engine.create(change.entry.kind, self._first_body(change), registry_login=change.registry_login)
+        self._ids[change.former_id] = made
+        if change.entry.kind == "networks":
+            self._require_allocated(made, change.entry.name)
+
+    def _update(self, change: Change) -> None:
+        self._ids[change.former_id] = id_of(change.now)
+        write_spec(self._engine, id_of(change.now), self._first_body(change), registry_login=change.registry_login)
+        if change.replaces_tasks and not change.homes.slots and change.now["ServiceStatus"]["RunningTasks"]:
+            # Until the leader begins the rolling update, the old tasks would pass for the new ones.
+            watch(lambda: _update_state(self._engine.service(id_of(change.now))), bool, first="", timeout=_UPDATE_START)
+
+    def _require_allocated(self, network_id: str, name: str) -> None:
+        """The engine accepts a network before the leader allocates it. One that fails there stays without a driver."""
+        attempted, path = f"create the network {name}", f"/networks/{network_id}"
+
+        def driver() -> str:
+            return str(self._engine.call("GET", path, attempted=attempted, params={"scope": "swarm"})["Driver"])
+
+        if not watch(driver, bool, first="", timeout=min(self._timeout, _ALLOCATION), tolerate=(Unsettled,)):
+            self._engine.call("DELETE", path, attempted=f"remove the unallocated network {name}")
+            raise EngineError(
+                attempted,
+                "the swarm did not allocate it, so it was removed again",
+                "Its subnet or VXLAN ID may be taken, the address pool used up, or its driver missing: "
+                "see journalctl -u docker on the leader",
+            )
+
+    def _wait(self, started: t.Mapping[str, Change]) -> None:
+        """Wait until these services run, and then give those that were placed their final specs."""
+        waiting = dict.fromkeys(started, "the swarm did not answer")
+
+        def look() -> list[str]:
+            tasks = self._engine.tasks()
+            for service in self._engine.services():
+                service_id = service["ID"]
+                if service_id not in started:
+                    continue
+                own = [task for task in tasks if task.service_id == service_id]
+                if _has_failed(service) or runs(service, own):
+                    waiting.pop(service_id, None)
+                else:
+                    waiting[service_id] = self._standing(service, own)
+            return list(waiting.values())
+
+        try:
+            wait_for(
+                look,
+                lambda found: not found,
+                attempted="see the tasks of the services run",
+                timeout=self._timeout,
+                tolerate=(Unsettled,),
+                remedy="All objects exist. See docker service ps --no-trunc for what keeps the tasks from running",
+            )
+        finally:
+            for service_id, placer in self._placers.items():
+                if service_id in started and service_id not in waiting:
+                    self._attempt(placer.finish)
+
+    def _standing(self, service: Json, tasks: t.Iterable[Task]) -> str:
+        """How many tasks of a service run, and the error of the last one that failed."""
+        status, failed = service["ServiceStatus"], [task for task in tasks if task.error]
+        error = max(failed, key=lambda task: task.created).error if failed else "none has failed"
+        text = f"{name_of(service)}: {status['RunningTasks']} of {status['DesiredTasks']} tasks run, {error}"
+        if service["ID"] in self._placers:
+            return f"{text}; it stays confined to the nodes with its data until the next run"
+        return text
+
+    def _compare(self, changes: t.Iterable[Change]) -> None:
+        live = read_objects(self._engine)
+        by_id = {id_of(found): found for kind in KINDS for found in live[kind]}
+        for change in changes:
+            entry, found = change.entry, by_id.get(self._ids[change.former_id])
+            if found is None:
+                entry.created = False
+                self._failures.append(
+                    EngineError(f"create {entry.name}", "it was removed during this run", "Run again")
+                )
+                continue
+            entry.differences = differences_from(entry.kind, with_ids(change.body, self._ids), found)
+            if _has_failed(found):
+                cause = found["UpdateStatus"].get("Message") or _update_state(found)
+                remedy = f"See docker service ps --no-trunc {entry.name}"
+                self._failures.append(UpdateFailed(f"update the service {entry.name}", cause, remedy))

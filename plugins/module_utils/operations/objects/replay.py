@@ -1,0 +1,210 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Give a swarm all that another one had, by an archive of that: its objects, and the settings of its nodes and of the swarm.
+
+Neither the addresses nor the keys of the former nodes are needed. The former swarm may go on.
+"""
+
+from __future__ import annotations
+
+import functools
+import typing as t
+
+from ...engine.creation import differences, name_of, with_ids
+from ...engine.hold_label import without_hold
+from ...engine.homes import Homes
+from ...module import Host
+from ...parsing.object_names import parse_object_names
+from ...raft.past import PastObject
+from ..nodes.rules import changed_spec
+from ..workloads.move_first import constrained
+from ..workloads.place import resumed
+from .bring_back import BringBack, lasting_spec
+from .former_swarm import Json
+from .recreate import Change, Entry, differences_from
+from .selection import Selection, choose_all, is_meant, key_of, resolved_words
+
+#: Label of a service that has no task until it is released.
+HELD = "quorate.swarm.held"
+_OUR_LABELS = "quorate.swarm."
+#: Sections of the settings of a swarm that can be changed, and which fields of them; all where none is named.
+_SETTINGS: dict[str, tuple[str, ...]] = {
+    "Orchestration": (),
+    "Dispatcher": (),
+    "TaskDefaults": (),
+    "Raft": ("SnapshotInterval", "KeepOldSnapshots", "LogEntriesForSlowFollowers"),
+    "CAConfig": ("NodeCertExpiry",),
+}
+
+# -- decisions -----------------------------------------------------------------------------------------------------
+
+
+def held(spec: Json) -> Json:
+    """The spec of a service that has no task until it is released: no replicas, or no node that it may run on."""
+    labelled = {**spec, "Labels": {**(spec.get("Labels") or {}), HELD: ""}}
+    if "Replicated" in spec["Mode"]:
+        return {**labelled, "Mode": {"Replicated": {"Replicas": 0}}}
+    return {**labelled, "TaskTemplate": constrained(spec["TaskTemplate"], f"node.labels.{HELD}==never")}
+
+
+def node_settings(then: Json, now: Json) -> Json:
+    """What a node is to have of one of the former swarm: its labels, beside those that it has, and its availability."""
+    labels = {name: text for name, text in (then.get("Labels") or {}).items() if not name.startswith(_OUR_LABELS)}
+    changed = changed_spec(now, availability=then["Availability"], labels=labels)
+    return {name: changed[name] for name in ("Labels", "Availability")}
+
+
+def swarm_settings(then: Json, now: Json) -> Json:
+    """The sections of the settings of a swarm that are to be as in the former one."""
+    wanted = {}
+    for section, fields in _SETTINGS.items():
+        had = then.get(section) or {}
+        wanted[section] = {**(now.get(section) or {}), **{name: had[name] for name in fields or had if name in had}}
+    return wanted
+
+
+def settings_left_out(then: Json, now: Json) -> list[str]:
+    """The fields in which two swarms differ that are fixed by docker swarm init, or that involve keys."""
+
+    def fixed(swarm: Json) -> Json:
+        spec = swarm["Spec"]
+        return {
+            "DefaultAddrPool": swarm.get("DefaultAddrPool") or ["10.0.0.0/8"],
+            "SubnetSize": swarm.get("SubnetSize") or 24,
+            "DataPathPort": swarm.get("DataPathPort") or 4789,
+            "AutoLockManagers": (spec.get("EncryptionConfig") or {}).get("AutoLockManagers"),
+            "ExternalCAs": [each.get("URL") for each in (spec.get("CAConfig") or {}).get("ExternalCAs") or ()],
+        }
+
+    return list(differences(fixed(then), fixed(now)))
+
+
+def _is_held(service: Json) -> bool:
+    return HELD in (service["Spec"].get("Labels") or {})
+
+
+# -- the work ------------------------------------------------------------------------------------------------------
+
+
+class Replay(BringBack):
+    """Gives the swarm of a manager what an archive has, as the options say."""
+
+    def __init__(self, host: Host) -> None:
+        super().__init__(host)
+        self.attempted = f"replay the archive {self.params['archive']}"
+        self.excluded = parse_object_names(self.params["but"])
+
+    def _require_source(self, cluster_id: str) -> None:
+        """The archive of any swarm will do."""
+
+    def _expects_data(self) -> bool:
+        return False
+
+    def _select(self) -> Selection:
+        current = [found for found in self.known.values() if not found.removed]
+        but = resolved_words(self.excluded, current)
+        selection = choose_all(self.words, but, current, self.by_name)
+        for words, purpose in ((self.words, "replayed"), (but, "left out")):
+            for word in words:
+                if not any(is_meant([word], found) for found in current):
+                    self.host.warn(f"{word} is to be {purpose}, but nothing of that name is in the archive.")
+        return selection
+
+    def _read(self) -> None:
+        super()._read()
+        for name in map(name_of, self.then["cluster_volumes"]):
+            if name not in self.cluster_volumes:
+                self.selection.left_out["volumes", name] = "cluster_volume"
+        for name in settings_left_out(self.then["swarm"][0], self.live["swarm"][0]):
+            self.selection.left_out["settings", name] = "setting"
+        for name in sorted(self.params["nodes"].keys() - set(self.source.hostnames.values())):
+            self.host.warn(f"The node {name} is to be renamed, but the archive has no node of that name.")
+
+    def _to_update(self) -> list[PastObject]:
+        """The services that an earlier run has created without tasks, if they start now."""
+        services = [found for found in self.selection.present if found.kind == "services"]
+        return [found for found in services if self.params["start"] and _is_held(self.by_name[key_of(found)])]
+
+    def _plan_update(self, change: Change, past: PastObject) -> None:
+        change.registry_login = ""  # it was created with that one, and may have been given a newer one
+        super()._plan_update(change, past)
+        change.entry.released, change.entry.created = True, None
+        if change.entry.differences:
+            edited = differences(held(with_ids(change.body, self.ids)), lasting_spec(change.now))
+            change.entry.substitutions += [f"the archive's {path} instead of the current value" for path in edited]
+
+    def _plan_tasks(self, change: Change) -> None:
+        """A service that cannot run stays held, so that a later run can still adapt its constraints and place its tasks."""
+        super()._plan_tasks(change)
+        if change.entry.resumed or (self.params["start"] and not change.is_stuck):
+            return
+        change.body, change.homes = held(change.body), Homes()
+        change.entry.held, change.entry.released = True, False
+        change.entry.differences = []
+        change.is_stuck = change.is_stuck and self.params["start"]
+
+    def _unchanged(self, changes: t.Sequence[Change]) -> list[Entry]:
+        """Compare what exists already with the archive."""
+        changed = {(change.entry.kind, change.entry.name) for change in changes}
+        entries = []
+        for past in sorted(self.selection.present, key=key_of):
+            if key_of(past) in changed:
+                continue
+            entry, now = Entry(past.kind, past.name, exists=True), self.by_name[key_of(past)]
+            wanted = with_ids(self._former_body(past)[0], self.ids)
+            if past.kind == "services":
+                entry.held, entry.cannot_run = (
+                    _is_held(now),
+                    self._why_not_runnable(wanted if _is_held(now) else now["Spec"]),
+                )
+                wanted, now = held(wanted) if entry.held else wanted, {"Spec": lasting_spec(now)}
+            entry.differences = differences_from(past.kind, wanted, now)
+            if self._has_other_value(past):
+                entry.differences.append("RegistryLogin" if past.kind == "services" else "Data")
+            entries.append(entry)
+        return entries
+
+    @functools.cached_property
+    def _former_specs(self) -> dict[str, Json]:
+        """The spec of its predecessor for each node that has one, by ID. Of several, the newest that was not down counts."""
+        specs = {}
+        for then in sorted(self.then["nodes"], key=lambda node: (node["Status"]["State"] != "down", node["CreatedAt"])):
+            successor = self.successors.of(then["ID"])
+            if successor:
+                specs[successor.id] = resumed(without_hold(then["Spec"]))
+        return specs
+
+    def _nodes(self) -> list[Json]:
+        nodes = super()._nodes()
+        for node in nodes:
+            if node["ID"] in self._former_specs:
+                node["Spec"] = {**node["Spec"], **node_settings(self._former_specs[node["ID"]], node["Spec"])}
+        return nodes
+
+    def _prepare(self) -> bool:
+        """Give the nodes and the swarm their settings: services may need the labels of nodes."""
+        told: list[Json] = []
+        for now, node in zip(super()._nodes(), self._nodes()):
+            changes = list(differences(node["Spec"], now["Spec"]))
+            if changes and not self.host.check:
+                self._set_node(node["ID"])
+            if node["ID"] in self._former_specs:
+                told.append({"name": node["Description"]["Hostname"], "exists": True, "changes": changes})
+        for then in self.then["nodes"]:
+            if self.successors.of(then["ID"]) is None:
+                was = self.successors.hostname_of(then["ID"])
+                told.append({"name": self.params["nodes"].get(was, was), "exists": False, "changes": []})
+        spec = self.live["swarm"][0]["Spec"]
+        settings = swarm_settings(self.then["swarm"][0]["Spec"], spec)
+        changed = list(differences(settings, {name: spec.get(name) for name in settings}))
+        if changed and not self.host.check:
+            self.engine.update_swarm(lambda spec: {**spec, **settings}, attempted="change the settings of the swarm")
+        self.host.known.update(nodes=sorted(told, key=lambda entry: entry["name"]), settings=changed)
+        return bool(changed) or any(entry["changes"] for entry in told)
+
+    def _set_node(self, node_id: str) -> None:
+        then = self._former_specs[node_id]
+        self.engine.update_node(
+            node_id, lambda spec: {**spec, **node_settings(then, spec)}, attempted=f"change node {node_id}"
+        )

@@ -1,0 +1,156 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Choose the objects that words such as C(stack/shop) mean, for bring_back and replay. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ...errors import Refused
+from ...parsing.object_names import ObjectName, names_of, nearest_names, parse_object_name, resolve, suggestion
+from ...raft.history import means
+from ...raft.past import PastObject
+
+#: Kind and name of an object.
+Key = t.Tuple[str, str]
+
+#: Networks that every swarm has, and no list shows.
+PREDEFINED = (("networks", "bridge"), ("networks", "host"))
+
+
+@dataclasses.dataclass
+class Selection:
+    """What becomes of the objects that were asked for.
+
+    Attributes:
+        missing: Those to create.
+        present: Those whose name the swarm has.
+        left_out: The reason for each of the others, as the module returns it.
+    """
+
+    missing: list[PastObject] = dataclasses.field(default_factory=list)
+    present: list[PastObject] = dataclasses.field(default_factory=list)
+    left_out: dict[Key, str] = dataclasses.field(default_factory=dict)
+
+
+def key_of(found: PastObject) -> Key:
+    return found.kind, found.name
+
+
+def resolved_words(
+    wanted: t.Iterable[ObjectName], past: t.Iterable[PastObject], live: t.Iterable[Key] = ()
+) -> list[str]:
+    """The clean C(KIND/NAME) of each name that the user gave. Raises Refused for an ambiguous one."""
+    known = _names(past).union(*(names_of(kind, name) for kind, name in live))
+    return [str(resolve(name, known)) for name in wanted]
+
+
+def _names(objects: t.Iterable[PastObject]) -> set[ObjectName]:
+    return {name for found in objects for name in names_of(found.kind, found.name, found.stack)}
+
+
+def is_meant(words: t.Iterable[str], found: PastObject) -> bool:
+    """Whether one of the words means an object, see resolved_words()."""
+    return any(means(word, found.kind, found.name, found.stack) for word in words)
+
+
+def choose(words: t.Collection[str], past: t.Iterable[PastObject], live: t.Collection[Key]) -> Selection:
+    """Choose for bring_back, each object in its last form.
+
+    Raises:
+        Refused: A word means nothing that ever existed.
+    """
+    if not words:
+        raise Refused("bring anything back", "no object is named", "Give a name such as secret/db-password")
+    ordered = sorted(past, key=lambda found: (not found.removed, found.removed, found.changed))
+    last = {key_of(found): found for found in ordered if key_of(found) not in PREDEFINED}
+    for word in words:
+        if not any(means(word, kind, name, None) for kind, name in live):
+            require_known(word, last.values(), f"bring back {word}", "nothing of that name is or was in this log")
+    by_name = [word for word in words if word.partition("/")[0] != "stack"]
+    selection = Selection()
+    for key, found in last.items():
+        if not is_meant(words, found):
+            continue
+        if key in live:
+            selection.present.append(found)
+        elif is_meant(by_name, found) or _went_with_its_stack(found, ordered, live):
+            selection.missing.append(found)
+        else:
+            selection.left_out[key] = "removed_separately"
+    return selection
+
+
+def _went_with_its_stack(found: PastObject, past: t.Iterable[PastObject], live: t.Container[Key]) -> bool:
+    """Whether an object was part of its stack until that was removed. docker stack rm removes the services first."""
+    services = [other for other in past if other.kind == "services" and other.stack == found.stack]
+    deployed = max((service.changed for service in services), default=0)
+    if found.kind == "services":
+        return not found.removed or found.removed > deployed
+    if not found.removed:
+        return any(key_of(service) not in live and not 0 < service.removed < deployed for service in services)
+    return any(deployed < service.removed < found.removed for service in services)
+
+
+def choose_all(
+    only: t.Collection[str], but: t.Collection[str], past: t.Iterable[PastObject], live: t.Container[Key]
+) -> Selection:
+    """Choose for replay. A job would run again, so C(only) has to name it as a service.
+
+    Raises:
+        Refused: A word of C(only) means nothing in the archive.
+    """
+    current = [found for found in past if not found.removed and key_of(found) not in PREDEFINED]
+    for word in only:
+        if "/" in word:
+            require_known(word, current, f"replay {word}", "nothing of that name is in the archive")
+    services = [word for word in only if word.startswith("service/")]
+    selection = Selection()
+    for found in current:
+        if only and not is_meant(only, found):
+            continue
+        if is_meant(but, found):
+            selection.left_out[key_of(found)] = "excluded"
+        elif key_of(found) in live:
+            selection.present.append(found)
+        elif _is_job(found) and not is_meant(services, found):
+            selection.left_out[key_of(found)] = "job"
+        else:
+            selection.missing.append(found)
+    return selection
+
+
+def _is_job(found: PastObject) -> bool:
+    """ServiceSpec{replicated_job=10, global_job=11} in moby/swarmkit api/specs.proto."""
+    return found.kind == "services" and any(number in (10, 11) for number, dummy in found.spec.fields())
+
+
+def require_known(word: str, known: t.Collection[PastObject], attempted: str, cause: str) -> None:
+    """Refuse a word that means none of these objects, and suggest the nearest names."""
+    if any(is_meant([word], found) for found in known):
+        return
+    nearest = suggestion(nearest_names(parse_object_name(word), _names(known)))
+    raise Refused(attempted, cause, nearest or "See quorate.swarm.history, or take an older archive")
+
+
+def named(
+    words: t.Container[str], past: t.Iterable[PastObject], live: t.Container[tuple[str, str]]
+) -> list[PastObject]:
+    """The services in an archive that are there now, and that a word names in full."""
+    return [
+        found
+        for found in past
+        if found.kind == "services"
+        and not found.removed
+        and (found.kind, found.name) in live
+        and f"service/{found.name}" in words
+    ]
+
+
+def needed_by(services: t.Iterable[PastObject], past: t.Iterable[PastObject]) -> list[PastObject]:
+    """The secrets, configs and networks that services refer to: by their IDs, which are like no other text."""
+    specs = [service.spec.octets() for service in services if service.kind == "services"]
+    others = (found for found in past if found.kind != "services")
+    return [found for found in others if any(found.id.encode("ascii") in spec for spec in specs)]

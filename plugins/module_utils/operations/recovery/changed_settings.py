@@ -1,0 +1,49 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Change settings of a swarm for a moment, and put them back after a power cut too.
+
+What they were stands in a label of the swarm meanwhile, which is written with the change. A host that loses its power starts
+with the changed ones; whoever looks after it next puts them back.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import typing as t
+
+from ...engine.client import Engine
+
+Json = t.Dict[str, t.Any]
+
+#: The label of the swarm.
+NOTE = "quorate.swarm.usual_settings"
+
+
+@contextlib.contextmanager
+def changed_settings(engine: Engine, section: str, change: t.Mapping[str, t.Any]) -> t.Iterator[int]:
+    """Change a section of the swarm's spec, such as C(Raft), for as long as the block takes.
+
+    Where the block fails, they stay, for put_back().
+
+    Yields: a raft index that was reached before the change.
+    """
+
+    def change_and_note(spec: Json) -> Json:
+        usual = spec.get(section) or {}
+        labels = {**(spec.get("Labels") or {}), NOTE: json.dumps({section: usual})}
+        return {**spec, section: {**usual, **change}, "Labels": labels}
+
+    yield engine.update_swarm(change_and_note, attempted=f"change {section} of the swarm's settings")
+    put_back(engine)
+
+
+def put_back(engine: Engine) -> bool:
+    """Put back what is changed of the settings. Returns whether there was anything."""
+    labels = dict(engine.swarm()["Spec"].get("Labels") or {})
+    if NOTE not in labels:
+        return False
+    usual = {**json.loads(labels.pop(NOTE)), "Labels": labels}
+    engine.update_swarm(lambda spec: {**spec, **usual}, attempted="put the usual settings of the swarm back")
+    return True

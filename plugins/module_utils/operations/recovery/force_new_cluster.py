@@ -1,0 +1,384 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Make a manager the only one of its swarm from a copy of a state directory, or put everything back.
+
+The copy lies beside the state directory. While the engine is stopped its key is opened, and it is swapped in by two
+renames. From before the stop until the swarm is proven, the dead man's switch would put the old state back, remove the
+copy, and start the engine. How the engine comes to lead is in lone_manager.py; where the copy comes from, in recover.py
+and restore.py.
+
+The engine does not look for the other managers of the copy: it is started outside its swarm (host/daemon.py), because
+it would wait for them in vain. Only where one of them may be alive, and the copy is one of this engine's own state, it
+is let in. A manager without others is let in too: it leads by itself, and has then lost nothing (docs/raft_store.md,
+Commit index).
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import functools
+import shutil
+import typing as t
+from pathlib import Path
+
+from ...argspec import VOLUMES
+from ...engine.host_storage import HOST_STORAGE, HostStorage, read_storage
+from ...engine.model import version_tuple
+from ...engine.storage import Policy
+from ...engine.survey import DECISIVE
+from ...errors import DaemonFailed, Refused, SwarmError
+from ...file_names import NODE_KEY
+from ...host.critical import uninterrupted
+from ...host.data_root import require_of_engine
+from ...module import Host
+from ...raft.cut import append
+from ...raft.seal import RaftKeys
+from ...raft.snapshot import newest_snapshot_index
+from ...raft.workloads import api_service, stored_workloads
+from ...state.directory import utc_stamp
+from ...state.facts import StateFacts
+from ...state.kept_key import read_key_file
+from ...state.node_keys import parse_node_key, raft_keys, unlock_key_text
+from ...wait import wait_for
+from ..hosts.restart import heal_down_node
+from ..hosts.standalone import remember_containers, start_containers
+from ..hosts.startable import CONFIGURATION, require_startable
+from ..workloads.hold import hold
+from . import settings_file
+from .changed_settings import changed_settings, put_back
+from .fence import Peer, probe_all
+from .lone_manager import LoneManager, other_managers
+from .park import ParkingPlan, bind_paths
+from .unpark import Unpark
+
+#: The options that concern the applications.
+WORKLOAD_OPTIONS: dict[str, t.Any] = {**VOLUMES, **HOST_STORAGE, "keep_parked": {"type": "bool", "default": False}}
+
+#: Heartbeat period of a swarm, in nanoseconds, whose leader waits three minutes for its workers: a leader takes a node
+#: for down that is silent for six periods from when it begins to lead. Measured: 28 s with the usual 5 s, 122 s with 20
+#: s.
+_SLOW_HEARTBEAT = 30 * 10**9
+#: The first engine that brings a manager that joins up to date at once. Older ones send it 64 KB of their raft log with
+#: each heartbeat of raft, one a second; measured on 20.10: 19 s for a log of 1.2 MB, 97 s for 4.8 MB. Until then the
+#: second manager of a swarm is joining, and the swarm, of which it is a half, has no quorum.
+_SENDS_LOG_AT_ONCE = (23,)
+#: What lets a leader write a snapshot with the next entry, and keep nothing of the log beside it.
+_SHORTEST_LOG = {"SnapshotInterval": 1, "LogEntriesForSlowFollowers": 1}
+#: Seconds until a snapshot is written.
+_SNAPSHOT_TIMEOUT = 30
+
+
+def living(peers: t.Iterable[Peer]) -> list[Peer]:
+    """Where a manager of the swarm answers, or something listens and does not say what it is."""
+    return [peer for peer in peers if peer.state in ("alive", "unclear")]
+
+
+def fence_decision(peers: t.Iterable[Peer]) -> None:
+    """Refuse to force a new cluster when another manager of the swarm may live.
+
+    A second cluster beside a living one takes it over, and writes are lost (docs/how_swarm_behaves.md, Forced new
+    cluster).
+    """
+    alive = living(peers)
+    if alive:
+        answers = "; ".join(f"{peer.address}: {peer.detail}" for peer in alive)
+        raise Refused(
+            "force a new cluster",
+            f"another manager of this swarm may be alive: {answers}",
+            "If the swarm still has its quorum, leave it alone, and rejoin the broken manager. If not, stop "
+            "docker.socket and docker.service on these hosts first",
+            peers=[dataclasses.asdict(peer) for peer in alive],
+        )
+
+
+class ForceNewCluster:
+    """Lets the engine of a host lead a swarm alone, as the options of the module say.
+
+    Attributes:
+        what: What this is for, as a noun, for folders and messages.
+        copies_own_state: Whether the copy is one of the state that it replaces. Then a quorum that is found after the start
+            is the swarm that has come back by itself, and this manager belongs to it; else it is one that nobody saw.
+        aside: Where the old state is kept, unless the copy has all that is in it (C(keeps_old)).
+        old_key: Unlock key of the old state, with which a roll-back unlocks it again; else empty.
+        came_back: Whether the swarm came back by itself, so that no new cluster was forced.
+        parking: What is done to the services of the copy; None if it has no tasks.
+    """
+
+    what: t.ClassVar[str]
+    copies_own_state: t.ClassVar[bool]
+
+    def __init__(self, host: Host) -> None:
+        self.host, self.params, self.wait_timeout = host, host.params, host.params["wait_timeout"]
+        self.engine, self.daemon, self.state, self.steps = host.engine, host.daemon, host.state, host.steps
+        self.aside = host.state.path.with_name(f"{host.state.path.name}.quarantine-{utc_stamp()}")
+        self.keeps_old, self.old_key, self.came_back = True, "", False
+        self.parking: ParkingPlan | None = None
+        self._here: HostStorage | None = None
+        addresses = {known.address for known in host.addresses}
+        self.lone = LoneManager(host.engine, host.state.path, addresses, self.wait_timeout, host.steps)
+
+    def complete(self) -> StateFacts:
+        """Make the copy complete, while the engine is stopped, and say what is in it."""
+        raise NotImplementedError
+
+    @functools.cached_property
+    def copy(self) -> Path:
+        """Where the copy belongs, on the file system of the state directory."""
+        return self.state.new_work_folder(self.what) / "swarm"
+
+    def cleanup(self) -> None:
+        """Remove the copy, if it was not swapped in. It may hold an opened key."""
+        if "copy" in vars(self):
+            shutil.rmtree(self.copy.parent, ignore_errors=True)
+
+    def use_key(self, key: bytes | None) -> None:
+        """Take the unlock key that opens the copy."""
+        if key is not None:
+            self.host.hide(unlock_key_text(key))
+            self.lone.key = key
+
+    def require_replaceable(self) -> None:
+        """Refuse a state directory that is not this engine's or cannot be renamed, and an engine that would not start."""
+        require_of_engine(self.state.path, self.engine.root_dir())
+        self.state.require_renamable()
+        require_startable(self.host, kinds=[CONFIGURATION], attempted=f"stop the engine for the {self.what}")
+
+    def plan_workloads(self, directory: Path, facts: StateFacts) -> None:
+        """Decide which services of a state directory will be parked, and put the consequences into the result."""
+        hosts = [HostStorage.from_facts(entry) for entry in self.params.get("host_storage") or ()]
+        if facts.contents is not None and facts.contents.of_kind("tasks"):
+            stored = stored_workloads(directory, self._raft_keys(directory))
+            if self._here is None:  # while the engine still runs
+                self._here = read_storage(self.host, bind_paths(map(api_service, stored.services.values())))
+            policy = Policy.from_options(self.params)
+            self.parking = ParkingPlan(stored, policy, node_id=facts.node_id or "", here=self._here, hosts=hosts)
+        self.host.known["impact"] = self.parking.lines() if self.parking else []
+
+    def _raft_keys(self, directory: Path) -> RaftKeys:
+        return raft_keys(parse_node_key(read_key_file(directory / NODE_KEY)), self.lone.key)
+
+    def peers_of(self, facts: StateFacts) -> list[Peer]:
+        """Ask the other managers that a state directory knows whether they are alive."""
+        return probe_all(other_managers(facts), cluster_id=facts.cluster_id or "")
+
+    def run(self) -> dict[str, t.Any]:
+        """Swap the copy in, start, force a new cluster, compare; or put everything back and raise why.
+
+        Returns: what LoneManager.take_over() does, and C(quarantine), where the old state is kept, or None when there
+            was none.
+
+        Raises:
+            SwarmError: It failed. The old state is back and the engine started, or the text says what is not.
+        """
+        self.state.remove_leftovers()  # a power cut takes the switch with it, and leaves a copy that may hold an opened key
+        remember_containers(self.host)
+        limit = self.params["dead_man_timeout"]
+        self.daemon.arm(
+            seconds=limit and max(limit, round(2 * self.wait_timeout)),  # it waits often
+            undo=[
+                *self.daemon.undo_commands(self.state.path),
+                *self.state.put_back_commands(self.copy, self.aside),
+            ],
+        )
+        had_state = self.state.exists
+        with uninterrupted():
+            try:
+                with self.steps.step("stop"):
+                    self.daemon.stop()
+                with self.steps.step("swap the state directories"):
+                    facts = self.complete()
+                    if facts.contents and facts.autolock and not facts.sealed:
+                        # The engine will seal a node key that is open on disk with the swarm's own unlock key.
+                        self.use_key(facts.contents.cluster.unlock_keys[0])
+                    self.lone.open_key(self.copy, facts)
+                    self.state.replace_with(self.copy, self.aside)
+                result = self._bring_up(facts)
+            except OSError as error:
+                failure = SwarmError("put the state in place", str(error), "Fix this, then run again")
+                self._roll_back(failure)
+                raise failure from error
+            except Exception as error:
+                self._roll_back(error)
+                raise
+            self.daemon.release()
+        keep = had_state and self.keeps_old and not self.came_back
+        if not keep:
+            shutil.rmtree(self.aside)
+        result["quarantine"] = str(self.aside) if keep else None
+        self._finish_settings_file()
+        try:
+            with self.steps.step("start the applications"):
+                self._start_applications()
+        except SwarmError as error:
+            self.host.known.update(result, changed=True)
+            error.attempted += f" after the {self.what}, which succeeded"
+            raise
+        return result
+
+    def _finish_settings_file(self) -> None:
+        """Undo a change that release 0.1.0 noted in a file, once no rollback can need the note. An archive has its own settings."""
+        try:
+            if self.copies_own_state:
+                settings_file.put_back(self.engine, self.state.path)
+            else:
+                settings_file.discard(self.state.path)
+        except SwarmError as error:
+            self.host.warn(str(error))
+
+    def _start_applications(self) -> None:
+        try:
+            heal_down_node(self.host)
+        finally:
+            start_containers(self.host)
+        if self.parking is None:
+            return
+        policy = Policy.from_options(self.params)
+        if self.came_back:
+            exposed = [service["Spec"]["Name"] for service, parking in self.parking.parked]
+            if exposed:
+                self.host.warn(
+                    "The quorum returned while this engine was restarting, so Swarm may have moved or dropped its tasks. "
+                    f"Check them with: docker service ps {' '.join(exposed)}"
+                )
+        elif not self.params["keep_parked"]:
+            outcome = Unpark(self.host, policy).run()
+            for slot in (*outcome["started_empty"], *outcome["waiting"]):
+                self.host.warn(slot["message"])
+        elif self.copies_own_state:
+            Unpark(self.host, dataclasses.replace(policy, allow_empty=False)).start_ready_tasks()
+
+    def _park(self, *, is_loaded: bool = False) -> None:
+        """Write the parking into the log of the state directory. No other manager may ever see that log."""
+        entries = self.parking.entries() if self.parking else []
+        if not entries:
+            return
+        with self.steps.step("park services"):
+            if is_loaded:
+                self.daemon.stop()
+            keys = self._raft_keys(self.state.path)
+            append(self.state.path, [keys.seal(entry) for entry in entries])
+        if is_loaded:
+            self._start_inside()
+
+    def _bring_up(self, facts: StateFacts) -> dict[str, t.Any]:
+        has_peers = bool(other_managers(facts))
+        if not has_peers:  # it leads as soon as it starts
+            self._park()
+        is_outside = has_peers and self._start_outside()
+        if not is_outside:
+            self._start_inside()
+        with self.steps.step("look for other managers once more"):
+            peers = self.peers_of(facts)
+            if living(peers) and is_outside and self.copies_own_state:
+                self.daemon.stop()
+                self._start_inside()
+                is_outside = False
+            if self.copies_own_state and not is_outside and self.lone.members(timeout=DECISIVE if living(peers) else 0):
+                # Nothing of it may fail any more: a manager that has served in a quorum must never be put back to what it
+                # was before.
+                self.came_back = True
+                for problem in self.lone.key_problems() if facts.autolock else ():
+                    self.host.warn(problem)
+                return {"cluster_id": facts.cluster_id, "node_id": facts.node_id}
+            fence_decision(peers)
+        if has_peers:
+            self._park(is_loaded=not is_outside)
+        result = self.lone.take_over(facts)
+        if self.parking is not None:
+            hold(self.engine, self.parking.global_impact)  # notes the tasks that their restart policy leaves dead
+        put_back(self.engine)  # what a run has changed that lost its power
+        if any(node.role == "worker" for node in self.engine.nodes()):
+            with self.steps.step("give the workers time"):
+                self._give_workers_time(facts)
+        if version_tuple(self.engine.version()["Version"]) < _SENDS_LOG_AT_ONCE:
+            with self.steps.step("shorten the raft log"):
+                self._shorten_log()
+        return result
+
+    def _start_outside(self) -> bool:
+        """Start the engine outside the swarm of its state directory. Returns whether that is where it is."""
+        with self.steps.step("start outside the swarm"):
+            self.engine.close()
+            if not self.daemon.cover(self.state.path):
+                return False
+            self.daemon.start()
+            is_outside = self.lone.wait_until_up()
+        with self.steps.step("uncover the state"):
+            self.daemon.uncover()
+            require_of_engine(self.state.path, self.engine.root_dir())
+        return is_outside
+
+    def _start_inside(self) -> None:
+        """Start the engine, if it does not run, and wait until it has loaded the state."""
+        with self.steps.step("start"):
+            self.engine.close()
+            self.daemon.start()
+            self.lone.wait_until_loaded(remedy=self.daemon.see_journal)
+            require_of_engine(self.state.path, self.engine.root_dir())
+
+    def _give_workers_time(self, facts: StateFacts) -> None:
+        """Lead once more, with more patience for the workers: the tasks of one that is taken for down are started anew.
+
+        How long a leader waits for them is settled when it begins to lead, by the heartbeat period of the swarm.
+        """
+        period = (self.engine.swarm()["Spec"].get("Dispatcher") or {}).get("HeartbeatPeriod") or 0
+        if not 0 < period < _SLOW_HEARTBEAT:
+            return
+        with changed_settings(self.engine, "Dispatcher", {"HeartbeatPeriod": _SLOW_HEARTBEAT}):
+            self.daemon.stop()
+            key = unlock_key_text(self.lone.key) if facts.autolock and self.lone.key else ""
+            self.host.start_engine(timeout=self.wait_timeout, unlock_key=key)
+            self.lone.wait_until_leading(facts.node_id)
+
+    def _shorten_log(self) -> None:
+        """Let the leader write a snapshot, which is what a manager that joins is sent in place of the log.
+
+        It does so when the log has grown by the snapshot interval, which it reads before it takes an entry: the one
+        that puts the interval back is the one that makes the snapshot. The recovery does not fail by that.
+        """
+        try:
+            with changed_settings(self.engine, "Raft", _SHORTEST_LOG) as asked_at:
+                pass
+            wait_for(
+                lambda: newest_snapshot_index(self.state.path),
+                lambda index: index > asked_at,
+                attempted="see a snapshot of the raft log",
+                timeout=_SNAPSHOT_TIMEOUT,
+                sleep=0.1,
+            )
+        except SwarmError as error:
+            self.host.warn(
+                f"The raft log could not be shortened: {error} A manager that joins now is sent 64 KB of it a second, and "
+                "the swarm has no quorum until the first one has all of it. If docker info shows a snapshot interval of 1, run "
+                "this again, which puts the usual one back"
+            )
+
+    def _roll_back(self, error: Exception) -> None:
+        """Put the old state back and start the engine on it; say so in the error."""
+        try:
+            with self.steps.step("roll back"):
+                self.daemon.stop()
+                self.daemon.uncover()
+                self.state.put_back(self.copy, self.aside)
+                self.cleanup()  # an engine does not start on a full disk
+                self.host.start_engine(timeout=self.wait_timeout, unlock_key=self.old_key)
+        except (SwarmError, OSError) as second:
+            # The dead man's switch stays armed: it tries the same once more when this process has ended.
+            raise DaemonFailed(
+                f"put the old state back after a failed {self.what}",
+                f"{second} The {self.what} had failed because of: {error}",
+                "The host tries the same once more by itself now, unless dead_man_timeout is 0. "
+                f"The old state is in {self.aside} unless it is in {self.state.path} again; stop the engine, rename it "
+                "back and start the engine",
+                quarantine=str(self.aside),
+            ) from error
+        self.daemon.release()
+        try:
+            start_containers(self.host)
+        except SwarmError as second:
+            self.host.warn(str(second))
+        if isinstance(error, SwarmError):
+            error.details["rolled_back"] = True
+            remedy = f"{error.remedy.rstrip('.')}. " if error.remedy else ""
+            error.remedy = f"{remedy}Everything was put back as it was, and the engine runs on the old state"

@@ -1,0 +1,213 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Wait until an engine with a copied state directory leads its swarm alone, and check that it is the right swarm."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+from pathlib import Path
+
+from ...address import host_of
+from ...engine.client import Engine
+from ...engine.model import Node, inventory_difference
+from ...engine.quorum import managers_of
+from ...engine.survey import DECISIVE
+from ...errors import EngineError, Locked, NotAManager, QuorumLost, Refused, TimedOut, Unreachable, Unsettled
+from ...file_names import NODE_KEY
+from ...host.critical import Steps
+from ...raft.store import RaftContents
+from ...state import certificates, node_keys
+from ...state.facts import StateFacts
+from ...state.inventory import inventory_of_store
+from ...wait import wait_for
+
+#: What a manager may answer while its engine loads the state, or before it leads.
+_TRANSIENT = (Unsettled, QuorumLost, Unreachable, NotAManager, Locked)
+
+Inventory = t.Mapping[str, t.Sequence[t.Mapping[str, t.Any]]]
+Seen = t.TypeVar("Seen")
+
+
+def other_managers(facts: StateFacts) -> list[str]:
+    """Raft addresses of the managers that a state directory knows, but for its own."""
+    return [address for node_id, address in facts.known_managers if node_id != facts.node_id]
+
+
+def losses(before: Inventory, now: Inventory) -> tuple[list[str], dict[str, t.Any]]:
+    """Say what a swarm has lost since an inventory, and return the difference as well.
+
+    What is there beyond what was is no loss: it was created while the backup was made.
+    """
+    difference = inventory_difference(before, now)
+    problems = []
+    for kind, change in difference.items():
+        for found, text in (("missing", "are missing"), ("older", "are older than they were")):
+            if change[found]:
+                names = ", ".join(str(entry.get("name") or entry.get("hostname")) for entry in change[found])
+                problems.append(f"{len(change[found])} {kind} {text}: {names}")
+    return problems, difference
+
+
+@dataclasses.dataclass
+class LoneManager:
+    """An engine that should lead a swarm alone.
+
+    Attributes:
+        directory: Its state directory.
+        addresses: What it takes for addresses of its host.
+        wait_timeout: Seconds to wait until the engine has loaded the state, and again until it leads.
+        key: The unlock key that opens the copy when it is sealed.
+        alive: Called before each look at the engine; raises when it cannot answer any more.
+    """
+
+    engine: Engine
+    directory: Path
+    addresses: t.Collection[str]
+    wait_timeout: float
+    steps: Steps
+    key: bytes | None = dataclasses.field(default=None, repr=False)
+    alive: t.Callable[[], None] = lambda: None
+
+    def open_key(self, copy: Path, facts: StateFacts) -> None:
+        """Open the sealed key of the copy before it is started, because Docker cannot force a new cluster with a sealed one."""
+        if facts.sealed and self.key is not None:
+            path = copy / NODE_KEY
+            opened = node_keys.open_node_key(node_keys.parse_node_key(path.read_bytes()), self.key)
+            path.chmod(0o600)
+            path.write_bytes(opened)
+
+    def _see(
+        self, attempted: str, look: t.Callable[[], Seen], *, timeout: float | None = None, remedy: str = ""
+    ) -> Seen:
+        """Look at the engine until there is something to see."""
+
+        def probe() -> Seen:
+            self.alive()
+            return look()
+
+        limit = self.wait_timeout if timeout is None else timeout
+        return wait_for(probe, bool, attempted=attempted, timeout=limit, tolerate=_TRANSIENT, remedy=remedy)
+
+    def wait_until_up(self) -> bool:
+        """Wait until the engine, which was just started, answers. Returns whether it is in no swarm, and only waits to
+        be told to force a new cluster."""
+        state = self._see("reach the engine after its start", lambda: self.engine.local_state().state)
+        return state == "inactive"
+
+    def wait_until_loaded(self, *, remedy: str = "") -> None:
+        """Wait until the engine, which was just started, has loaded the state."""
+        attempted = "see the state loaded by the engine"
+        self._see(attempted, lambda: self.engine.local_state().control_available, remedy=remedy)
+
+    def wait_until_leading(self, node_id: str | None) -> None:
+        """Wait until it leads and has registered as a node. One that is listed as down is left to heal_down_node()."""
+
+        def leads() -> bool:
+            me = next((node for node in self.engine.nodes() if node.id == node_id), None)
+            return me is not None and me.state in ("ready", "down") and me.manager is not None and me.manager.leader
+
+        self._see("see this manager lead its swarm", leads)
+
+    def members(self, *, timeout: float) -> list[Node]:
+        """The managers of its swarm, if it has a leader within so many seconds; else none."""
+        attempted = "see whether there is a leader already"
+        try:
+            return self._see(attempted, lambda: managers_of(self.engine.nodes()), timeout=timeout)
+        except TimedOut:
+            return []
+
+    def take_over(self, facts: StateFacts) -> dict[str, t.Any]:
+        """Force a new cluster, wait for the leader, and compare with what the state directory had before.
+
+        The engine has loaded the state, or is in no swarm. Its raft store was decoded.
+
+        Returns: C(cluster_id), C(node_id), C(address), C(autolock), C(inventory) and C(difference).
+
+        Raises:
+            SwarmError: It does not lead, or its swarm is not the one that it was.
+        """
+        with self.steps.step("force a new cluster"):
+            if not self._leads_alone(facts):
+                state = facts.docker_state
+                addresses = {
+                    "ListenAddr": state.get("ListenAddr") or "0.0.0.0:2377",
+                    "AdvertiseAddr": state.get("AdvertiseAddr") or facts.address or "",
+                    "DataPathAddr": state.get("DataPathAddr") or "",
+                }
+                counter = t.cast(RaftContents, facts.contents).cluster.force_rotate
+                self.engine.force_new_cluster(addresses, autolock=bool(facts.autolock), force_rotate=counter)
+        with self.steps.step("wait for the leader"):
+            self.wait_until_leading(facts.node_id)
+        with self.steps.step("compare"):
+            return self._compare(facts)
+
+    def _leads_alone(self, facts: StateFacts) -> bool:
+        """Whether it leads its swarm without being forced to, as the only manager of a swarm does.
+
+        Where it was autolocked, it has sealed its key again by then, and no engine can force a new cluster with a
+        sealed key (docs/how_swarm_behaves.md, Forced new cluster).
+
+        Raises:
+            Refused: Another manager is in its swarm, and there is a leader, so a quorum lives.
+        """
+        managers = self.members(timeout=0 if other_managers(facts) else DECISIVE)
+        others = [node.name for node in managers if node.id != facts.node_id]
+        if others:
+            raise Refused(
+                "force a new cluster on this manager",
+                f"it has found a living quorum of its swarm, with {', '.join(others)}",
+                "Leave that swarm alone, and rejoin the broken manager",
+            )
+        return bool(managers)
+
+    def _compare(self, facts: StateFacts) -> dict[str, t.Any]:
+        cluster, inventory = self.engine.cluster(), self.engine.inventory()
+        manager = next((node for node in self.engine.nodes() if node.id == facts.node_id), None)
+        address = host_of(manager.manager.address) if manager and manager.manager else ""
+        stored = t.cast(RaftContents, facts.contents)
+        problems, difference = losses(inventory_of_store(stored), inventory)
+        # A rotation keeps the old root CA until every node has followed, so only the counter shows that one has begun.
+        counter = (self.engine.swarm()["Spec"].get("CAConfig") or {}).get("ForceRotate", 0)
+        if counter != stored.cluster.force_rotate:
+            problems.append("the engine has started a root CA rotation")
+        for what, expected, seen in (
+            ("cluster ID", facts.cluster_id, cluster.id),
+            ("root CA digest", facts.root_ca_sha256, certificates.digest(cluster.root_ca.encode())),
+            ("node ID", facts.node_id, manager.id if manager else None),
+        ):
+            if expected != seen:
+                problems.append(f"the {what} is {seen}, and was {expected}")
+        if address not in self.addresses:
+            problems.append(f"its raft address is {address}, which is not an address of this host")
+        if cluster.autolock != bool(facts.autolock):
+            problems.append(f"autolock is {'on' if cluster.autolock else 'off'} afterwards")
+        if facts.autolock:
+            problems.extend(self.key_problems())
+        if problems:
+            raise EngineError("find the swarm as it was", "; ".join(problems), "", difference=difference)
+        return {
+            "cluster_id": cluster.id,
+            "node_id": facts.node_id,
+            "address": address,
+            "autolock": cluster.autolock,
+            "inventory": inventory,
+            "difference": difference,
+        }
+
+    def key_problems(self) -> list[str]:
+        """See that the engine sealed the key again, and that the same unlock key still opens it."""
+        path = self.directory / NODE_KEY
+        try:
+            node_key = wait_for(
+                lambda: node_keys.parse_node_key(path.read_bytes()),
+                lambda node_key: node_key.sealed,
+                attempted="see the key sealed again",
+                timeout=15,
+            )
+        except TimedOut:
+            return ["the engine did not seal its key again"]
+        if self.key is not None and not node_keys.opens(node_key, self.key):
+            return ["the unlock key does not open this manager any more"]
+        return []

@@ -1,0 +1,260 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Park services in a raft store before a new cluster is forced on it, so that no task starts away from its data.
+
+A hold (hold.py) needs a working API and one absent node. Here there is no API, and any node may be gone. So new tasks of
+a service with local data are blocked, and each slot gets a standby task that unpark.py can start on a node of its choice.
+docs/parked_services.md explains it.
+"""
+
+from __future__ import annotations
+
+import collections
+import dataclasses
+import functools
+import secrets
+import string
+import time
+import typing as t
+
+from ...engine.hold_label import HOLD, Hold, without_hold
+from ...engine.host_storage import HostStorage
+from ...engine.impact import Event, Impact, impact_of
+from ...engine.model import Json, Task
+from ...engine.parking import NO_PLATFORM, PARKED, Parking, Slot, without_parking
+from ...engine.placement import ENDED, REPLACED, Place
+from ...engine.storage import Policy, mounts_of
+from ...engine.workload import Workloads
+from ...moment import moment
+from ...raft import edits
+from ...raft.workloads import StoredWorkloads, api_node, api_service, api_task, has_container, has_other_spec, is_plugin
+
+_REASON = "parked after a forced new cluster; the playbook quorate.swarm.bring_nodes_back releases it"
+_UNFINISHED = ("updating", "paused", "rollback_started", "rollback_paused")
+
+
+def bind_paths(services: t.Iterable[Json]) -> list[str]:
+    """The host paths that services mount."""
+    mounts = (mount for service in services for mount in mounts_of(service["Spec"]))
+    return sorted({mount["Source"] for mount in mounts if mount.get("Type") == "bind"})
+
+
+class ParkingPlan:
+    """Which services of a store are parked, and where the data of each slot is. It does no I/O.
+
+    Args:
+        stored: The objects of the store.
+        policy: What the user has declared about storage.
+        node_id: The node that this host will be.
+        here: What this host has.
+        hosts: What other hosts have.
+    """
+
+    def __init__(
+        self,
+        stored: StoredWorkloads,
+        policy: Policy,
+        *,
+        node_id: str,
+        here: HostStorage,
+        hosts: t.Sequence[HostStorage],
+    ) -> None:
+        self._stored, self._node_id, self._here, self._hosts = stored, node_id, here, [here, *hosts]
+        self._services = {key: api_service(each) for key, each in stored.services.items() if not is_plugin(each)}
+        self._workloads = Workloads(
+            [{**each, "Spec": without_hold(without_parking(each["Spec"]))} for each in self._services.values()],
+            [Task.from_api(api_task(task)) for task in stored.tasks.values()],
+            [Place.from_api(api_node(node)) for node in stored.nodes.values()],
+            policy,
+            containers={**{host.node_id: host.containers for host in hosts}, node_id: here.containers},
+            shared={host.node_id: host.shared for host in self._hosts},
+        )
+        self._tasks: dict[str, list[Task]] = collections.defaultdict(list)
+        for task in self._workloads.tasks:
+            self._tasks[task.service_id].append(task)
+
+    @functools.cached_property
+    def parked(self) -> list[tuple[Json, Parking]]:
+        """Each service to park, with its spec as the user wrote it."""
+        # Any node may have restarted, or may run other tasks than the store lists.
+        effects = impact_of(self._workloads, list(self._workloads.nodes), Event.RESTART).effects
+        may_stay_dead = {effect.service_id for effect in effects if effect.may_stay_dead}
+        found = []
+        for service in sorted(self._workloads.services, key=lambda each: each["Spec"]["Name"]):
+            if "Replicated" not in service["Spec"]["Mode"] or PARKED in service["Spec"]["Labels"]:
+                continue
+            numbers = sorted({task.slot for task in self._tasks[service["ID"]] if task.desired not in REPLACED})
+            slots = tuple(self._slot(service, number) for number in numbers)
+            blocked = any(self._data(service, slot) for slot in slots)
+            is_marked = not {PARKED, HOLD}.isdisjoint(self._services[service["ID"]]["Spec"]["Labels"])
+            # Releasing a service would resume its paused update.
+            needs_standby = service["ID"] in may_stay_dead and not any(slot.outdated for slot in slots)
+            if blocked or is_marked or needs_standby:
+                placement = service["Spec"]["TaskTemplate"].get("Placement") or {}
+                platforms = tuple(placement.get("Platforms", ()))
+                found.append((service, Parking(slots, blocked, platforms)))
+        return found
+
+    @functools.cached_property
+    def _jobs(self) -> list[tuple[Json, Slot]]:
+        """The running tasks of replicated jobs with local data. Jobs are not parked: a release would run them again."""
+        found = [
+            (service, dataclasses.replace(self._slot(service, task.slot), task=task.id))
+            for service in self._workloads.services
+            if "ReplicatedJob" in service["Spec"]["Mode"]
+            for task in self._workloads.active_tasks[service["ID"]]
+        ]
+        return [(service, slot) for service, slot in found if self._data(service, slot)]
+
+    def _is_pinned(self, service: Json, slot: Slot) -> bool:
+        """Whether a job's task is known to be interrupted, so that one that is bound to its node takes its place."""
+        if self._workloads.policy.allow_empty and not self._is_data_seen(service, slot):
+            return False
+        node = self._workloads.nodes.get(slot.node)
+        host = next((host for host in self._hosts if host.hostname == slot.hostname), None)
+        has_stopped = host is not None and not any(
+            each.running for each in host.containers_of(service["ID"], slot.number)
+        )
+        return has_stopped or (node is not None and node.role == "manager")
+
+    @functools.cached_property
+    def impact(self) -> Impact:
+        """What the restart of all managers does to the services whose tasks are not blocked."""
+        managers = [node.id for node in self._workloads.nodes.values() if node.role == "manager"]
+        blocked = {service["ID"] for service, parking in self.parked if parking.blocked}
+        blocked.update(service["ID"] for service, dummy in self._jobs)
+        return impact_of(self._workloads, managers, Event.RESTART, service_ids=self._services.keys() - blocked)
+
+    @property
+    def global_impact(self) -> Impact:
+        """The part of the impact on global services, which cannot be parked."""
+        effects = [each for each in self.impact.effects if "Global" in self._services[each.service_id]["Spec"]["Mode"]]
+        return dataclasses.replace(self.impact, effects=tuple(effects))
+
+    def lines(self) -> list[str]:
+        """What will happen to the applications."""
+        lines = self.impact.lines()
+        for effect in self.global_impact.effects:
+            if effect.node_id == self._node_id and not self._here.has(effect.data):
+                lines.append(f"Global {effect.where}; its task on {self._here.hostname} will start WITHOUT that data")
+        for service, parking in self.parked:
+            lines += [self._prospect(service, slot) for slot in parking.slots if self._data(service, slot)]
+        return [*lines, *(self._job_prospect(service, slot) for service, slot in self._jobs)]
+
+    def entries(self) -> list[bytes]:
+        """The log entries that park the services."""
+        entries = [entry for service, parking in self.parked for entry in self._entries(service, parking)]
+        for service, slot in self._jobs:
+            if self._is_pinned(service, slot):
+                node = (
+                    "lost"
+                    if slot.replaced and not self._here.has(slot.data(service, self._workloads.policy))
+                    else slot.node
+                )
+                entries += [
+                    edits.remove_task(self._stored.tasks[slot.task]),
+                    self._task(service, slot, f"node.id=={node}"),
+                ]
+        return entries
+
+    def _task(self, service: Json, slot: Slot, constraint: str) -> bytes:
+        """The log entry that creates a task with one more constraint than its service has."""
+        stored, cluster = self._stored.services[service["ID"]], next(iter(self._stored.clusters.values()))
+        own = service["Spec"]["TaskTemplate"].get("Placement") or {}
+        placement = {**own, "Constraints": [*own.get("Constraints", ()), constraint]}
+        return edits.create_task(
+            stored, cluster, task_id=slot.standby, slot=slot.number, placement=placement, now=int(time.time())
+        )
+
+    def _entries(self, service: Json, parking: Parking) -> t.Iterator[bytes]:
+        stored, now = self._stored.services[service["ID"]], int(time.time())
+        spec = self._services[service["ID"]]["Spec"]
+        labels = {**service["Spec"]["Labels"], PARKED: parking.label()}
+        held = Hold.of(spec["Labels"])
+        if held is not None and held.reviving:  # its label has the UpdateConfig to put back
+            labels[HOLD] = spec["Labels"][HOLD]
+        own = service["Spec"]["TaskTemplate"].get("Placement") or {}
+        placement = {**own, "Platforms": [{"OS": NO_PLATFORM}]} if parking.blocked else own
+        parked = edits.changed_spec(stored, labels=labels, placement=placement)
+        free = edits.changed_spec(stored, labels=service["Spec"]["Labels"], placement=own)
+        is_updating = any(slot.outdated for slot in parking.slots)  # the user may still want to roll that back
+        yield edits.pause_service(stored, parked, previous=None if is_updating else free, reason=_REASON, now=now)
+        homes = {slot.number: slot.node for slot in parking.slots}
+        for task in self._workloads.active_tasks[service["ID"]]:
+            if task.state != "running" or task.node_id != homes[task.slot]:  # it could start anywhere, or has moved
+                yield edits.remove_task(self._stored.tasks[task.id])
+        for slot in parking.slots:
+            yield self._task(service, slot, f"node.labels.{slot.gate(service)}=={slot.standby}")
+
+    def _slot(self, service: Json, number: int) -> Slot:
+        """Find where a slot ran last. The hosts may know of a newer task than the store does."""
+        started = [task for task in self._tasks[service["ID"]] if task.slot == number and self._has_run(task)]
+        last = max(started, key=lambda task: (task.desired not in REPLACED, task.created), default=None)
+        slot = dataclasses.replace(self._stored_slot(service, number, last), standby=_new_id())
+        newer = [
+            (container.running, container.created, host.hostname, container.node)
+            for host in self._hosts
+            for container in host.containers_of(service["ID"], number)
+            if last is None or container.task == last.id or container.created > moment(last.created)
+        ]
+        if newer:
+            hostname, node = max(newer)[2:]
+            slot = dataclasses.replace(slot, node=node, hostname=hostname, replaced=False)
+        if slot.node == self._node_id != self._here.node_id and not self._here.containers_of(service["ID"], number):
+            slot = dataclasses.replace(slot, replaced=True)
+        return slot
+
+    def _stored_slot(self, service: Json, number: int, last: Task | None) -> Slot:
+        """A slot as the store has it. An earlier parking or hold may know more than the task history."""
+        spec = self._services[service["ID"]]["Spec"]
+        parking, held = Parking.of(spec), Hold.of(spec["Labels"])
+        earlier = next((slot for slot in parking.slots if slot.number == number), None) if parking else None
+        if earlier is not None and (last is None or last.id != earlier.standby):
+            return earlier
+        if last is None:
+            node = held.node if held is not None and number in held.slots else ""
+            return Slot(number, "", node=node, hostname=self._workloads.hostname(node))
+        is_updating = service["UpdateStatus"]["State"] in _UNFINISHED
+        outdated = is_updating and has_other_spec(self._stored.tasks[last.id], self._stored.services[service["ID"]])
+        return Slot(number, "", last.id, last.node_id, self._workloads.hostname(last.node_id), outdated=outdated)
+
+    def _has_run(self, task: Task) -> bool:
+        return task.state == "running" or (task.state in ENDED and has_container(self._stored.tasks[task.id]))
+
+    def _data(self, service: Json, slot: Slot) -> str:
+        """The local data of a slot, in words. A lost node is assumed to have had the shared storage of this host."""
+        policy, shared = self._workloads.policy, self._workloads.shared.get(slot.node, self._here.shared)
+        return ", ".join(map(str, slot.data(service, dataclasses.replace(policy, shared=(*policy.shared, *shared)))))
+
+    def _is_data_seen(self, service: Json, slot: Slot) -> bool:
+        candidates = [host for host in self._hosts if host.hostname == slot.hostname]
+        if slot.node == self._node_id:
+            candidates.append(self._here)
+        data = slot.data(service, self._workloads.policy)
+        return any(host.containers_of(service["ID"], slot.number) or host.has(data) for host in candidates)
+
+    def _job_prospect(self, service: Json, slot: Slot) -> str:
+        name, data = service["Spec"]["Name"], self._data(service, slot)
+        if not self._is_pinned(service, slot):
+            return f"{slot.hostname}: {name} (running job) will run again WITHOUT its data ({data}) if that node does not reconnect"
+        return (
+            f"{slot.hostname}: {name} (running job) will run again only on that node, and stay pending if the node or its data "
+            f"({data}) is lost; docker service update --force {name} runs it anywhere"
+        )
+
+    def _prospect(self, service: Json, slot: Slot) -> str:
+        policy, data = self._workloads.policy, self._data(service, slot)
+        subject = f"{slot.hostname}: {service['Spec']['Name']}.{slot.number}"
+        if self._is_data_seen(service, slot):
+            return f"{subject} will stay with its data ({data})"
+        if policy.allow_empty:
+            return f"{subject} will start WITHOUT its data ({data}) unless that node returns with it"
+        return (
+            f"{subject} will stay pending unless that node returns with its data ({data}); "
+            "swarm_allow_empty_volumes=true starts it without"
+        )
+
+
+def _new_id() -> str:
+    return "".join(secrets.choice(string.ascii_lowercase + string.digits) for dummy in range(25))

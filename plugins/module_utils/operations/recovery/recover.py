@@ -1,0 +1,223 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Make the survivor of a lost quorum the only manager of its swarm, once every other one is known to be down.
+
+How a new cluster is forced is in force_new_cluster.py.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ...address import host_of
+from ...engine.survey import DECISIVE, Survey, survey
+from ...errors import BadArchive, MissingLibrary, Refused, SwarmError, Unsettled
+from ...file_names import NODE_KEY
+from ...module import Host
+from ...raft import store as raft_store
+from ...raft import wal
+from ...state import kept_key, node_keys
+from ...state.facts import StateFacts, check_state, read_state
+from ...state.inventory import uncommitted_facts
+from ...wait import watch
+from . import settings_file
+from .changed_settings import put_back
+from .fence import Peer, probe_all
+from .force_new_cluster import ForceNewCluster, fence_decision
+
+_ATTEMPTED = "recover the swarm on this manager"
+
+
+def is_lost(found: Survey) -> bool:
+    """Decide whether the quorum is lost, after a survey that has waited for elections to end.
+
+    Returns: False when there is a quorum, so that there is nothing to recover.
+
+    Raises:
+        Unsettled: Nobody can tell yet.
+        SwarmError: This engine is no unlocked manager, so it cannot tell, or has nothing that could be recovered.
+    """
+    if found.state in ("manager", "quorum_lost"):
+        return found.state == "quorum_lost"
+    error = t.cast(SwarmError, found.error)
+    if found.state in ("pending", "unsettled"):
+        raise Unsettled(
+            _ATTEMPTED,
+            f"it is not certain that its quorum is lost, because the engine gave no decisive answer: {error.cause}",
+            "An election may be running. Run again; give settle_timeout more seconds if it stays",
+            state=found.state,
+        )
+    remedies = {
+        "locked": "Unlock it first (swarm_unlock): only an unlocked manager knows whether there is a quorum",
+        "daemon_down": "Start the engine first: only a running manager knows whether there is a quorum",
+    }
+    raise type(error)(_ATTEMPTED, error.cause, remedies.get(found.state, error.remedy), state=found.state)
+
+
+def require_own_state(facts: StateFacts, *, node_id: str, addresses: t.Container[str]) -> None:
+    """Refuse a state directory that is another node's or has an address that is none of this host; raise what is damaged in it."""
+    for problem in facts.problems:
+        raise problem
+    if facts.node_id != node_id:
+        raise Refused(
+            _ATTEMPTED,
+            f"the state directory is that of node {facts.node_id}, and the engine is node {node_id}",
+            "Give the state directory of this engine as state_directory",
+        )
+    address = host_of(facts.address or "")
+    if address not in addresses:
+        raise Refused(
+            _ATTEMPTED,
+            f"its raft address is {address}, which is not an address of this host; a forced new cluster keeps it, and the "
+            "first manager that joins loses the quorum",
+            f"Give this host that address as well (ip address add {address}/PREFIX dev INTERFACE)",
+            address=address,
+        )
+
+
+def require_down(facts: StateFacts, peers: t.Sequence[Peer], *, down: t.Iterable[str]) -> None:
+    """Refuse a recovery unless every other manager that this one knows is known to be down, by node ID or address.
+
+    One that does not answer may be cut off, and one that refuses connections may be starting, so neither is proof.
+    """
+    fence_decision(peers)
+    known = set(down)
+    found = {peer.address: peer for peer in peers}
+    missing = [
+        (node_id, found[address])
+        for node_id, address in facts.known_managers
+        if node_id != facts.node_id
+        and found[address].state != "other"
+        and known.isdisjoint((node_id, address, host_of(address)))
+    ]
+    if missing:
+        raise Refused(
+            _ATTEMPTED,
+            "not every other manager is known to be down, and one that lives would be taken over and lose writes: "
+            + "; ".join(f"{node_id} at {peer.address}: {peer.detail}" for node_id, peer in missing),
+            "Stop docker.socket and docker.service there, or make sure that it is off or wiped, and name it in "
+            "down_managers",
+            managers=[node_id for node_id, dummy in missing],
+        )
+
+
+class Recover(ForceNewCluster):
+    """One recovery on this host. What is known so far is in the result, also of a failure."""
+
+    what = "recovery"
+    copies_own_state = True
+
+    def __init__(self, host: Host) -> None:
+        super().__init__(host)
+        self._key: bytes | None = None
+
+    def prepare(self, *, fence: bool = True) -> bool:
+        """Decide whether there is something to recover, and whether it may be. Changes nothing.
+
+        Without C(fence), other managers may still run, and run() must not follow.
+
+        Returns: whether run() should follow; False when the swarm has a quorum.
+
+        Raises:
+            SwarmError: With the reason why it must not be recovered.
+        """
+        keys = node_keys.parse_unlock_keys(self.params["unlock_keys"])
+        with self.steps.step("see whether the quorum is lost"):
+            found = self._survey()
+            lost = is_lost(found)
+        with self.steps.step("check the state directory"):
+            facts = read_state(self.state.path, live=True, with_raft=False)
+            self.host.known.update(_identity(facts))
+            if not lost:
+                return False
+            node_key = node_keys.parse_node_key(kept_key.read_key_file(self.state.path / NODE_KEY))
+            self._key = node_keys.fitting_key(node_key, keys, attempted=_ATTEMPTED)
+            self.use_key(self._key)
+            self.old_key = node_keys.unlock_key_text(self._key) if self._key else ""
+            facts = read_state(self.state.path, unlock_key=self._key, live=True, decode=True)
+        addresses = {known.address for known in self.host.addresses}
+        require_own_state(facts, node_id=found.local.node_id if found.local else "", addresses=addresses)
+        self.require_replaceable()
+        self.state.require_room()
+        with self.steps.step("inspect the workloads"):
+            self.plan_workloads(self.state.path, facts)
+        if fence:
+            with self.steps.step("fence the other managers"):
+                peers = self.peers_of(facts)
+                self.host.known["peers"] = [dataclasses.asdict(peer) for peer in peers]
+                require_down(facts, peers, down=self.params["down_managers"])
+        return True
+
+    def _survey(self) -> Survey:
+        """Find the state, and ask again while this manager cannot know it.
+
+        It hangs, or sees a quorum whose members do not answer (docs/how_swarm_behaves.md, Loss of the quorum).
+        """
+
+        def look() -> Survey:
+            return survey(self.engine, timeout=self.params["settle_timeout"])
+
+        found = look()
+        return found if _is_certain(found) else watch(look, _is_certain, first=found, timeout=DECISIVE)
+
+    def run(self) -> dict[str, t.Any]:
+        """Let this manager lead its swarm alone; or put everything back and raise why."""
+        with self.steps.step("see that it has written what is committed"):
+            watch(self._has_written, bool, first=False, timeout=DECISIVE, tolerate=(BadArchive,))
+        return super().run()
+
+    def _has_written(self) -> bool:
+        """Whether the commit index of this manager is on its disk. It is written when an election begins.
+
+        A forced new cluster drops what is behind that (docs/raft_store.md, Commit index): the last acknowledged write
+        before the loss, if the engine were killed now, or could only be stopped by force.
+        """
+        position = raft_store.position(self.state.path)
+        return not position.uncommitted or position.term > wal.newest_entry(self.state.path)[0]
+
+    def complete(self) -> StateFacts:
+        """Copy the state of the stopped engine, and insist that the copy is good."""
+        self.state.copy_to(self.copy)
+        facts = check_state(self.copy, unlock_key=self._key, decode=True)
+        if facts.contents is None:
+            raise BadArchive(_ATTEMPTED, "its state directory is that of a worker")
+        self.host.known["dropped"] = uncommitted_facts(facts.contents)
+        self.plan_workloads(self.copy, facts)  # the commit index may have advanced
+        return facts
+
+    def tidy(self) -> bool:
+        """Remove what a run has left that lost its power, and put back what it had changed, when there is nothing to recover
+        any more. Returns whether there was anything."""
+        removed = self.state.remove_leftovers()
+        # A label is newer than a file, so it is undone first.
+        had_label = put_back(self.engine)
+        had_file = settings_file.put_back(self.engine, self.state.path)
+        return had_label or had_file or bool(removed)
+
+
+def _identity(facts: StateFacts) -> dict[str, t.Any]:
+    """The return values that describe this manager and its swarm."""
+    return {
+        "cluster_id": facts.cluster_id,
+        "node_id": facts.node_id,
+        "address": host_of(facts.address or ""),
+        "autolock": bool(facts.autolock),
+        "managers": [{"id": node_id, "address": host_of(address)} for node_id, address in facts.known_managers],
+    }
+
+
+def _is_certain(found: Survey) -> bool:
+    """Whether a state is no passing one, and a quorum that is shown answers: as many managers as it needs, from here."""
+    if found.state in ("pending", "unsettled"):
+        return False
+    here, health = found.local, found.health
+    if found.state != "manager" or here is None or health is None:
+        return True
+    others = [node.manager.address for node in found.nodes if node.manager and node.id != here.node_id]
+    try:
+        peers = probe_all(others, cluster_id=here.cluster_id)
+    except MissingLibrary:
+        return True
+    return 1 + sum(peer.state in ("alive", "unclear") for peer in peers) >= health.majority

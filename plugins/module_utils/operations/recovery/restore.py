@@ -1,0 +1,213 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Verify all that a restore needs before this host's swarm state is replaced by an archive's.
+
+Nothing is touched before the archive is extracted beside the state directory and checked there.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+from pathlib import Path
+
+from ...address import host_of
+from ...archive import verification
+from ...archive.opened import Opened, open_archive
+from ...engine.model import version_tuple
+from ...engine.survey import Survey, survey
+from ...errors import BadArchive, Refused
+from ...host.temporary_address import Loan
+from ...module import Host
+from ...state import facts as state_facts
+from ...state import node_keys
+from .force_new_cluster import ForceNewCluster, fence_decision
+
+
+@dataclasses.dataclass(frozen=True)
+class Before:
+    """This host before the restore.
+
+    Attributes:
+        addresses: Those of its interfaces, and the archived one if it can be lent that.
+        has_state: Whether its state directory holds anything.
+        cluster_id: The swarm of that state, by the node certificate on disk; None when it has none that can be read.
+        is_archived: Whether that state is the one of the archive, and nothing came after it: a restore was interrupted.
+    """
+
+    found: Survey
+    engine_version: str
+    addresses: frozenset[str]
+    has_state: bool
+    cluster_id: str | None
+    is_archived: bool
+
+
+def host_decision(
+    host: Before, *, cluster_id: str | None, address: str, engine_version: str, allowed: t.Mapping[str, bool]
+) -> None:
+    """Refuse a host that may not become the manager of an archive, which is of this swarm, address and engine.
+
+    Where an option of the module allows it, the error names it.
+    """
+    attempted, state = "restore on this host", host.found.state
+    if host.cluster_id and host.cluster_id != cluster_id and not allowed["allow_other_cluster"]:
+        raise Refused(
+            attempted,
+            f"the archive is of swarm {cluster_id}, and this host has the state of another one, {host.cluster_id}",
+            "Take an archive of that swarm, or set allow_other_cluster (and replace_state) to change the swarm of this host",
+            cluster_id=host.cluster_id,
+            archived_cluster_id=cluster_id,
+        )
+    if address not in host.addresses:
+        raise Refused(
+            attempted,
+            f"the archived manager has the address {address}, this host has "
+            f"{', '.join(sorted(host.addresses)) or 'none'}; a restored manager keeps its address in the raft store, "
+            "and the first manager that joins it at another one loses the quorum",
+            f"Restore on a host with the address {address}. Where none can have it, run the playbook quorate.swarm.restore "
+            "with restore_move_address=true: it lends this host the address until the manager has moved to one of its own",
+            archived_address=address,
+        )
+    if version_tuple(host.engine_version) < version_tuple(engine_version) and not allowed["allow_engine_downgrade"]:
+        raise Refused(
+            attempted,
+            f"the archive was made by engine {engine_version}, and this host has the older {host.engine_version}",
+            "Upgrade the engine of this host, or set allow_engine_downgrade",
+        )
+    if allowed["replace_state"] or (host.is_archived and state != "manager"):
+        return
+    remedy = "Set replace_state to put that state aside"
+    if state not in ("inactive", "daemon_down"):
+        cluster = f", cluster {host.found.local.cluster_id}" if host.found.local and host.found.local.cluster_id else ""
+        cause = f"its engine is in a swarm already (state {state}{cluster})"
+        raise Refused(attempted, cause, f"{remedy}, or leave the swarm first", state=state)
+    if host.has_state:
+        engine = "is down" if state == "daemon_down" else "is in none"
+        cause = f"its state directory holds the state of a swarm, although the engine {engine}"
+        raise Refused(attempted, cause, remedy)
+
+
+class Restore(ForceNewCluster):
+    """One restore on this host; loan lends it the archived address, or is None when the host must have it."""
+
+    what = "restore"
+    copies_own_state = False
+
+    def __init__(self, host: Host, loan: Loan | None = None) -> None:
+        super().__init__(host)
+        self.loan = loan
+
+    def prepare(self) -> dict[str, t.Any]:
+        """Verify the archive, check this host, fence, and extract a copy that is ready to start beside the state.
+
+        Nothing of the host is changed but for the folder of the copy, which cleanup() removes.
+
+        Returns: what swarm_restore tells in check mode.
+
+        Raises:
+            BadArchive, WrongKey, Refused: With the reason.
+        """
+        params = self.params
+        keys = node_keys.parse_unlock_keys(params["unlock_keys"])
+        with self.steps.step("verify the archive"):
+            archive = verification.verify(
+                Path(params["archive"]), allow_missing_manifest=params["allow_missing_manifest"], room=self.state.room()
+            )
+        for warning in archive.warnings:
+            self.host.warn(warning)
+        self.require_replaceable()
+        with self.steps.step("extract and check a copy"):
+            opened = open_archive(archive, self.copy, unlock_keys=keys, at=params["at"])
+            self.use_key(opened.unlock_key)
+        if opened.reissued and params["reissue_certificate"] == "never":  # only the extracted copy has the new one
+            raise BadArchive(
+                "restore the archive",
+                f"its node certificate expired at {opened.reissued['expired']}",
+                "Use a newer backup, or set reissue_certificate to auto",
+            )
+        self.facts = facts = opened.facts
+        address = host_of(facts.address or "")
+        with self.steps.step("check this host"):
+            found = survey(self.engine)
+            self.plan_workloads(self.copy, facts)
+            is_archived = self._is_archived(facts)
+            self.keeps_old = not is_archived
+            own = {known.address for known in self.host.addresses}
+            host_decision(
+                Before(
+                    found=found,
+                    engine_version=found.local.engine_version if found.local else self.daemon.engine_version(),
+                    addresses=frozenset(own | {address} if self.loan else own),
+                    has_state=self.state.exists,
+                    cluster_id=state_facts.read_cluster_id(self.state.path),
+                    is_archived=is_archived,
+                ),
+                cluster_id=facts.cluster_id,
+                address=address,
+                engine_version=opened.manifest["engine"]["version"],
+                allowed=params,
+            )
+        if found.state == "manager" and found.local is not None and found.local.autolock:
+            # A roll-back restarts the manager that is replaced, and it will be locked.
+            self.old_key = self.engine.unlock_key()
+            self.host.hide(self.old_key)
+        with self.steps.step("fence the other managers"):
+            peers = self.peers_of(facts)
+            fence_decision(peers)
+        if self.loan is not None:
+            with self.steps.step("see that no other host has the address"):
+                self.loan.prepare(address)
+        names = {node.id: node.name for node in opened.contents.of_kind("nodes")}
+        return {
+            "cluster_id": facts.cluster_id,
+            "node_id": facts.node_id,
+            "address": address,
+            "lent": self.loan is not None and self.loan.place is not None,
+            "autolock": bool(facts.autolock),
+            "certificate_reissued": opened.reissued,
+            "point": opened.point.as_dict() if opened.point else None,
+            "revoked_join_tokens": self._revoked_join_tokens(opened, found),
+            "peers": [dataclasses.asdict(peer) for peer in peers],
+            "managers": [
+                {"id": node_id, "hostname": names.get(node_id, ""), "address": host_of(raft_address)}
+                for node_id, raft_address in facts.known_managers
+            ],
+            "manifest": {name: value for name, value in (archive.manifest or {}).items() if name != "files"},
+        }
+
+    def _revoked_join_tokens(self, opened: Opened, found: Survey) -> list[str]:
+        """The roles whose restored token was replaced later in the archive's log, or in the swarm that still runs here."""
+        restored = opened.contents.cluster.join_tokens
+        newer = list(opened.newest_join_tokens.items())
+        if found.state == "manager" and found.local and found.local.cluster_id == opened.facts.cluster_id:
+            newer += [(role.lower(), token) for role, token in (self.engine.swarm().get("JoinTokens") or {}).items()]
+        return sorted({role for role, token in newer if token != restored.get(role)})
+
+    def _is_archived(self, facts: state_facts.StateFacts) -> bool:
+        """Whether the state of this host is what the archive holds, as a restore leaves it that lost its power.
+
+        Without a quorum an engine may vote, but appends nothing to the log. The restore may have parked services there.
+        """
+        if not self.state.exists:
+            return False
+        here = state_facts.read_state(self.state.path, live=True)
+        added = len(self.parking.entries()) if self.parking else 0
+        return (
+            (here.node_id, here.cluster_id) == (facts.node_id, facts.cluster_id)
+            and here.raft is not None
+            and facts.raft is not None
+            and here.raft.last_index in (facts.raft.last_index, facts.raft.commit_index + added)
+        )
+
+    def complete(self) -> state_facts.StateFacts:
+        return self.facts
+
+    def run(self) -> dict[str, t.Any]:
+        """Let this host lead the archived swarm; or put everything back and raise why. prepare() has come before."""
+        if self.loan is None:
+            return super().run()
+        self.lone.addresses = {*self.lone.addresses, host_of(self.facts.address or "")}
+        with self.loan.given():
+            return super().run()

@@ -1,0 +1,70 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Undo a temporary change of the swarm's settings that an interrupted run of release 0.1.0 noted in the file swarm.settings.
+
+The file is beside the state directory. It is JSON with C(cluster_id), a C(section) of the swarm's spec, and the C(usual) content
+of that section. New notes are labels of the swarm, see changed_settings.py.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+import typing as t
+from pathlib import Path
+
+from ...engine.client import Engine
+from ...errors import SwarmError
+
+
+@dataclasses.dataclass(frozen=True)
+class _Note:
+    cluster_id: str
+    section: str
+    usual: dict[str, t.Any]
+
+
+def put_back(engine: Engine, state_directory: Path) -> bool:
+    """Restore the noted settings if they belong to this swarm, and remove the file. Returns whether there was one."""
+    note = _read(_path(state_directory))
+    if note is None:
+        return False
+    swarm = engine.swarm()
+    if swarm["ID"] == note.cluster_id and swarm["Spec"].get(note.section) != note.usual:
+        usual = {note.section: note.usual}
+        engine.update_swarm(lambda spec: {**spec, **usual}, attempted="put the usual settings of the swarm back")
+    discard(state_directory)
+    return True
+
+
+def discard(state_directory: Path) -> None:
+    """Remove the file, if there is one."""
+    path = _path(state_directory)
+    try:
+        path.unlink(missing_ok=True)
+    except OSError as error:
+        raise SwarmError(f"remove {path}", error.strerror or str(error), "Remove it by hand") from error
+
+
+def _path(state_directory: Path) -> Path:
+    return state_directory.with_name(f"{state_directory.name}.settings")
+
+
+def _read(path: Path) -> _Note | None:
+    attempted = f"read the swarm settings saved in {path}"
+    remedy = (
+        "Check the heartbeat period and the raft settings in docker info, correct them with docker swarm update, "
+        "and remove the file"
+    )
+    try:
+        note = _Note(**json.loads(path.read_text(encoding="utf-8")))
+    except FileNotFoundError:
+        return None
+    except OSError as error:
+        raise SwarmError(attempted, error.strerror or str(error), remedy) from error
+    except (ValueError, TypeError) as error:
+        raise SwarmError(attempted, "the file is damaged", remedy) from error
+    if note.section not in ("Raft", "Dispatcher") or not isinstance(note.usual, dict):
+        raise SwarmError(attempted, "the file is damaged", remedy)
+    return note

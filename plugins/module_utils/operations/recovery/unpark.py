@@ -1,0 +1,214 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Start the tasks of parked services on the nodes with their data, and give the services their own specs back.
+
+Everything is derived from the swarm's labels, so any later run can finish what a killed one has begun.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import functools
+import time
+import typing as t
+
+from ...engine.hold_label import HOLD, Hold, with_hold, without_hold
+from ...engine.host_storage import HostStorage, read_storage
+from ...engine.model import Json, Node
+from ...engine.parked_service import ParkedService, State, Verdict
+from ...engine.parking import GATE, Parking, without_parking
+from ...engine.placement import REPLACED
+from ...engine.previous_spec import forget_previous_spec
+from ...engine.storage import Policy
+from ...engine.workload import read_workloads
+from ...errors import QuorumLost, Unsettled
+from ...module import Host
+from ...moment import moment_text
+from ...wait import wait_for, watch
+from ..workloads.hold import REPORTED, release_leftovers
+from .park import bind_paths
+
+#: Seconds for a worker to find the managers. It took up to 25.
+_RECONNECT = 40
+_PASSING = (Unsettled, QuorumLost)
+
+
+class Unpark:
+    """Releases the parked services of this manager's swarm. C(hosts) is what other hosts have now."""
+
+    def __init__(self, host: Host, policy: Policy, hosts: t.Iterable[HostStorage] = ()) -> None:
+        self._host, self._engine, self._policy = host, host.engine, policy
+        self._timeout = host.params["wait_timeout"]
+        self._hosts = {each.node_id: each for each in hosts}
+        self._began = time.monotonic()
+        self._ready_since: dict[str, float] = {}
+        self._released: list[str] = []
+        self._empty: dict[tuple[str, int], Json] = {}
+        self._changed = False
+
+    def run(self) -> dict[str, t.Any]:
+        """Release what can be released, and return the result of swarm_unpark."""
+        first = parked = self._read_patiently()
+        if not self._host.check:
+            watch(self._advance, bool, first=False, timeout=self._timeout, tolerate=_PASSING)
+            parked = self._read_patiently()
+        remaining = [service for service in parked if not self._release(service, is_last_chance=True)]
+        has_labels = any(name.startswith((GATE, HOLD)) for node in self._engine.nodes() for name in node.labels)
+        messages = []
+        if not self._host.check:
+            self._close_gates(remaining)
+            messages = release_leftovers(self._engine, timeout=self._timeout)
+        still_held = {each["Spec"]["Name"] for each in self._engine.services() if Hold.of(each["Spec"].get("Labels"))}
+        for message in messages if still_held else ():
+            self._host.warn(message)
+        return {
+            "changed": self._changed or bool(messages),
+            "found": bool(first or has_labels or still_held),
+            "released": sorted(set(self._released) - still_held),
+            "started_empty": list(self._empty.values()),
+            "waiting": [_waiting(service, verdict) for service in remaining for verdict in service.unsettled],
+            "paths": bind_paths(service.service for service in first),
+            "wanted_tasks": {
+                service.service["ID"]: [task.id for task in service.tasks if task.desired not in REPLACED]
+                for service in first
+                if service.parking.blocked
+            },
+        }
+
+    def start_ready_tasks(self) -> None:
+        """Start the tasks that need no further node, without waiting for them or releasing anything."""
+        self._open_gates(self._read_patiently())
+
+    @functools.cached_property
+    def _here(self) -> HostStorage:
+        return read_storage(self._host, bind_paths(self._engine.services()))
+
+    def _read(self) -> list[ParkedService]:
+        if not any(Parking.of(service["Spec"]) for service in self._engine.services()):
+            return []
+        workloads = read_workloads(self._engine, self._policy)
+        hosts = {**self._hosts, self._here.node_id: self._here}
+        awaited = {node.id for node in workloads.nodes.values() if node.id not in hosts and self._is_awaited(node)}
+        found = ((service, Parking.of(service["Spec"])) for service in workloads.services)
+        return [ParkedService(service, parking, workloads, hosts, awaited) for service, parking in found if parking]
+
+    def _read_patiently(self) -> list[ParkedService]:
+        attempted = "read the parked services"
+        return wait_for(self._read, lambda dummy: True, attempted=attempted, timeout=self._timeout, tolerate=_PASSING)
+
+    def _is_awaited(self, node: Node) -> bool:
+        """Whether it is too early to believe what the swarm says of a node that nobody has inspected."""
+        now = time.monotonic()
+        if node.state == "ready":
+            return now - self._ready_since.setdefault(node.id, now) < min(REPORTED, self._timeout / 2)
+        return (node.role, node.state) == ("worker", "unknown") and now - self._began < _RECONNECT
+
+    def _advance(self) -> bool:
+        """Take the next steps. Returns whether waiting longer would change nothing."""
+        parked = [service for service in self._read() if not self._release(service)]
+        self._open_gates(parked)
+        states = {verdict.state for service in parked for verdict in service.verdicts}
+        return states.isdisjoint((State.CHANGING, State.STARTABLE))
+
+    def _release(self, service: ParkedService, *, is_last_chance: bool = False) -> bool:
+        """Release a service if that is safe. Returns whether it is."""
+        hold = service.hold()
+        obstacles = service.unsettled if hold is None else []
+        if is_last_chance:
+            obstacles = [verdict for verdict in obstacles if not self._may_leave(service, verdict)]
+        if obstacles:
+            return False
+        for verdict in service.verdicts:
+            is_unplaced = verdict.state is State.NO_STANDBY and hold is None
+            if verdict.is_empty or is_unplaced:
+                self._note_empty(service, verdict)
+        if not self._host.check:
+            self._restore_spec(service, hold)
+        self._released.append(service.name)
+        self._changed = True
+        return True
+
+    def _restore_spec(self, parked: ParkedService, hold: Hold | None) -> None:
+        """Undo the parking, by a rollback unless the service has been updated since.
+
+        An engine may add defaults to a spec that an older engine wrote. An update would then replace every task.
+        """
+
+        def change(spec: Json) -> dict[str, t.Any]:
+            free = without_hold(without_parking(spec))
+            return free if hold is None else with_hold(free, dataclasses.replace(hold, since=moment_text()))
+
+        service, attempted = parked.service, f"release service {parked.name}"
+        if service.get("PreviousSpec") == change(service["Spec"]):
+            self._engine.roll_back_service(service["ID"], attempted=attempted)
+            return
+        self._engine.update_service(service["ID"], change, attempted=attempted)
+        if hold is None:  # else the release of the hold does it
+            forget_previous_spec(self._engine, service["ID"], attempted=attempted)
+
+    def _may_leave(self, service: ParkedService, verdict: Verdict) -> bool:
+        """Whether a slot that has not started is left to Swarm. In check mode nothing has been started."""
+        if verdict.state is State.STARTABLE:
+            return self._host.check or verdict.is_empty or not service.data(verdict.slot)
+        return verdict.state is State.NO_STANDBY and self._policy.allow_empty
+
+    def _note_empty(self, service: ParkedService, verdict: Verdict) -> None:
+        facts = _slot_facts(service, verdict)
+        verb = "will be" if self._host.check else "was"
+        message = f"{service.name}.{facts['slot']} {verb} released WITHOUT its data ({_where(facts)})"
+        self._empty[service.name, verdict.slot.number] = {**facts, "message": message}
+
+    def _open_gates(self, parked: t.Sequence[ParkedService]) -> None:
+        missing: dict[str, dict[str, str]] = {}
+        for service in parked:
+            for verdict in service.verdicts:
+                if verdict.state is not State.STARTABLE:
+                    continue
+                if verdict.is_empty:
+                    self._note_empty(service, verdict)
+                gate = verdict.slot.gate(service.service)
+                for node_id in verdict.nodes:
+                    if service.workloads.nodes[node_id].labels.get(gate) != verdict.slot.standby:
+                        missing.setdefault(node_id, {})[gate] = verdict.slot.standby
+        for node_id, gates in missing.items():
+            self._relabel(node_id, add=gates, remove=())
+
+    def _close_gates(self, parked: t.Sequence[ParkedService]) -> None:
+        """Remove the gate labels of all services that are no longer parked."""
+        in_use = {slot.gate(service.service) for service in parked for slot in service.parking.slots}
+        for node in self._engine.nodes():
+            unused = {name for name in node.labels if name.startswith(GATE)} - in_use
+            if unused:
+                self._relabel(node.id, add={}, remove=unused)
+
+    def _relabel(self, node_id: str, *, add: t.Mapping[str, str], remove: t.Container[str]) -> None:
+        def change(spec: Json) -> dict[str, t.Any]:
+            kept = {name: value for name, value in (spec.get("Labels") or {}).items() if name not in remove}
+            return {**spec, "Labels": {**kept, **add}}
+
+        self._engine.update_node(node_id, change, attempted=f"change the labels of node {node_id}")
+        self._changed = True
+
+
+def _slot_facts(service: ParkedService, verdict: Verdict) -> dict[str, t.Any]:
+    slot = verdict.slot
+    return {
+        "service": service.name,
+        "slot": slot.number,
+        "node": slot.hostname,
+        "data": list(map(str, service.data(slot))),
+    }
+
+
+def _where(facts: Json) -> str:
+    return f"{', '.join(facts['data']) or 'last'} on {facts['node']}"
+
+
+def _waiting(service: ParkedService, verdict: Verdict) -> dict[str, t.Any]:
+    facts, slot = _slot_facts(service, verdict), verdict.slot
+    message = f"{service.name}.{slot.number} ({_where(facts)}) stays parked: {verdict.reason}."
+    if facts["data"] and verdict.state is State.WAITING and not slot.outdated:
+        command = f"docker node update --label-add {slot.gate(service.service)}={slot.standby} NODE"
+        message += f" To start it on a node to which you have restored the data: {command}"
+    return {**facts, "message": message}

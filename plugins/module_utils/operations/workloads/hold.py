@@ -1,0 +1,258 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Keep tasks with local data on a node while it is away, and see to it that what ran there runs again.
+
+A change of nothing but the placement replaces only the tasks whose nodes no longer meet it (docs/how_swarm_behaves.md, Tasks).
+So a hold restarts nothing, neither when it is placed nor when it is released. The exception is the first write through another
+engine version, which may add fields to the spec and so replace every task. That always happens under the hold.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import functools
+import time
+import typing as t
+
+from ...engine.client import Engine
+from ...engine.hold_label import HOLD, Hold, with_hold, without_hold
+from ...engine.impact import Effect, Impact
+from ...engine.model import Json, Task
+from ...engine.parking import PARKED
+from ...engine.placement import REPLACED, is_active
+from ...engine.previous_spec import forget_previous_spec
+from ...errors import QuorumLost, TimedOut, Unsettled
+from ...moment import moment, moment_text
+from ...wait import watch
+from ..nodes.rules import IN_MAINTENANCE
+
+#: Seconds after which the managers know of every task that has stopped on a node that is ready.
+REPORTED = 30.0
+#: Seconds after which a hold whose tasks have never stopped is taken for abandoned.
+_ABANDONED = 3600
+#: Seconds in which the orchestrator replaces a dead task after an update.
+_REPLACED_IN = 20
+#: Seconds in which a global service gets a task on a node that has become active, if its restart policy allows one.
+_GLOBAL_STARTS_IN = 10
+#: Seconds after a write by which the orchestrator has begun the update that it causes.
+_UPDATE_BEGINS_IN = 1.0
+_PASSING = (Unsettled, QuorumLost)
+
+
+def hold(engine: Engine, impact: Impact, *, timeout: float = 120) -> None:
+    """Hold the tasks that an impact keeps, and note those that Swarm may not restart. Raises TimedOut."""
+    since = moment_text()
+    kept = [(effect, dataclasses.replace(effect.hold, since=since)) for effect in impact.effects if effect.hold]
+    for effect, wanted in kept:
+        _write(engine, effect.service_id, effect.service, wanted)
+    restarted = _wait_for_updates(engine, [effect.service_id for effect, dummy in kept], timeout=timeout)
+
+    def task_ids(effect: Effect) -> tuple[str, ...]:
+        tasks = engine.tasks(service_id=effect.service_id) if effect.service_id in restarted else effect.tasks
+        return tuple(task.id for task in tasks if task.node_id == effect.node_id and is_active(task))
+
+    for effect, wanted in kept:
+        if effect.service_id in restarted:
+            _write(engine, effect.service_id, effect.service, dataclasses.replace(wanted, tasks=task_ids(effect)))
+    fragile = [effect for effect in impact.effects if effect.may_stay_dead]
+    for node_id in sorted({effect.node_id for effect in fragile}):
+        noted = tuple(task for effect in fragile if effect.node_id == node_id for task in task_ids(effect))
+        change = functools.partial(_noted, Hold(node_id, since, noted))
+        engine.update_node(node_id, change, attempted=f"note the tasks of node {node_id}")
+
+
+def _wait_for_updates(engine: Engine, service_ids: t.Collection[str], *, timeout: float) -> set[str]:
+    """Wait for the rolling updates that a write of these held services may have begun, and return their IDs."""
+    if not service_ids:
+        return set()
+    time.sleep(_UPDATE_BEGINS_IN)
+
+    def unfinished() -> dict[str, str]:
+        own = (each for each in engine.services() if each["ID"] in service_ids and each.get("UpdateStatus"))
+        return {each["ID"]: each["Spec"]["Name"] for each in own if each["UpdateStatus"].get("State") != "completed"}
+
+    late = watch(
+        unfinished,
+        lambda names: not names,
+        first={each: each for each in service_ids},
+        timeout=timeout,
+        tolerate=_PASSING,
+    )
+    if late:
+        names = " ".join(sorted(late.values()))
+        cause = f"Swarm began to replace the tasks of {names}, and has not finished after {timeout:g} s. They stay held"
+        raise TimedOut("hold tasks on their node", cause, f"See docker service ps --no-trunc {names}, then run again")
+    return {each["ID"] for each in engine.services() if each["ID"] in service_ids and each.get("UpdateStatus")}
+
+
+def _noted(note: Hold, spec: Json) -> dict[str, t.Any]:
+    """The spec of a node with this note, added to the one that a killed run has left."""
+    earlier = Hold.of(spec.get("Labels")) or note
+    merged = dataclasses.replace(note, tasks=tuple(sorted({*earlier.tasks, *note.tasks})))
+    return {**spec, "Labels": {**(spec.get("Labels") or {}), HOLD: merged.label()}}
+
+
+def _write(engine: Engine, service_id: str, name: str, wanted: Hold | None) -> None:
+    """Give a service a hold, or none."""
+    change = without_hold if wanted is None else functools.partial(with_hold, hold=wanted)
+    attempted = f"change the placement of service {name}"
+    engine.update_service(service_id, change, attempted=attempted)
+    forget_previous_spec(engine, service_id, attempted=attempted)
+
+
+class Held:
+    """What is held for one node, at one moment."""
+
+    def __init__(self, engine: Engine, node_id: str) -> None:
+        self.engine, self.node_id = engine, node_id
+        self.services = {service["ID"]: service["Spec"] for service in engine.services()}
+        found = {service_id: Hold.of(spec.get("Labels")) for service_id, spec in self.services.items()}
+        self.holds = {service_id: each for service_id, each in found.items() if each and each.node == node_id}
+        self.node = next((node for node in engine.nodes() if node.id == node_id), None)
+        self.note = Hold.of(self.node.labels) if self.node else None
+        self.records = [*self.holds.values(), *([self.note] if self.note else [])]
+        self.tasks = [task for task in engine.tasks() if task.service_id in self.services] if self.records else []
+
+    @property
+    def names(self) -> list[str]:
+        """Names of the held services."""
+        return sorted(self.services[service_id]["Name"] for service_id in self.holds)
+
+    @property
+    def unstopped(self) -> list[Task]:
+        """The tasks that ran before and have not been replaced. Right after an engine start that may be stale."""
+        before = {task_id for record in self.records for task_id in record.tasks}
+        return [task for task in self.tasks if task.id in before and task.desired not in REPLACED]
+
+    @property
+    def dead(self) -> list[Task]:
+        """The noted tasks that have ended without a successor."""
+        noted = [task for task in self.tasks if self.note and task.id in self.note.tasks and task.desired == "shutdown"]
+        noted = [task for task in noted if PARKED not in (self.services[task.service_id].get("Labels") or {})]
+        return [task for task in noted if not any(_succeeds(other, task) for other in self.tasks)]
+
+    def starting(self, service_id: str) -> list[Task]:
+        """The held tasks of a service that do not run yet."""
+        slots = self.holds[service_id].slots
+        own = [task for task in self.tasks if task.service_id == service_id and task.slot in slots]
+        return [task for task in own if task.desired not in REPLACED and task.state != "running"]
+
+    def revive(self, *, with_global: bool = True) -> bool:
+        """Let Swarm replace the tasks that their restart policy has left dead. Returns whether there were any."""
+        interrupted = {service_id for service_id, each in self.holds.items() if each.reviving}
+        wanted = {task.service_id for task in self.dead if task.slot or with_global} | interrupted
+        for service_id in sorted(wanted):
+            spec = self.services[service_id]
+            if "Replicated" in spec["Mode"]:
+                self._revive_slots(service_id, spec)
+            else:
+                self.engine.update_service(service_id, forced, attempted=f"restart service {spec['Name']}")
+        return bool(wanted)
+
+    def _revive_slots(self, service_id: str, spec: Json) -> None:
+        """Exclude the node for a moment: Swarm then replaces the tasks there, dead ones included, and no others."""
+        before = Hold.of(spec.get("Labels"))
+        during = dataclasses.replace(before or Hold(self.node_id, moment_text()), node=self.node_id, reviving=True)
+        _write(self.engine, service_id, spec["Name"], during)
+        watch(
+            lambda: any(task.service_id == service_id for task in Held(self.engine, self.node_id).dead),
+            lambda is_dead: not is_dead,
+            first=True,
+            timeout=_REPLACED_IN,
+            tolerate=_PASSING,
+        )
+        after = dataclasses.replace(before, reviving=False) if before and before.slots else None
+        _write(self.engine, service_id, spec["Name"], after)
+
+    def lift(self, *, but: t.Container[str] = ()) -> None:
+        """Undo the holds now, whatever becomes of their tasks, but for those of some services by ID."""
+        for service_id in self.holds:
+            if service_id not in but:
+                _write(self.engine, service_id, self.services[service_id]["Name"], None)
+        if not but:
+            self.forget_note()
+
+    def forget_note(self) -> None:
+        if self.note:
+            self.engine.update_node(self.node_id, without_hold, attempted=f"change node {self.node_id}")
+
+
+def _succeeds(other: Task, task: Task) -> bool:
+    """Whether one task has taken the place of another."""
+    return other.position == task.position and (other.desired not in REPLACED or other.created > task.created)
+
+
+def forced(spec: Json) -> dict[str, t.Any]:
+    """The spec of a service that restarts its tasks, as its update_config says (docs/how_swarm_behaves.md, Tasks)."""
+    template = spec["TaskTemplate"]
+    return {**spec, "TaskTemplate": {**template, "ForceUpdate": (template.get("ForceUpdate") or 0) + 1}}
+
+
+def release(engine: Engine, node_id: str, *, timeout: float, grace: float = REPORTED) -> list[str]:
+    """Wait until the tasks of a node that is back run again, and undo their holds. Returns the names of these services.
+
+    Args:
+        engine: A manager.
+        node_id: The node.
+        timeout: Seconds for the tasks to start.
+        grace: Seconds after which a task that still counts as running has not been stopped. 0 where that is known.
+
+    Raises:
+        TimedOut: Tasks do not run. Their services stay held, because Swarm would try them on other nodes.
+    """
+    first = held = Held(engine, node_id)
+    if not held.records:
+        return []
+
+    def wait(done: t.Callable[[Held], bool], seconds: float) -> Held:
+        return watch(lambda: Held(engine, node_id), done, first=held, timeout=seconds, tolerate=_PASSING)
+
+    def late(seen: Held) -> list[Task]:
+        stale = seen.unstopped if seen.node is None or seen.node.state != "ready" else []
+        return [*seen.dead, *stale, *(task for service_id in seen.holds for task in seen.starting(service_id))]
+
+    held = wait(lambda seen: seen.node is None or seen.node.state == "ready", timeout)
+    held = wait(lambda seen: not seen.unstopped, grace)
+    held = wait(lambda seen: all(task.slot for task in seen.dead), _GLOBAL_STARTS_IN)
+    held.revive()
+    held = wait(lambda seen: not late(seen), timeout)
+    failing = {task.service_id: task.error or task.state for task in late(held)}
+    running = sorted(held.holds.keys() - failing.keys())
+    for service_id in running:  # this engine may be of another version than the one that placed the hold
+        engine.update_service(service_id, dict, attempted=f"rewrite service {held.services[service_id]['Name']}")
+    _wait_for_updates(engine, running, timeout=timeout)
+    held.lift(but=failing)
+    if failing:
+        causes = sorted(f"{held.services[service_id]['Name']} ({error})" for service_id, error in failing.items())
+        raise TimedOut(
+            f"start the tasks of {held.node.name if held.node else node_id} again",
+            f"not running after {timeout:g} s: {', '.join(causes)}. Services with local data stay held on that node",
+            "See docker service ps --no-trunc SERVICE. Once the tasks run, the next backup releases the hold",
+        )
+    return first.names
+
+
+def release_leftovers(engine: Engine, *, timeout: float, here: str = "") -> list[str]:
+    """Undo the holds that killed runs have left, where the node is back in service. Returns a message for each node.
+
+    Another run may be about to stop tasks that it has just held. That is ruled out only for the node C(here), whose host
+    the caller has locked.
+    """
+    nodes = {node.id: node for node in engine.nodes()}
+    on_services = (Hold.of(service["Spec"].get("Labels")) for service in engine.services())
+    wanted = {each.node for each in on_services if each} | {node.id for node in nodes.values() if Hold.of(node.labels)}
+    messages = []
+    for node_id in sorted(wanted.intersection(nodes)):
+        node, held = nodes[node_id], Held(engine, node_id)
+        if (node.state, node.availability) != ("ready", "active") or IN_MAINTENANCE in node.labels:
+            continue
+        is_recent = any(time.time() - moment(record.since) < _ABANDONED for record in held.records)
+        if held.unstopped and is_recent and node_id != here:
+            continue
+        try:
+            names = release(engine, node_id, timeout=timeout, grace=REPORTED if is_recent else 0)
+            messages.append(f"Released the hold that an interrupted run left on {', '.join([node.name, *names])}.")
+        except TimedOut as error:
+            messages.append(str(error))
+    return messages

@@ -1,0 +1,87 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Wait until stopped tasks run again, and measure for how long their services had no running task."""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+from ...engine.client import Engine
+from ...engine.model import Task
+from ...errors import QuorumLost, TimedOut, Unsettled
+from ...moment import moment
+from ...wait import watch
+
+
+def seconds_of(timestamp: str) -> float:
+    """Seconds since 1970 of a time of the Engine API, which is in UTC; 0 for none."""
+    match = re.fullmatch(r"([^.]{19})(\.\d+)?Z", timestamp)
+    return moment(f"{match[1]}Z") + float(match[2] or 0) if match else 0.0
+
+
+def drained_from(tasks: t.Iterable[Task], node_id: str, since: str) -> list[Task]:
+    """The tasks that Swarm has shut down on a node since a time."""
+    ended = (task for task in tasks if task.node_id == node_id and task.service_id and task.state == "shutdown")
+    return [task for task in ended if seconds_of(task.since) >= moment(since)]
+
+
+def _successors(stopped: Task, tasks: t.Iterable[Task]) -> list[Task]:
+    same = (task for task in tasks if task.position == stopped.position and task.id != stopped.id)
+    return [task for task in same if seconds_of(task.created) >= seconds_of(stopped.created)]
+
+
+def missing(stopped: t.Iterable[Task], tasks: t.Sequence[Task]) -> list[Task]:
+    """The stopped tasks that have no running successor. A finished job or a slot that was scaled away needs none."""
+    wanted = {task.position for task in tasks if task.desired != "remove"}
+    finished = {task.id for task in tasks if task.state == task.desired == "complete"}
+    return [
+        old
+        for old in stopped
+        if old.position in wanted
+        and old.id not in finished
+        and not any(task.state in ("running", "complete") for task in _successors(old, tasks))
+    ]
+
+
+def outages(stopped: t.Sequence[Task], tasks: t.Sequence[Task], *, began: float | None = None) -> dict[str, float]:
+    """Seconds from the request to stop a service's last task until one ran again, by service ID.
+
+    Args:
+        stopped: The tasks that were stopped.
+        tasks: All tasks, afterwards.
+        began: When an engine was told to stop. After a drain the tasks tell the time: Swarm creates a replacement at once.
+    """
+    found = {}
+    for service_id in {task.service_id for task in stopped}:
+        own = [task for task in tasks if task.service_id == service_id]
+        old = [task for task in stopped if task.service_id == service_id]
+        back = min((seconds_of(task.since) for task in own if task.state == "running"), default=0.0)
+        last = max(old, key=lambda task: seconds_of(task.since))
+        ended = began or seconds_of(last.since)
+        if back > ended:
+            found[service_id] = back - min([ended, *(seconds_of(task.created) for task in _successors(last, own))])
+    return found
+
+
+def wait_until_running(
+    engine: Engine, stopped: t.Sequence[Task], *, timeout: float, began: float | None = None
+) -> list[dict[str, t.Any]]:
+    """Wait for the successors of stopped tasks. Returns C(name) and C(seconds) of each outage. Raises TimedOut."""
+    if not stopped:
+        return []
+    tasks = watch(
+        engine.tasks,
+        lambda seen: not missing(stopped, seen),
+        first=list(stopped),
+        timeout=timeout,
+        tolerate=(Unsettled, QuorumLost),
+    )
+    names = {service["ID"]: service["Spec"]["Name"] for service in engine.services()}
+    late = sorted({names[task.service_id] for task in missing(stopped, tasks) if task.service_id in names})
+    if late:
+        cause = f"{', '.join(late)} did not run again within {timeout:g} s"
+        raise TimedOut("restart the stopped tasks", cause, f"Run: docker service ps --no-trunc {' '.join(late)}")
+    seconds = {names.get(service, service): gap for service, gap in outages(stopped, tasks, began=began).items()}
+    return [{"name": name, "seconds": round(gap, 1)} for name, gap in sorted(seconds.items())]

@@ -1,0 +1,258 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Start each task of a replicated service on a given node, and leave its spec as it should be.
+
+Swarm has no placement per slot. But scaling up fills the lowest free slot, and a change of placement restarts no task whose node
+still satisfies the constraints (moby/swarmkit manager/orchestrator, addTasks and IsTaskDirty). So the service grows one task at a
+time, confined to the nodes that have its tasks plus the next one. A limit of replicas per node excludes those with more tasks than
+the next one. The others, which exist only where a node gets a second task, are paused until the task is assigned.
+
+Every temporary change is written together with a label that records it, so that a later run can finish the work.
+"""
+
+from __future__ import annotations
+
+import collections
+import json
+import typing as t
+
+from ...engine.client import Engine
+from ...engine.creation import is_restarted
+from ...engine.model import Task
+from ...errors import OutOfSequence, Refused, Unsettled, UpdateFailed
+from ...wait import wait_for
+from ..nodes.rules import changed_spec
+
+Json = t.Dict[str, t.Any]
+#: The ID of a node for each slot.
+Slots = t.Mapping[int, str]
+
+#: Service label, JSON: C(version), the C(replicas) and C(placement) of the final spec, and C(nodes), a node ID for each slot.
+PLACING = "quorate.swarm.placing"
+#: Label of a node that was active before it was paused here. Its value is the version.
+PAUSED = "quorate.swarm.placing-paused"
+_VERSION = 1
+
+
+def _record_of(spec: Json) -> Json | None:
+    text = (spec.get("Labels") or {}).get(PLACING)
+    if text is None:
+        return None
+    try:
+        record: Json = json.loads(text)
+        if record["version"] == _VERSION and record.keys() >= {"replicas", "placement", "nodes"}:
+            return record
+    except (ValueError, TypeError, KeyError):
+        pass
+    raise Refused(
+        f"read the label {PLACING} of service {spec['Name']}",
+        "it is damaged, or was written by a newer release of quorate.swarm",
+        f"Use that release, or correct the service's replicas and constraints and run docker service update --label-rm {PLACING} {spec['Name']}",
+    )
+
+
+def recorded_slots(spec: Json) -> dict[int, str]:
+    """Where an unfinished run was placing the tasks of a service; empty when none was."""
+    record = _record_of(spec)
+    return {int(slot): node for slot, node in record["nodes"].items()} if record else {}
+
+
+def without_placing(spec: Json) -> Json:
+    """A spec without the temporary changes of an unfinished run."""
+    record = _record_of(spec)
+    if record is None:
+        return spec
+    labels = {name: value for name, value in spec["Labels"].items() if name != PLACING}
+    return _changed(spec, labels, record["replicas"], record["placement"])
+
+
+def confined(spec: Json, slots: Slots, placed: Slots, node_ids: t.Iterable[str], *, per_node: int = 0) -> Json:
+    """The temporary spec with which a service has the tasks C(placed), on its way to C(slots).
+
+    Args:
+        spec: The final spec.
+        node_ids: All nodes of the swarm. Constraints have no "or", so several nodes are chosen by excluding the others.
+        per_node: The limit of replicas per node; by default what C(placed) needs.
+    """
+    placement = spec["TaskTemplate"].get("Placement") or {}
+    record = {"version": _VERSION, "replicas": len(slots), "placement": placement, "nodes": slots}
+    counts = collections.Counter(placed.values())
+    added = [f"node.id!={node_id}" for node_id in sorted(node_ids) if counts and node_id not in counts]
+    temporary = {
+        **placement,
+        "Constraints": [*(placement.get("Constraints") or ()), *added],
+        "MaxReplicas": per_node or max(counts.values(), default=0),
+    }
+    labels = {**(spec.get("Labels") or {}), PLACING: json.dumps(record, sort_keys=True)}
+    return _changed(spec, labels, len(placed), temporary)
+
+
+def _changed(spec: Json, labels: Json, replicas: int, placement: Json) -> Json:
+    template = {**spec["TaskTemplate"], "Placement": placement}
+    return {**spec, "Labels": labels, "Mode": {"Replicated": {"Replicas": replicas}}, "TaskTemplate": template}
+
+
+def occupied_slots(spec: Json, tasks: t.Iterable[Task]) -> dict[int, str]:
+    """The node of each slot whose task is assigned, or has ended and will not be replaced."""
+    newest = {task.slot: task for task in sorted(tasks, key=lambda task: task.created)}
+    return {
+        slot: task.node_id
+        for slot, task in newest.items()
+        if task.node_id
+        and (
+            task.desired in ("ready", "running") or (task.desired == "shutdown" and not is_restarted(spec, task.state))
+        )
+    }
+
+
+def write_spec(engine: Engine, service_id: str, spec: Json, *, registry_login: str = "") -> None:
+    """Replace the spec of a service. Without a registry login it keeps the one that it has."""
+    attempted = f"update the service {spec['Name']}"
+    # A leader dereferences a nil pointer when an update only drops Placement (moby/swarmkit, nodeMatches).
+    template = {**spec["TaskTemplate"], "Placement": spec["TaskTemplate"].get("Placement") or {}}
+
+    def write() -> None:
+        now = engine.service(service_id)
+        engine.call(
+            "POST",
+            f"/services/{service_id}/update",
+            attempted=attempted,
+            params={"version": now["Version"]["Index"]},
+            body={**spec, "TaskTemplate": template} if "Placement" in now["Spec"]["TaskTemplate"] else spec,
+            headers={"X-Registry-Auth": registry_login} if registry_login else None,
+        )
+
+    wait_for(write, lambda dummy: True, attempted=attempted, timeout=30, tolerate=(OutOfSequence,))
+
+
+def is_paused_here(node: Json) -> bool:
+    """Whether a run has paused a node, and not resumed it."""
+    return PAUSED in (node["Spec"].get("Labels") or {})
+
+
+def resumed(spec: Json) -> Json:
+    """The spec of a node without our pause. A node that somebody has drained since stays drained."""
+    if PAUSED not in (spec.get("Labels") or {}):
+        return spec
+    availability = "active" if spec["Availability"] == "pause" else spec["Availability"]
+    return changed_spec(spec, availability=availability, labels={PAUSED: None})
+
+
+def _paused(spec: Json) -> Json:
+    if spec["Availability"] != "active":
+        return spec
+    return changed_spec(spec, availability="pause", labels={PAUSED: str(_VERSION)})
+
+
+def resume_nodes(engine: Engine) -> None:
+    """Resume the nodes that this or a killed run has paused. Pending tasks are withdrawn first, or they could go there."""
+    paused = [node["ID"] for node in engine.node_objects() if is_paused_here(node)]
+    if not paused:
+        return
+    for service in engine.services():
+        slots = recorded_slots(service["Spec"])
+        if slots:
+            Placer(engine, service["ID"], without_placing(service["Spec"]), slots).withdraw_pending()
+    for node_id in paused:
+        engine.update_node(node_id, resumed, attempted=f"resume node {node_id}")
+
+
+class Placer:
+    """Places the tasks of one service, which has a spec made by confined().
+
+    Args:
+        spec: The final spec.
+        slots: Where its tasks belong.
+        timeout: Seconds for each wait.
+    """
+
+    def __init__(self, engine: Engine, service_id: str, spec: Json, slots: Slots, timeout: float = 30) -> None:
+        self._engine, self._id, self._spec, self._slots, self._timeout = engine, service_id, spec, slots, timeout
+        self._nodes = {node.id: node for node in engine.nodes()}
+
+    def start(self) -> None:
+        """Get every task assigned to its node. It does not wait for them to run, as they may need one another for that."""
+        if self._engine.service(self._id)["Spec"]["Mode"]["Replicated"].get("Replicas"):
+            placed = self.withdraw_pending()
+        else:
+            placed = {}
+            self._wait(self._clear_old_tasks, "see the old tasks stop")
+        for slot in sorted(self._slots.keys() - placed.keys()):
+            self._add(slot, placed)
+            placed[slot] = self._slots[slot]
+        self._write(placed)
+
+    def withdraw_pending(self) -> dict[int, str]:
+        """Scale the service down to the tasks that have a node, and return those."""
+
+        def pending() -> list[str]:
+            return [task.id for task in self._tasks() if not task.node_id and task.desired in ("ready", "running")]
+
+        placed = occupied_slots(self._spec, self._tasks())
+        if pending():
+            self._write(placed)
+            self._wait(pending, "withdraw the pending tasks")
+        return placed
+
+    def finish(self) -> None:
+        """Give the service its final spec. Raises UpdateFailed when a task has left its node meanwhile."""
+        # Twice, or docker service rollback would return to the temporary spec.
+        write_spec(self._engine, self._id, self._spec)
+        write_spec(self._engine, self._id, self._spec)
+        name = self._spec["Name"]
+        moved = [
+            f"task {name}.{slot} was restarted away from {self._nodes[self._slots[slot]].hostname}"
+            for slot, node_id in sorted(occupied_slots(self._spec, self._tasks()).items())
+            if node_id != self._slots.get(slot, node_id)
+        ]
+        if moved:
+            remedy = f"Its data is still there. See docker service ps --no-trunc {name}"
+            raise UpdateFailed(f"keep the tasks of {name} with their data", "; ".join(moved), remedy)
+
+    def _add(self, slot: int, placed: Slots) -> None:
+        target = self._slots[slot]
+        counts = collections.Counter(placed.values())
+        rivals = [node_id for node_id, count in counts.items() if node_id != target and count <= counts[target]]
+
+        def unassigned() -> list[str]:
+            tasks = [task for task in self._tasks() if task.slot == slot]
+            if occupied_slots(self._spec, tasks):
+                return []
+            return [task.error or task.state for task in tasks] or ["no task yet"]
+
+        try:
+            for node_id in rivals:
+                self._engine.update_node(node_id, _paused, attempted=f"pause node {node_id}")
+            self._write({**placed, slot: target}, per_node=counts[target] + 1)
+            self._wait(unassigned, f"see {self._nodes[target].hostname} take task {slot}")
+        finally:
+            if rivals:
+                resume_nodes(self._engine)
+
+    def _clear_old_tasks(self) -> list[str]:
+        """The tasks that are left after scaling to 0. Ended ones can occupy a slot, and go with the next update."""
+        left = [
+            task for task in self._tasks() if task.node_id in self._nodes and self._nodes[task.node_id].state == "ready"
+        ]
+        if left and all(task.state in ("complete", "shutdown", "failed", "rejected") for task in left):
+            left = [task for task in left if task.desired != "remove"]
+            self._write({})
+        return [f"task {task.slot} is {task.state}" for task in left]
+
+    def _tasks(self) -> list[Task]:
+        return self._engine.tasks(service_id=self._id)
+
+    def _write(self, placed: Slots, *, per_node: int = 0) -> None:
+        write_spec(self._engine, self._id, confined(self._spec, self._slots, placed, self._nodes, per_node=per_node))
+
+    def _wait(self, outstanding: t.Callable[[], list[str]], attempted: str) -> None:
+        name = self._spec["Name"]
+        wait_for(
+            outstanding,
+            lambda found: not found,
+            attempted=f"{attempted} (service {name})",
+            timeout=self._timeout,
+            tolerate=(Unsettled,),
+            remedy=f"See docker service ps --no-trunc {name}. The service stays confined to the nodes with its data until the next run",
+        )

@@ -1,0 +1,315 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Spread services anew over the nodes of a swarm, one at a time, and stop when that does not work.
+
+Which services are uneven, operations/workloads/spread.py decides.
+"""
+
+from __future__ import annotations
+
+import collections
+import dataclasses
+import fnmatch
+import typing as t
+
+from ...engine.impact import Event, Fate, Impact, impact_of
+from ...engine.model import Task
+from ...engine.placement import is_active
+from ...engine.storage import Policy
+from ...engine.survey import survey
+from ...engine.workload import read_workloads
+from ...errors import QuorumLost, Refused, SwarmError, Unsettled, UpdateFailed
+from ...host.critical import uninterrupted
+from ...module import Host
+from ...parsing.object_names import parse_object_name
+from ...wait import wait_for
+from .hold import forced
+from .spread import Spread, judge
+
+Json = t.Dict[str, t.Any]
+
+#: Label of a service that is scaled up for a moment: the number of replicas it had and the one it was given, C(6/8).
+SCALED = "quorate.swarm.scaled"
+_SECOND = 1e9
+
+
+# -- decisions -----------------------------------------------------------------------------------------------------
+
+
+def choose(services: t.Iterable[Json], params: t.Mapping[str, t.Any]) -> list[Json]:
+    """Return the services that the options of swarm_rebalance name, by name. A name of no service is refused."""
+    chosen, unknown = [], set(params["services"])
+    for service in sorted(services, key=lambda service: service["Spec"]["Name"]):
+        named = {wanted for wanted in params["services"] if fnmatch.filter(_names(service), _pattern(wanted))}
+        if named or any(has_label(service, label) for label in params["labels"]):
+            chosen.append(service)
+        unknown -= named
+    if unknown - {"*"}:
+        attempted = f"rebalance {', '.join(sorted(unknown))}"
+        raise Refused(attempted, "the swarm has no such service", "Correct the name; see docker service ls")
+    return chosen
+
+
+def _names(service: Json) -> set[str]:
+    """ID and name in lower case: Swarm ignores the letter case of service names."""
+    return {service["ID"].lower(), service["Spec"]["Name"].lower()}
+
+
+def _pattern(wanted: str) -> str:
+    """The NAME of C(NAME) or C(service/NAME), in lower case."""
+    parsed = parse_object_name(wanted)
+    return (parsed.name if parsed.kind == "service" and parsed.name else wanted).lower()
+
+
+def has_label(service: Json, wanted: str) -> bool:
+    """Whether a service has the label C(KEY) or C(KEY=VALUE)."""
+    key, equals, value = (part.strip() for part in wanted.partition("="))
+    labels = service["Spec"].get("Labels") or {}
+    return key in labels and (not equals or labels[key].strip() == value)
+
+
+def replicas_of(spec: Json) -> int:
+    return int(spec["Mode"]["Replicated"].get("Replicas") or 0)
+
+
+def scaled_up(spec: Json, more: int) -> Json:
+    """The spec with so many replicas more, and the note with which it can be brought back whatever happens."""
+    before = replicas_of(spec)
+    labels = {**(spec.get("Labels") or {}), SCALED: f"{before}/{before + more}"}
+    return {**spec, "Labels": labels, "Mode": {"Replicated": {"Replicas": before + more}}}
+
+
+def scaled_back(spec: Json) -> Json:
+    """The spec as it was before scaled_up. A number of replicas that somebody else has set since then stays."""
+    labels = dict(spec.get("Labels") or {})
+    before, dummy, after = labels.pop(SCALED, "").partition("/")
+    replicas = replicas_of(spec)
+    if before.isdigit() and after == str(replicas):
+        replicas = int(before)
+    return {**spec, "Labels": labels, "Mode": {"Replicated": {"Replicas": replicas}}}
+
+
+def patience(spec: Json, wait_timeout: float) -> float:
+    """Seconds in which an update must show progress: its own pauses, the stop of a task, and what the operator adds."""
+    update = spec.get("UpdateConfig") or {}
+    grace = (spec["TaskTemplate"].get("ContainerSpec") or {}).get("StopGracePeriod") or 10 * _SECOND
+    return wait_timeout + ((update.get("Delay") or 0) + (update.get("Monitor") or 5 * _SECOND) + grace) / _SECOND
+
+
+@dataclasses.dataclass(frozen=True)
+class Progress:
+    """What was seen of a service on its way.
+
+    Attributes:
+        ready: How many of the C(wanted) tasks are as they should be, and run. The others are not, or are too many.
+        state: State of its update; empty while that has not begun.
+        problem: What the engine says of the update, and why tasks do not start. Docker Engine 29 tries for ever to pull an
+            image; older ones reject the task.
+    """
+
+    ready: int
+    others: int
+    wanted: int
+    state: str
+    problem: str
+    task_errors: tuple[str, ...] = ()
+
+    def __repr__(self) -> str:
+        words = f", update {self.state}" if self.state else ""
+        return f"{self.ready} of {self.wanted} tasks ready, {self.others} others{words}; {self.problem}".rstrip("; ")
+
+    @property
+    def failed(self) -> bool:
+        return self.state in ("paused", "rollback_paused", "rollback_completed")
+
+    @property
+    def ended(self) -> bool:
+        return self.failed or (self.ready == self.wanted and not self.others and self.state != "updating")
+
+
+def progress(service: Json, tasks: t.Sequence[Task], *, started_before: str) -> Progress:
+    """Read how far a service is. Its last update, which began at C(started_before), is shown until the next one begins."""
+    status = service.get("UpdateStatus") or {}
+    begun = (status.get("StartedAt") or "") not in ("", started_before)
+    template = service["Spec"]["TaskTemplate"]
+    new = [task for task in tasks if task.force_update == (template.get("ForceUpdate") or 0)]
+    ready = sum(task.state == "running" and is_active(task) for task in new)
+    failed = sorted((task for task in new if task.error), key=lambda task: task.created, reverse=True)
+    errors = tuple(dict.fromkeys(task.error for task in failed[:5]))
+    image = (template.get("ContainerSpec") or {}).get("Image")
+    problem = [status.get("Message") or ""] if begun else []
+    problem += [f"tasks with the image {image} do not start: {'; '.join(errors)}"] if errors else []
+    return Progress(
+        ready=ready,
+        others=sum(is_active(task) for task in tasks) - ready,
+        wanted=replicas_of(service["Spec"]),
+        state=(status.get("State") or "") if begun else "",
+        problem="; ".join(problem),
+        task_errors=errors,
+    )
+
+
+# -- acting --------------------------------------------------------------------------------------------------------
+
+
+class Rebalance:
+    """One run.
+
+    Attributes:
+        results: What became of each service so far; also there when the run fails.
+        unmatched_labels: The requested labels that no service has.
+        changed: Whether anything was changed, or in check mode would be.
+    """
+
+    def __init__(self, host: Host) -> None:
+        self._host, self._engine, self._params = host, host.engine, host.params
+        self.results: list[Json] = []
+        self.unmatched_labels: list[str] = []
+        self.changed = False
+
+    def run(self) -> None:
+        """Rebalance the services that were chosen. Where one fails, those after it are not touched."""
+        self._look()
+        chosen = choose(self._services.values(), self._params)
+        for label in self._params["labels"]:
+            if not any(has_label(service, label) for service in chosen):
+                self.unmatched_labels.append(label)
+                self._host.warn(f"No service has the label {label}.")
+        patterns = {_pattern(wanted) for wanted in self._params["services"]}
+        named = [each["ID"] for each in chosen if _names(each) & patterns]
+        uneven = [service_id for service_id in named if self._judge(service_id).verdict == "uneven"]
+        self._impact(uneven).require_data_stays("rebalance services")
+        for service in chosen:
+            if self.changed and not self._host.check:
+                self._look()
+            self._one(service["ID"], service["Spec"]["Name"])
+
+    def _look(self) -> None:
+        """Read the swarm, and insist that what it says of tasks is true."""
+        survey(self._engine, settled=True).require_manager()
+        self._workloads = read_workloads(self._engine, Policy.from_options(self._params))
+        nodes = self._workloads.nodes.values()
+        unsure = [f"{node.name}: {node.state}" for node in nodes if node.state not in ("ready", "down")]
+        if unsure:
+            raise Unsettled(
+                "rebalance services",
+                f"nobody knows whether the tasks run on {', '.join(unsure)}",
+                "Start the engines of these nodes, or wait until they are down, or remove them",
+            )
+        times = collections.Counter(node.hostname for node in nodes)
+        self._names = {node.id: node.hostname if times[node.hostname] == 1 else node.name for node in nodes}
+        self._services = {service["ID"]: dict(service) for service in self._workloads.services}
+
+    def _impact(self, service_ids: t.Container[str]) -> Impact:
+        return impact_of(self._workloads, self._workloads.nodes, Event.RECREATE, service_ids=service_ids)
+
+    def _bound_to_data(self, service_id: str) -> str:
+        """Why a service must stay where it is; empty when its tasks may move."""
+        impact = self._impact([service_id])
+        where = "; ".join(effect.where for effect in impact.with_fate(Fate.LEAVES_DATA))
+        if where and not impact.allow_empty:
+            return f"{where}. To move it without its data, set allow_empty_volumes=true"
+        if where and (self._services[service_id]["Spec"].get("UpdateConfig") or {}).get("Order") == "start-first":
+            return f"{where}, and its update order start-first could run two tasks on the same data"
+        return ""
+
+    def _judge(self, service_id: str) -> Spread:
+        if service_id not in self._services:
+            raise Refused(f"rebalance service {service_id}", "it was removed meanwhile", "Run again")
+        return judge(self._services[service_id], self._workloads.places, self._workloads.tasks)
+
+    def _shown(self, spread: Spread, counts: t.Mapping[str, int]) -> dict[str, int]:
+        """Numbers of tasks by host name, on the nodes that have one or may have one."""
+        return {name: counts.get(node, 0) for node, name in self._names.items() if node in spread.wanted}
+
+    def _one(self, service_id: str, name: str) -> None:
+        spread = self._judge(service_id)
+        if SCALED in (self._services[service_id]["Spec"].get("Labels") or {}):
+            self.changed = True
+            self._host.warn(f"service {name}: an earlier run had scaled it up and did not end; it is scaled back")
+            if not self._host.check:
+                self._update(service_id, name, scaled_back)
+                self._look()
+                spread = self._judge(service_id)
+        shown = self._shown(spread, spread.held)
+        entry: Json = {"id": service_id, "name": name, "outcome": spread.verdict, "reason": spread.reason}
+        entry.update(moves=spread.moves, before=shown, after=shown)
+        self.results.append(entry)
+        if spread.verdict in ("paused", "updating", "unsettled", "not_judged"):
+            self._host.warn(f"service {name} is left alone: {spread.reason}")
+        if spread.verdict != "uneven":
+            return
+        if spread.moves < self._params["minimum_moves"]:
+            entry["reason"] = f"fewer than {self._params['minimum_moves']} tasks are in the wrong place"
+            return
+        entry["reason"] = self._bound_to_data(service_id)
+        if entry["reason"]:
+            entry["outcome"] = "local_data"
+            return
+        self.changed = True
+        image = (self._services[service_id]["Spec"]["TaskTemplate"].get("ContainerSpec") or {}).get("Image") or "@"
+        if self._params["method"] == "force_update" and "@" not in image:
+            words = "has no digest, so a node that pulls it anew may run another version of it"
+            self._host.warn(f"service {name}: its image {image} {words}")
+        if self._host.check:
+            entry.update(outcome="rebalanced", after=self._shown(spread, spread.wanted))
+            return
+        entry.update(outcome="failed", after=None)
+        try:
+            if self._params["method"] == "scale":
+                self._scale(service_id, name, spread.moves)
+            else:
+                self._update(service_id, name, forced)
+        except SwarmError as error:
+            entry["reason"] = str(error)
+            raise
+        self._look()
+        spread = self._judge(service_id)
+        entry.update(outcome="rebalanced", after=self._shown(spread, spread.held))
+        if spread.verdict == "uneven":
+            entry["outcome"] = "still_uneven"
+            entry["reason"] = f"the scheduler has put {spread.moves} of its tasks in the wrong place again"
+            self._host.warn(f"service {name}: {entry['reason']}")
+
+    def _scale(self, service_id: str, name: str, more: int) -> None:
+        with uninterrupted():
+            try:
+                self._update(service_id, name, lambda spec: scaled_up(spec, more))
+            finally:
+                self._update(service_id, name, scaled_back)
+
+    def _update(self, service_id: str, name: str, change: t.Callable[[Json], Json]) -> None:
+        """Change a service, and wait until all tasks are as they should be, for as long as another one gets ready in time."""
+        attempted = f"rebalance service {name}"
+        before = self._engine.update_service(service_id, change, attempted=attempted)
+        started = (before.get("UpdateStatus") or {}).get("StartedAt") or ""
+
+        def look() -> Progress:
+            service = self._engine.service(service_id)
+            return progress(service, self._engine.tasks(service_id=service_id), started_before=started)
+
+        def seen_with_more_than(ready: int) -> Progress:
+            return wait_for(
+                look,
+                lambda seen: seen.ended or seen.ready > ready,
+                attempted=attempted,
+                timeout=patience(before["Spec"], self._params["wait_timeout"]),
+                sleep=1.0,
+                tolerate=(Unsettled, QuorumLost),  # while the leader changes
+                remedy=f"The swarm goes on by itself; see docker service ps --no-trunc {name}, and run again",
+            )
+
+        seen = seen_with_more_than(-1)
+        while not seen.ended:
+            seen = seen_with_more_than(seen.ready)
+        if seen.failed:
+            raise UpdateFailed(
+                attempted,
+                f"its update is {seen.state.replace('_', ' ')}: {seen.problem}",
+                f"See docker service ps --no-trunc {name}, fix what keeps the tasks from running, and then run docker "
+                f"service update {name}, or docker service rollback {name}",
+                service=name,
+                update_state=seen.state,
+                task_errors=list(seen.task_errors),
+            )

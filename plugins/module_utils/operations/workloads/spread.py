@@ -1,0 +1,98 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Whether the tasks of a service are spread as Swarm's scheduler would spread them. Pure."""
+
+from __future__ import annotations
+
+import collections
+import dataclasses
+import typing as t
+
+from ...engine.model import Task
+from ...engine.placement import Json, Place, is_active, rooms
+
+
+def even_spread(
+    held: t.Mapping[str, int], room: t.Mapping[str, int], branches: t.Mapping[str, t.Sequence[str]]
+) -> dict[str, int]:
+    """Spread the tasks that nodes hold as the scheduler would, which puts one after the other in the emptiest place.
+
+    It fills the branches of the first placement preference evenly, then those of the next in each of them, and at last the
+    nodes. Of equal ones, those come first where a task need not move.
+
+    Args:
+        held: Tasks on each node by node ID.
+        room: Of rooms().
+        branches: For each node its values of the placement preferences.
+
+    Returns: tasks for each node of C(room), fewer than there are where there is no room for all.
+    """
+    before: t.Counter[tuple[str, ...]] = collections.Counter()
+    now: t.Counter[tuple[str, ...]] = collections.Counter()
+    paths = {}
+    for node in sorted(room):
+        whole = (*branches[node], node)
+        paths[node] = [whole[: level + 1] for level in range(len(whole))]
+        for branch in paths[node]:
+            before[branch] += held.get(node, 0)
+    for dummy in range(sum(held.values())):
+        free = [path for node, path in paths.items() if now[path[-1]] < room[node]]
+        if not free:
+            break
+        now.update(min(free, key=lambda path: [(now[branch], now[branch] >= before[branch]) for branch in path]))
+    return {node: now[path[-1]] for node, path in paths.items()}
+
+
+@dataclasses.dataclass(frozen=True)
+class Spread:
+    """How the tasks of a service are spread.
+
+    Attributes:
+        verdict: C(even), C(uneven), or why there is no verdict, as swarm_rebalance returns it.
+        reason: More about that, for people.
+        held: Tasks on each node by node ID.
+        wanted: Tasks on each node if they were spread evenly. Those on a paused node stay there.
+        moves: How many tasks are in the wrong place.
+    """
+
+    verdict: str
+    reason: str
+    held: t.Mapping[str, int]
+    wanted: t.Mapping[str, int]
+    moves: int = 0
+
+
+def judge(service: Json, places: t.Sequence[Place], tasks: t.Sequence[Task]) -> Spread:
+    """Judge the spread of a service among the tasks of all services."""
+    template: Json = service["Spec"]["TaskTemplate"]
+    mode: Json = service["Spec"].get("Mode") or {}
+    replicas = (mode.get("Replicated") or {}).get("Replicas") or 0
+    update = (service.get("UpdateStatus") or {}).get("State") or ""
+    own = [task for task in tasks if task.service_id == service["ID"] and is_active(task)]
+    running = sum(task.state == "running" for task in own)
+    held = collections.Counter(task.node_id for task in own if task.node_id)
+    reservations = (template.get("Resources") or {}).get("Reservations") or {}
+    mounts = (template.get("ContainerSpec") or {}).get("Mounts") or ()
+    for verdict, applies, reason in (
+        ("job", any(name.endswith("Job") for name in mode), "it is a job"),
+        ("global", "Replicated" not in mode, "it has a task on every node"),
+        ("not_judged", reservations.get("GenericResources"), "it reserves generic resources"),
+        ("not_judged", any(mount.get("Type") == "cluster" for mount in mounts), "it mounts cluster volumes"),
+        ("updating", update in ("updating", "rollback_started"), "an update of it is running"),
+        ("paused", update in ("paused", "rollback_paused"), f"its last update is {update.replace('_', ' ')}"),
+        ("unsettled", {running, len(own)} != {replicas}, f"{running} of its {replicas} tasks run"),
+    ):
+        if applies:
+            return Spread(verdict, reason, held, held)
+    room = rooms(service, places, tasks)
+    movable = {node: count for node, count in held.items() if node in room}
+    preferences = (template.get("Placement") or {}).get("Preferences") or ()
+    names = [(preference.get("Spread") or {}).get("SpreadDescriptor") or "" for preference in preferences]
+    branches = {place.node.id: [place.facts.get(name, "") for name in names] for place in places}
+    even = even_spread(movable, room, branches)
+    if sum(even.values()) < sum(movable.values()):
+        cause = f"there is room for {sum(even.values())} of its {sum(movable.values())} tasks"
+        return Spread("not_judged", cause, held, held)
+    moves = sum(max(0, count - even[node]) for node, count in movable.items())
+    return Spread("uneven" if moves else "even", "", held, {**held, **even}, moves)

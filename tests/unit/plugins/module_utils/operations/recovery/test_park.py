@@ -1,0 +1,115 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Parking in the raft stores of real engines. Each has the service web, with one task on its only node m1."""
+
+from __future__ import annotations
+
+import dataclasses
+
+import pytest
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage, TaskContainer
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.parking import Parking
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import Policy
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery.park import ParkingPlan
+from ansible_collections.quorate.swarm.plugins.module_utils.raft.cut import append
+from ansible_collections.quorate.swarm.plugins.module_utils.raft.objects import creation
+from ansible_collections.quorate.swarm.plugins.module_utils.raft.protobuf import message
+from ansible_collections.quorate.swarm.plugins.module_utils.raft.workloads import (
+    api_service,
+    api_task,
+    stored_workloads,
+)
+from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
+from ansible_collections.quorate.swarm.tests.unit import real_states
+
+FRESH = HostStorage("m1")
+
+
+class Store:
+    def __init__(self, name, path):
+        self.state = real_states.lay_out(name, path)
+        self.keys = node_keys.raft_keys(node_keys.parse_node_key((path / real_states.NODE_KEY).read_bytes()))
+        self.node_id = self.state.live["nodes"][0]["id"]
+
+    @property
+    def service_id(self):
+        return self.state.live["services"][0]["id"]
+
+    def read(self):
+        return stored_workloads(self.state.path, self.keys)
+
+    def write(self, entries):
+        append(self.state.path, [self.keys.seal(entry) for entry in entries])
+
+    def mount_volume(self):
+        service = self.read().services[self.service_id]
+        spec = service.part(3)
+        container = spec.part(2).part(1).replaced({8: [message((1, 1), (2, b"data{{.Task.Slot}}"), (3, b"/data"))]})
+        changed = spec.replaced({2: [spec.part(2).replaced({1: [container]})]})
+        self.write([creation("services", service.replaced({3: [changed]}))])
+
+    def plan(self, here=FRESH, hosts=(), **policy):
+        return ParkingPlan(self.read(), Policy(**policy), node_id=self.node_id, here=here, hosts=hosts)
+
+    def parking(self):
+        return Parking.of(api_service(self.read().services[self.service_id])["Spec"])
+
+
+@pytest.fixture(autouse=True)
+def small_segments(monkeypatch):
+    real_states.use_small_segments(monkeypatch)
+
+
+@pytest.fixture(params=real_states.ENGINES)
+def store(request, tmp_path):
+    store = Store(f"{request.param}-snapshot", tmp_path)
+    store.mount_volume()
+    return store
+
+
+@pytest.mark.parametrize("engine", real_states.ENGINES)
+def test_appended_entries_replace_the_uncommitted_ones(engine, tmp_path):
+    store = Store(f"{engine}-cut", tmp_path)
+    before = store.state.contents()
+    assert before.uncommitted
+    store.write([b"", b""])
+    after = store.state.contents()
+    assert after.position.commit_index == after.position.last_index == before.position.commit_index + 2
+    assert after.objects == before.objects
+
+
+@pytest.mark.parametrize("declared", ["disposable", "shared"])
+def test_a_service_without_local_data_is_left_alone(store, declared):
+    assert store.plan(**{declared: ("data*",)}).entries() == []
+
+
+def test_a_fresh_host_does_not_inherit_the_data_with_the_node_id(store):
+    plan = store.plan()
+    store.write(plan.entries())
+    (slot,) = store.parking().slots
+    assert (slot.node, slot.hostname, slot.replaced) == (store.node_id, "m1", True)
+    assert "m1: web.1 will stay pending unless that node returns with its data (volume data1)" in plan.lines()[0]
+    assert "will start WITHOUT its data" in store.plan(allow_empty=True).lines()[0]
+    assert "will stay with its data" in store.plan(dataclasses.replace(FRESH, volumes=["data1"])).lines()[0]
+
+
+@pytest.mark.parametrize(("seconds", "hostname"), [(3600, "w1"), (-3600, "m1")])
+def test_only_a_newer_container_overrules_the_store(store, seconds, hostname):
+    container = TaskContainer(store.service_id, 1, "other", "id-w1", int(store.state.recorded) + seconds, False)
+    store.write(store.plan(hosts=[HostStorage("w1", "id-w1", tasks=[container])]).entries())
+    (slot,) = store.parking().slots
+    assert slot.hostname == hostname
+    listed = [api_task(task) for task in store.read().tasks.values()]
+    assert any(task["Status"]["State"] == "running" for task in listed) == (hostname == "m1")
+
+
+def test_parking_again_keeps_what_was_known_and_one_standby_task(store):
+    store.write(store.plan().entries())
+    store.write(store.plan(HostStorage("m1", store.node_id)).entries())
+    (slot,) = store.parking().slots
+    assert (slot.replaced, store.parking().platforms) == (True, ())
+    new = [key for key, task in store.read().tasks.items() if api_task(task)["Status"]["State"] == "new"]
+    assert new == [slot.standby]

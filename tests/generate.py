@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Writes what follows from other files.
 
-From roles/NAME/meta/argument_specs.yml, the defaults of each role, its description for Galaxy, and the table in its README.
+From roles/NAME/meta/argument_specs.yml, the defaults and typed options of each role, its description for Galaxy, and the table in its README.
 From plugins/module_utils/engine/releases.py, the table in docs/known_defects.md.
 From plugins/plugin_utils/settings/old_names.py, the deprecated variables in the argument specs and in docs/variables.md.
 
@@ -22,6 +22,7 @@ from typing import Any
 
 import yaml
 from generate_old_names import old_names, old_names_table, with_old_names, without_old_names
+from generate_options import options_source
 
 ROOT = Path(__file__).parent.parent
 WRITTEN = "--- # written from meta/argument_specs.yml by make generate\n"
@@ -106,6 +107,10 @@ def main() -> int:
         files[role / "meta/main.yml"] = metadata(specs.get("main", next(iter(specs.values())))["short_description"])
         files[role / "defaults/main.yml"] = defaults(role.name, options)
         files[role / "README.md"] = with_table(role / "README.md", table(options))
+        if role.name == "swarm" or any((ROOT / "plugins/plugin_utils/plans").glob(f"{role.name}*")):
+            read = options if role.name == "swarm" else specs["main"]["options"]
+            current = {name: option for name, option in read.items() if all(name != row.name for row in renamed)}
+            files[ROOT / f"plugins/plugin_utils/options/{role.name}.py"] = options_source(role.name, current)
     page = ROOT / "docs/known_defects.md"
     files[page] = with_table(page, defects())
     page = ROOT / "docs/variables.md"

@@ -11,6 +11,7 @@ import gc
 import typing as t
 
 from .argspec import checked_arguments, register_secret
+from .encoding import encode
 from .engine.client import Engine
 from .engine.survey import DECISIVE
 from .errors import SwarmError, Unreachable, Unsettled, failure
@@ -49,6 +50,10 @@ class Host:
     ) -> None:
         self.params, self.run, self.check, self.hide, self.warn = params, run, check, hide, warn
         self.known: dict[str, t.Any] = {}
+
+    def report(self, result: object) -> None:
+        """Add the fields of a type in results/ to the module's result. They are returned even if it fails later."""
+        self.known.update(encode(result))
 
     @functools.cached_property
     def engine(self) -> Engine:
@@ -105,7 +110,7 @@ class Host:
             self.engine.unlock(unlock_key, timeout=5)
 
 
-def run(work: t.Callable[[Host], dict[str, t.Any]], arguments: dict[str, t.Any], **rules: t.Any) -> None:
+def run(work: t.Callable[[Host], object], arguments: dict[str, t.Any], **rules: t.Any) -> None:
     """Run a module.
 
     Args:
@@ -131,7 +136,7 @@ def run(work: t.Callable[[Host], dict[str, t.Any]], arguments: dict[str, t.Any],
     host.module = module
     end, said = module.exit_json, {}
     try:
-        host.known.update(work(host))
+        host.report(work(host))
     except SwarmError as error:
         end, said = module.fail_json, failure(error)
     except OSError as error:
@@ -139,4 +144,4 @@ def run(work: t.Callable[[Host], dict[str, t.Any]], arguments: dict[str, t.Any],
         end, said = module.fail_json, failure(SwarmError("complete the operation on this host", str(error), remedy))
     if not module._diff:
         host.known.pop("diff", None)
-    end(**said, **host.known)
+    end(**said, **encode(host.known))

@@ -10,8 +10,13 @@ import functools
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.address import host_of
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
+from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.options.swarm import SwarmOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
 
+T = t.TypeVar("T")
 Json = t.Dict[str, t.Any]
 Info = t.Mapping[str, t.Any]
 
@@ -118,6 +123,20 @@ NO_ANSWER: Info = {"unreachable": True}
 LEFT_OUT: Info = {"failed": True, "msg": "this run leaves it out, by --limit for instance"}
 
 
+@dataclasses.dataclass(frozen=True)
+class HostVariables:
+    """The inventory variables of a host that planners read. No specification checks them, so they have any type."""
+
+    ansible_host: object = None
+    health_reboot_command: object = None
+    swarm_advertise_address: object = None
+    swarm_availability: object = None
+    swarm_data_path_address: object = None
+    swarm_labels: object = None
+    swarm_listen_address: object = None
+    swarm_zone: object = None
+
+
 @dataclasses.dataclass
 class Play:
     """The hosts of a play, what they have said, and what the operator wants."""
@@ -132,8 +151,11 @@ class Play:
     variables: t.Mapping[str, Info]  #: for each host, those that the inventory gives it and a plan may need
     check: bool = False  #: whether nothing should be changed
     now: float = 0.0  #: seconds since 1970
+    partial: bool = False  #: whether results may lack fields, because they were written by hand
 
     def __post_init__(self) -> None:
+        self._outcomes: dict[tuple[str, type], dict[str, Outcome[t.Any]]] = {}
+        self._options: dict[type, t.Any] = {}
         self.said = {
             name: {host: self._answer(host, answer) for host, answer in answers.items()}
             for name, answers in self.said.items()
@@ -144,6 +166,47 @@ class Play:
         words = (host, self.variables.get(host, {}).get("ansible_host"), self.address_of(host))
         answer.words = frozenset(str(word) for word in words if word)
         return answer
+
+    @property
+    def site(self) -> SwarmOptions:
+        """The variables that all operations share."""
+        return self.options_for(SwarmOptions)
+
+    def options_for(self, kind: type[T]) -> T:
+        """Return the variables of the running role. Those that it does not have keep their defaults."""
+        if kind not in self._options:
+            self._options[kind] = decode(kind, self.options, partial=self.partial)
+        return t.cast(T, self._options[kind])
+
+    def inventory(self, host: str) -> HostVariables:
+        """Return what the inventory sets for a host."""
+        return HostVariables(**self.variables.get(host, {}))
+
+    def outcomes(self, name: str, kind: type[T]) -> t.Mapping[str, Outcome[T]]:
+        """Return a registered result for each host that did not skip the task."""
+        if (name, kind) not in self._outcomes:
+            self._outcomes[name, kind] = {
+                host: Outcome(kind, registered, f"{host}.{name}", partial=self.partial)
+                for host, registered in self.said.get(name, {}).items()
+            }
+        return self._outcomes[name, kind]
+
+    def outcome(self, name: str, kind: type[T], host: str | None = None) -> Outcome[T]:
+        """Return the result on one host, or that of a task with C(run_once). It is C(skipped) if none is registered."""
+        registered = self.said.get(name, {})
+        for candidate in registered if host is None else [host]:
+            if registered.get(candidate, NO_ANSWER) != NO_ANSWER:
+                return self.outcomes(name, kind)[candidate]
+        return Outcome(kind, {}, name, partial=self.partial)
+
+    def required(self, name: str, kind: type[T]) -> T:
+        """Return the result of a task with C(run_once) that must have run, such as an earlier plan. Raises BadResult."""
+        outcome = self.outcome(name, kind)
+        return outcome.value or outcome.read_as(kind)
+
+    def host_infos(self, name: str) -> Answers:
+        """Return a registered result of swarm_info for each host that did not skip the task."""
+        return self.said.get(name, {})
 
     @property
     def infos(self) -> Answers:
@@ -178,9 +241,9 @@ class Play:
         return {**self.latest("swarm_workers_group"), **self.latest("swarm_managers_group")}
 
 
-@dataclasses.dataclass
+@dataclasses.dataclass(kw_only=True)
 class Plan:
-    """What a plan says."""
+    """The decision of one phase. The fields that a subclass adds become keys of the registered result."""
 
     lines: list[str] = dataclasses.field(default_factory=list)  #: what was seen, what is next, and why, for people
     steps: Json = dataclasses.field(default_factory=dict)  #: what each host does that does something
@@ -190,7 +253,13 @@ class Plan:
     failures: list[str] = dataclasses.field(default_factory=list)  #: why the run fails, shown below the lines
     #: What a workflow gets, as quorate_OPERATION. Ansible drops the statistics of a task that fails: so a plan with statistics
     #: does not fail by itself, and the next task of its role does, by the failures in the result.
-    stats: Json | None = None
+    stats: t.Any = None
+    decided_at: float = 0.0  #: set in the registered result, in seconds since 1970
+
+    def result_fields(self) -> Json:
+        """Return the fields of the subclass as JSON."""
+        common = {field.name for field in dataclasses.fields(Plan)}
+        return {**self.facts, **{key: value for key, value in encode(self).items() if key not in common}}
 
 
 def confirm(play: Play) -> Plan:

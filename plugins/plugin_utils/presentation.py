@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import re
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json, Plan, Play
 
 CHECKS_PASSED = "All checks passed."
@@ -61,13 +62,17 @@ def _failure(failures: list[str], lines: list[str]) -> Json:
 
 def _result(operation: str, plan: Plan, play: Play) -> Json:
     result = {
-        **plan.facts,
+        **plan.result_fields(),
         "changed": play.check and bool(plan.intent),
         "lines": [printable(line) for line in plan.lines],
-        "steps": plan.steps,
+        "steps": encode(plan.steps),
         "failures": [printable(failure) for failure in plan.failures],
         "decided_at": play.now,
     }
     if plan.stats is not None:
-        result["ansible_stats"] = {"data": {f"quorate_{operation}": plan.stats}, "per_host": False, "aggregate": False}
+        result["ansible_stats"] = {
+            "data": {f"quorate_{operation}": encode(plan.stats)},
+            "per_host": False,
+            "aggregate": False,
+        }
     return result

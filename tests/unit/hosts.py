@@ -111,6 +111,7 @@ def play(
     """A play on these hosts, which have said this as C(info), and perhaps more, with these options."""
     return Play(
         hosts=list(infos),
+        partial=True,
         groups={
             "all": [*infos, "w1"],
             "swarm_managers": [host for host in infos if host[0] != "w"],

@@ -8,11 +8,11 @@ from __future__ import annotations
 import typing as t
 
 from ..address import host_of
+from ..errors import BadArchive
+from ..raft.store import RaftContents, RaftPosition
 
 #: The kinds of objects in an inventory.
 KINDS = ("nodes", "services", "networks", "secrets", "configs")
-from ..errors import BadArchive
-from ..raft.store import RaftContents, RaftPosition
 
 Told = t.Mapping[str, t.Sequence[t.Mapping[str, t.Any]]]
 

@@ -34,6 +34,7 @@ def play_of(operation: str, infos: Infos, addresses: Addresses | None = None, **
         groups={"all": hosts, defaults["swarm_managers_group"]: hosts},
         options={**defaults, **options},
         said={},
+        partial=True,
         variables={host: {} for host in hosts},
     )
     play.said = {"info": answers_of(infos, addresses)}

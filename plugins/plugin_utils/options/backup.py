@@ -1,0 +1,19 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Written from roles/backup/meta/argument_specs.yml by make generate."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+
+@dataclasses.dataclass(frozen=True)
+class BackupOptions:
+    hosts: list[str] = dataclasses.field(default_factory=list)
+    method: t.Literal["auto", "cold", "hot"] = "auto"
+    allow_control_plane_outage: bool = False
+    keep: t.Any = 14
+    leader: t.Literal["refuse", "step_down", "stop"] = "step_down"
+    settle_timeout: int | None = None

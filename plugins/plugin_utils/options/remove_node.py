@@ -1,0 +1,17 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Written from roles/remove_node/meta/argument_specs.yml by make generate."""
+
+from __future__ import annotations
+
+import dataclasses
+
+
+@dataclasses.dataclass(frozen=True)
+class RemoveNodeOptions:
+    node: str = ""
+    confirmed: bool = False
+    force: bool = False
+    allow_stranded: bool = False
+    drain: bool = True

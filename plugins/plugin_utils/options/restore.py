@@ -1,0 +1,26 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Written from roles/restore/meta/argument_specs.yml by make generate."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+
+@dataclasses.dataclass(frozen=True)
+class RestoreOptions:
+    host: str = ""
+    at: str = ""
+    rotate_unlock_key: bool = True
+    confirmed: bool = False
+    lost_managers: list[str] = dataclasses.field(default_factory=list)
+    replace_state: bool = False
+    allow_other_cluster: bool = False
+    allow_missing_manifest: bool = False
+    allow_engine_downgrade: bool = False
+    move_address: bool = False
+    join: bool = True
+    worker_timeout: int = 90
+    reissue_certificate: t.Literal["auto", "never"] = "auto"

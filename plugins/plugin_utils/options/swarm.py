@@ -1,0 +1,37 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Written from roles/swarm/meta/argument_specs.yml by make generate."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+
+@dataclasses.dataclass(frozen=True)
+class SwarmOptions:
+    swarm_managers_group: str = "swarm_managers"
+    swarm_workers_group: str = "swarm_workers"
+    swarm_engine_service: str = "docker"
+    swarm_zone_label: str = "zone"
+    swarm_expect: list[dict[str, t.Any]] = dataclasses.field(default_factory=list)
+    swarm_interface: str = ""
+    swarm_wait_timeout: int | None = None
+    swarm_dead_man_timeout: int | None = None
+    swarm_backup_directory: str = "/var/backups/quorate-swarm"
+    swarm_archive: str = ""
+    swarm_archive_cluster_id: str = ""
+    swarm_archive_on: str | None = None
+    swarm_escrow_file: str = ""
+    swarm_escrow_program: str = ""
+    swarm_disposable_volumes: list[str] = dataclasses.field(default_factory=list)
+    swarm_shared_volumes: list[str] = dataclasses.field(default_factory=list)
+    swarm_allow_empty_volumes: bool = False
+    swarm_accepted_findings: list[str] = dataclasses.field(default_factory=list)
+    swarm_metrics_directory: str = ""
+    swarm_metrics_host: str = "localhost"
+    swarm_unrelated_variables: list[str] = dataclasses.field(default_factory=list)
+    swarm_copies: list[t.Any] = dataclasses.field(default_factory=list)
+    swarm_archive_restic: dict[str, t.Any] = dataclasses.field(default_factory=dict)
+    swarm_archive_age_identity: str = ""

@@ -10,7 +10,7 @@ module: swarm_metrics
 short_description: Write metrics for the textfile collector of node_exporter
 version_added: 0.1.0
 description:
-  - Writes files of metrics. A file gets its name when it is complete, so that the collector never reads half of it.
+  - Writes metrics files atomically, so that the collector never reads a partial file.
 extends_documentation_fragment:
   - quorate.swarm.attributes
 options:
@@ -19,23 +19,23 @@ options:
     type: path
     required: true
   files:
-    description: The files.
+    description: The files to write.
     type: list
     elements: dict
     required: true
     suboptions:
       file:
-        description: Name of the file, which ends in C(.prom).
+        description: File name, ending in C(.prom).
         type: str
         required: true
       text:
-        description: What is in it.
+        description: File content, in the Prometheus text format.
         type: str
         required: true
 """
 
 EXAMPLES = r"""
-- name: Let the monitoring know when the inventory was checked
+- name: Export the time of the last inventory check
   quorate.swarm.swarm_metrics:
     directory: /var/lib/prometheus/node-exporter
     files:
@@ -53,6 +53,7 @@ from pathlib import Path
 
 from ..module_utils.host.files import new_file, told_as
 from ..module_utils.module import Host, run
+from ..module_utils.results.metrics import MetricsResult
 
 FILE: dict[str, t.Any] = {"file": {"type": "str", "required": True}, "text": {"type": "str", "required": True}}
 ARGUMENTS: dict[str, t.Any] = {
@@ -61,7 +62,7 @@ ARGUMENTS: dict[str, t.Any] = {
 }
 
 
-def write(host: Host) -> dict[str, t.Any]:
+def write(host: Host) -> MetricsResult:
     directory, written = Path(host.params["directory"]), []
     with told_as(f"write metrics to {directory}"):
         for entry in host.params["files"]:
@@ -71,7 +72,7 @@ def write(host: Host) -> dict[str, t.Any]:
                 if not host.check:
                     with new_file(path, mode=0o644) as file:
                         file.write(text)
-    return {"changed": bool(written), "written": written}
+    return MetricsResult(changed=bool(written), written=written)
 
 
 def main() -> None:

@@ -9,9 +9,10 @@ Each file holds what one kind of run knows of one swarm, so that no metric of a 
 from __future__ import annotations
 
 import collections
+import dataclasses
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
+from ansible_collections.quorate.swarm.plugins.module_utils.moment import has_come, moment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.findings import SEVERITIES, newest_archive
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Info
 
@@ -54,6 +55,68 @@ HELP = {
 Sample = t.Tuple[str, t.Mapping[str, t.Any], t.Union[float, int, bool, None]]
 #: A file for the textfile collector of node_exporter: its C(file) name and its C(text).
 File = t.Dict[str, str]
+
+
+@dataclasses.dataclass(frozen=True)
+class MetricsFile:
+    """A file for the textfile collector of node_exporter."""
+
+    file: str
+    text: str
+
+
+@dataclasses.dataclass(frozen=True)
+class VerifiedArchive:
+    """An archive that passed verification."""
+
+    cluster_id: str
+    created: str
+    drill_seconds: float | None = None  #: None if there was no drill
+
+
+def backup_metrics(
+    *,
+    cluster_id: str,
+    created: str,
+    size: int | None,
+    seconds: float,
+    downtime: float | None,
+    copied: t.Sequence[tuple[str, bool]],
+) -> MetricsFile:
+    """Return the metrics of a successful backup. C(copied) lists each destination, and whether its copy was verified."""
+    samples: list[Sample] = [
+        ("last_backup_timestamp_seconds", {}, moment(created)),
+        ("last_backup_size_bytes", {}, size),
+        ("backup_duration_seconds", {}, seconds),
+        *(("backup_copied", {"target": target}, is_verified) for target, is_verified in copied),
+        ("manager_downtime_seconds", {}, downtime),
+    ]
+    return render("backup", cluster_id, samples)
+
+
+def verification_metrics(good_archives: t.Sequence[VerifiedArchive], level: str, now: float) -> list[MetricsFile]:
+    """Return the metrics of each swarm's newest verified archive. Archives dated in the future are ignored."""
+    newest: dict[str, VerifiedArchive] = {}
+    for archive in sorted(good_archives, key=lambda archive: archive.created, reverse=True):
+        if has_come(archive.created, now):
+            newest.setdefault(archive.cluster_id, archive)
+    return [
+        render(f"verify_{level}", cluster_id, _verification_samples(newest[cluster_id], level, now))
+        for cluster_id in sorted(newest)
+    ]
+
+
+def _verification_samples(archive: VerifiedArchive, level: str, now: float) -> t.Iterator[Sample]:
+    yield "last_verification_timestamp_seconds", {"level": level}, now
+    yield "last_verified_archive_timestamp_seconds", {"level": level}, moment(archive.created)
+    if archive.drill_seconds is not None:
+        yield "last_drill_timestamp_seconds", {}, now
+        yield "drill_duration_seconds", {}, archive.drill_seconds
+
+
+def render(kind: str, cluster_id: str, samples: t.Iterable[Sample]) -> MetricsFile:
+    """Format the samples of one swarm. Samples without a value are left out."""
+    return MetricsFile(**_file(kind, cluster_id, samples))
 
 
 def metrics_of_health(swarm: Info, now: float) -> File:

@@ -1,0 +1,82 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The result of swarm_bring_back. A failed run returns the parts that it had reached, so every field has a default."""
+
+from __future__ import annotations
+
+import dataclasses
+
+from ..encoding import OMIT_NONE
+
+
+@dataclasses.dataclass
+class SwarmObject:
+    kind: str  #: in the plural, such as C(secrets)
+    name: str
+
+
+@dataclasses.dataclass
+class Entry(SwarmObject):
+    """An object that is created, updated or compared."""
+
+    time: str | None = None
+    was_removed: bool | None = None
+    asked_for: bool | None = None
+    exists: bool = False
+    created: bool | None = None  #: None if it does not have to be created or reverted
+    released: bool = False
+    held: bool = False
+    resumed: bool = False
+    cannot_run: str = ""
+    differences: list[str] = dataclasses.field(default_factory=list)
+    substitutions: list[str] = dataclasses.field(default_factory=list)
+    data: list[str] = dataclasses.field(default_factory=list)
+    stops_first: bool = False
+
+
+@dataclasses.dataclass
+class LeftOut(SwarmObject):
+    reason: str
+
+
+@dataclasses.dataclass
+class ReplayedNode:
+    name: str
+    exists: bool
+    changes: list[str]
+
+
+@dataclasses.dataclass
+class SourcePart:
+    """Known once the archive or the log is open."""
+
+    source_cluster_id: str = ""
+
+
+@dataclasses.dataclass
+class SelectionPart:
+    """Known once all checks have passed."""
+
+    objects: list[Entry] = dataclasses.field(default_factory=list)
+    left_out: list[LeftOut] = dataclasses.field(default_factory=list)
+    replaced: list[SwarmObject] = dataclasses.field(default_factory=list)
+    resumed_nodes: list[str] = dataclasses.field(default_factory=list)
+
+
+@dataclasses.dataclass
+class SettingsPart:
+    """Known once a replay has applied the settings of the nodes and the swarm."""
+
+    nodes: list[ReplayedNode] | None = dataclasses.field(default=None, metadata=OMIT_NONE)
+    settings: list[str] | None = dataclasses.field(default=None, metadata=OMIT_NONE)
+
+
+@dataclasses.dataclass
+class SuccessPart:
+    changed: bool = False
+
+
+@dataclasses.dataclass
+class BringBackResult(SourcePart, SelectionPart, SettingsPart, SuccessPart):
+    """All parts together."""

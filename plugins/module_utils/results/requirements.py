@@ -1,0 +1,20 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The result of swarm_requirements."""
+
+from __future__ import annotations
+
+import dataclasses
+
+
+@dataclasses.dataclass
+class RequirementsResult:
+    """A failed run also returns what it had installed. The defaults apply if it failed before inspecting the host."""
+
+    changed: bool = False
+    problems: list[str] = dataclasses.field(default_factory=list)
+    packages: list[str] = dataclasses.field(default_factory=list)
+    environment: str | None = None
+    environment_changed: bool = False
+    limitations: list[str] = dataclasses.field(default_factory=list)

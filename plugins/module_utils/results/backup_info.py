@@ -1,0 +1,105 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The result of swarm_backup_info."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ..encoding import encode
+from ..raft.point_in_time import AmbiguousRemoval, Point
+from .manifest import Inventory, InventoryItem, Manifest
+from .steps import Step
+
+
+@dataclasses.dataclass(frozen=True)
+class RaftMember:
+    id: str
+    address: str
+
+
+@dataclasses.dataclass(frozen=True)
+class UncommittedChange:
+    """A change that a restore loses."""
+
+    action: str
+    kind: str
+    id: str
+    name: str
+    version: int
+
+
+@dataclasses.dataclass(frozen=True)
+class ReachedPoint:
+    """The point in time that the option C(at) selected."""
+
+    index: int
+    time: str
+    ambiguous: list[AmbiguousRemoval]
+    clock_went_back: bool
+    summary: list[str]
+
+    @classmethod
+    def of(cls, point: Point) -> ReachedPoint:
+        return cls(point.index, point.time, list(point.ambiguous), point.clock_went_back, point.summary())
+
+
+@dataclasses.dataclass(frozen=True)
+class ReissuedCertificate:
+    expired: str | None  #: when the archived node certificate expired
+    expires: str | None  #: when its replacement expires
+
+
+@dataclasses.dataclass(frozen=True)
+class DrillResult:
+    """The swarm that a test restore produced."""
+
+    engine_version: str
+    cluster_id: str
+    node_id: str
+    address: str
+    autolock: bool
+    key: t.Literal["not_needed", "proven"]
+    inventory: Inventory
+    difference: dict[str, dict[str, list[InventoryItem]]]  #: by kind, then C(missing), C(added) or C(older)
+    containers: int
+    certificate_reissued: ReissuedCertificate | None
+    steps: list[Step]
+
+
+@dataclasses.dataclass(frozen=True)
+class ArchiveInfo:
+    """One archive. The optional fields are present for good archives, depending on the level."""
+
+    path: str
+    size: int
+    good: bool
+    problem: str | None
+    error: str | None
+    manifest: Manifest | None  #: None if it is unreadable, and for a hand-made backup below the level C(raft)
+    unknown: list[str] | None = None
+    warnings: list[str] | None = None
+    inventory: Inventory | None = None
+    managers: list[RaftMember] | None = None
+    uncommitted: list[UncommittedChange] | None = None
+    unlock_key_is_current: bool | None = None
+    restorable_until: str | None = None
+    point: ReachedPoint | None = None
+    boot: DrillResult | None = None
+
+    def to_json(self) -> dict[str, t.Any]:
+        """Omit what the level did not inspect. From the level C(raft) on, a null means that autolock is off."""
+        nullable = {"problem", "error", "manifest"}
+        if self.inventory is not None:
+            nullable.add("unlock_key_is_current")
+        values = {field.name: getattr(self, field.name) for field in dataclasses.fields(self)}
+        return {key: encode(value) for key, value in values.items() if value is not None or key in nullable}
+
+
+@dataclasses.dataclass(frozen=True)
+class BackupInfo:
+    archives: list[ArchiveInfo]  #: newest first
+    directory: str | None = None  #: None if one archive was named
+    changed: bool = False

@@ -11,6 +11,7 @@ from pathlib import Path
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, failure
+from ansible_collections.quorate.swarm.plugins.plugin_utils import ansible_internals
 
 
 class ActionModule(ActionBase):
@@ -22,8 +23,7 @@ class ActionModule(ActionBase):
         result: dict[str, t.Any] = super().run(tmp, task_vars)
         dummy, args = self.validate_argument_spec(argument_spec={"tasks_file": {"type": "path", "required": True}})
         tasks = list(self._read(Path(args["tasks_file"]), set()))
-        play = self._task.get_play()
-        known = set(_names([*play.compile_roles_handlers(), *play.handlers]))
+        known = set(_names(ansible_internals.play_handlers(self._task)))
         if any(_argument(task, "include_role", "import_role") for task in tasks) or any("{{" in name for name in known):
             return {**result, "notified": []}
         notified = {name for task in tasks for name in _as_list(task.get("notify")) if "{{" not in name}

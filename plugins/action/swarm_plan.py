@@ -16,7 +16,7 @@ from ansible.plugins.action import ActionBase
 from ansible.template import Templar
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
-from ansible_collections.quorate.swarm.plugins.plugin_utils import delegation
+from ansible_collections.quorate.swarm.plugins.plugin_utils import ansible_internals, delegation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import NO_ANSWER, Json, Plan, Play, confirm
 from ansible_collections.quorate.swarm.plugins.plugin_utils.presentation import present
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
@@ -77,7 +77,7 @@ class ActionModule(ActionBase):
                 "a task of your own needs run_once."
             )
         # As they are: what a host has said is data, and never a template.
-        variables = {host: task_vars["hostvars"].raw_get(host) for host in (*described, *delegates)}
+        variables = {host: ansible_internals.raw_host_variables(task_vars, host) for host in (*described, *delegates)}
         warn_of_misspellings(settings, set(task_vars).union(*variables.values()))
         said = {}
         for name in args["seen"]:

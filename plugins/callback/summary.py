@@ -46,6 +46,7 @@ from ansible import constants as C
 from ansible import context
 from ansible.plugins.callback import CallbackBase
 
+from ansible_collections.quorate.swarm.plugins.plugin_utils import ansible_internals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.presentation import (
     ALREADY_PRINTED,
     CHECKS_PASSED,
@@ -66,7 +67,7 @@ _TICK = 0.5
 
 
 class _Result(t.NamedTuple):
-    """The parts of a task result, whose attributes are public only since ansible-core 2.19."""
+    """The parts of a task result."""
 
     host: str
     task: t.Any
@@ -74,9 +75,7 @@ class _Result(t.NamedTuple):
 
     @classmethod
     def of(cls, result: t.Any) -> _Result:
-        if hasattr(result, "result"):
-            return cls(result.host.get_name(), result.task, result.result)
-        return cls(result._host.get_name(), result._task, result._result)
+        return cls(*ansible_internals.result_parts(result))
 
     @property
     def target(self) -> str:
@@ -134,10 +133,15 @@ class CallbackModule(CallbackBase):
 
     def v2_playbook_on_task_start(self, task: t.Any, is_conditional: bool) -> None:
         name = str(task.name or task.action)
-        step = Step(name, is_ours=_is_ours(task), is_silent=_action(task) in _SILENT, has_rescue=_has_rescue(task))
+        step = Step(
+            name,
+            is_ours=_is_ours(task),
+            is_silent=_action(task) in _SILENT,
+            has_rescue=ansible_internals.has_rescue(task),
+        )
         step.names_pending = not (task.run_once and task.delegate_to)
         with self._lock:
-            self._progress.start(task._uuid, step)
+            self._progress.start(ansible_internals.task_id(task), step)
 
     def v2_playbook_on_handler_task_start(self, task: t.Any) -> None:
         self.v2_playbook_on_task_start(task, False)
@@ -206,9 +210,9 @@ class CallbackModule(CallbackBase):
         self._display.display(line, color=_COLORS.get(tone))
 
     def _step(self, task: t.Any) -> Step:
-        if task._uuid not in self._progress.steps:
+        if ansible_internals.task_id(task) not in self._progress.steps:
             self.v2_playbook_on_task_start(task, False)
-        return self._progress.steps[task._uuid]
+        return self._progress.steps[ansible_internals.task_id(task)]
 
     def _answered(self, answer: _Result) -> Step:
         self._print_warnings(answer)
@@ -259,10 +263,3 @@ def _is_ours(task_or_play: t.Any) -> bool:
     """Decided by the file: the user's tasks that a role includes belong to that role too."""
     path = Path((task_or_play.get_path() or "/").rpartition(":")[0] or "/").resolve()
     return any(path.is_relative_to(_COLLECTION / folder) for folder in ("roles", "playbooks"))
-
-
-def _has_rescue(task: t.Any) -> bool:
-    parent = task._parent
-    while parent is not None and not getattr(parent, "rescue", None):
-        parent = parent._parent
-    return parent is not None

@@ -10,6 +10,7 @@ import functools
 import gc
 import typing as t
 
+from .ansible_internals import ParsingModule
 from .argspec import checked_arguments, register_secret
 from .encoding import encode
 from .engine.client import Engine
@@ -19,7 +20,6 @@ from .host.addresses import HostAddress, host_addresses
 from .host.critical import Steps
 from .host.daemon import Daemon, Runner
 from .host.data_root import state_directory
-from .parsing.options import ParsingModule
 from .state.directory import StateDir
 from .wait import wait_for
 
@@ -142,6 +142,6 @@ def run(work: t.Callable[[Host], object], arguments: dict[str, t.Any], **rules: 
     except OSError as error:
         remedy = "Check the path, its permissions and the free space, and run again"
         end, said = module.fail_json, failure(SwarmError("complete the operation on this host", str(error), remedy))
-    if not module._diff:
+    if not module.diff_mode:
         host.known.pop("diff", None)
     end(**said, **encode(host.known))

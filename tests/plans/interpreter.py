@@ -31,9 +31,10 @@ from simulated.system import PROGRAMS
 from simulated_modules import MODULES
 from simulated_swarm import Json, World
 
-from ansible_collections.quorate.swarm.plugins.action import swarm_escrow, swarm_info, swarm_plan
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
+from ansible_collections.quorate.swarm.plugins.action import swarm_escrow, swarm_plan
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow import Escrow
+from ansible_collections.quorate.swarm.plugins.plugin_utils.escrowed_call import EscrowedCall
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import module_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
@@ -410,13 +411,8 @@ class Run:
         cluster = options.pop("escrow_cluster_id", None)
         if not cluster:
             return self._answer(name, options, host, check)
-        plugin: Any = swarm_info.ActionModule.__new__(swarm_info.ActionModule)
-        plugin._task = SimpleNamespace(check_mode=check, async_val=0)
-        plugin._answer = lambda module, options, dummy: self._answer(f"swarm_{module}", options, host, check)
-        if name == "swarm_unlock_key":
-            return dict(plugin._keep_key(self.escrow, cluster, options, {}))
-        held = self.escrow.entries(cluster) if self.escrow else []
-        return self._answer(name, swarm_info.with_keys(name.removeprefix("swarm_"), options, held), host, check)
+        execute = functools.partial(self._answer, name, host=host, check=check)
+        return EscrowedCall(name.removeprefix("swarm_"), execute, self.escrow, cluster, check=check).run(options)
 
     def _escrow(self, options: Json, check: bool) -> Json:
         """The module swarm_escrow, by its real action plugin."""
@@ -425,7 +421,7 @@ class Run:
         try:
             return {"changed": plugin._change(self.escrow, {"keys": [], "retire": [], **options})}
         except SwarmError as error:
-            return swarm_info.failure(error)
+            return failure(error)
 
     def _answer(self, name: str, options: Json, host: str, check: bool) -> Json:
         """A simulated module."""

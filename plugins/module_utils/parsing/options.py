@@ -7,8 +7,6 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible.module_utils.basic import AnsibleModule
-
 from .keys import split_unlock_keys
 from .lists import parse_list
 from .text import unquoted
@@ -52,17 +50,3 @@ def _choice(value: t.Any, argument: t.Mapping[str, t.Any]) -> t.Any:
     if isinstance(value, str) and unquoted(value).lower() in argument.get("choices", ()):
         return unquoted(value).lower()
     return value
-
-
-class ParsingModule(AnsibleModule):
-    """An AnsibleModule that sees only the clean form of its options.
-
-    Parsing afterwards would be too late: Ansible masks the string C(KEY1,KEY2), splits it, and then prints the parts.
-    """
-
-    def _load_params(self) -> None:
-        super()._load_params()
-        for name, argument in self.argument_spec.items():
-            for spelling in (name, *argument.get("aliases", ())):
-                if self.params.get(spelling) is not None:
-                    self.params[spelling] = parse_option(name, argument, self.params[spelling])

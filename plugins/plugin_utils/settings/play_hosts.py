@@ -16,6 +16,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 from ansible.vars.manager import VariableManager
 
+from ansible_collections.quorate.swarm.plugins.plugin_utils import ansible_internals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 _MANAGERS, _WORKERS = "swarm_managers_group", "swarm_workers_group"
@@ -123,7 +124,7 @@ class HostChoice:
     def _variables_of(self) -> t.Callable[[str], t.Any]:
         """Returns a host's variables. Before the first play Ansible has no hostvars, so the inventory is read again."""
         if "hostvars" in self.settings.variables:
-            return t.cast("t.Callable[[str], t.Any]", self.settings.variables["hostvars"].raw_get)
+            return functools.partial(ansible_internals.raw_host_variables, self.settings.variables)
         inventory = InventoryManager(self.loader, list(self.settings.variables["ansible_inventory_sources"]))
         manager = VariableManager(self.loader, inventory)
         return lambda host: manager.get_vars(host=inventory.get_host(host))

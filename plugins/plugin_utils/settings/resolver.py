@@ -13,11 +13,11 @@ import typing as t
 
 from ansible.errors import AnsibleActionFail
 from ansible.utils.display import Display
-from ansible.utils.vars import load_extra_vars
 
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import unquoted
+from ansible_collections.quorate.swarm.plugins.plugin_utils import ansible_internals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.conversions import Given
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.old_names import OLD_NAMES, OldName, deprecation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import spec_of
@@ -55,7 +55,7 @@ class Settings:
         roles = [role] if role else [name.removeprefix(_COLLECTION) for name in names if name.startswith(_COLLECTION)]
         if "report" in roles:
             roles.append("health")  # report is configured by the variables of health
-        return cls(variables, plugin._templar.template, tuple(roles), load_extra_vars(plugin._loader))
+        return cls(variables, plugin._templar.template, tuple(roles), ansible_internals.extra_vars(plugin))
 
     @functools.cached_property
     def old_names(self) -> list[OldName]:

@@ -16,10 +16,12 @@ from typing import Any
 import pytest
 import yaml
 from ansible.errors import AnsibleConnectionFailure
+from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.swarm.plugins.action import swarm_info
 from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
 from ansible_collections.quorate.swarm.plugins.plugin_utils import escrow as escrows
+from ansible_collections.quorate.swarm.plugins.plugin_utils import module_action
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import SITE_OPTIONS
 from ansible_collections.quorate.swarm.tests.unit.documented import MODULES, options_of
 
@@ -53,8 +55,8 @@ class Runner(swarm_info.ActionModule):
 
 @pytest.fixture(autouse=True)
 def nothing_of_ansible(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(swarm_info.ActionBase, "run", lambda *dummy: {})
-    monkeypatch.setattr(swarm_info, "_SPARE", 1)
+    monkeypatch.setattr(ActionBase, "run", lambda *dummy: {})
+    monkeypatch.setattr(module_action, "_SPARE", 1)
 
 
 @pytest.fixture

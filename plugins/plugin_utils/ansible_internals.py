@@ -1,0 +1,147 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Every use of ansible-core's private API on the controller. Check this file when a new ansible-core appears.
+
+Underscore members that Ansible offers to its plugins, such as _task and _execute_module, are not private in this sense.
+Modules cannot import controller code, so their two uses are in module_utils/ansible_internals.py.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import gc
+import signal
+import subprocess
+import traceback
+import typing as t
+
+from ansible.plugins.action import ActionBase
+from ansible.utils.unsafe_proxy import AnsibleUnsafeText, wrap_var
+from ansible.utils.vars import load_extra_vars
+
+# -- variables ---------------------------------------------------------------------------------------------------------
+
+
+def extra_vars(plugin: t.Any) -> t.Mapping[str, t.Any]:
+    """Return the variables given with -e."""
+    return load_extra_vars(plugin._loader)
+
+
+def raw_host_variables(variables: t.Mapping[str, t.Any], host: str) -> dict[str, t.Any]:
+    """Return the variables of a host without rendering templates in them."""
+    return variables["hostvars"].raw_get(host)
+
+
+def vault_secrets(plugin: t.Any) -> list[t.Any]:
+    """Return the vault IDs and secrets of the run."""
+    return list(plugin._loader._vault.secrets or [])
+
+
+def untrusted(value: t.Any) -> t.Any:
+    """Keep the strings in a value from being rendered as templates. Since ansible-core 2.19 that is the default."""
+    return wrap_var(value) if hasattr(AnsibleUnsafeText, "__UNSAFE__") else value
+
+
+# -- tasks -------------------------------------------------------------------------------------------------------------
+
+
+def collection_role(task: t.Any) -> str:
+    """Return the name of the task's role if it belongs to this collection, else an empty string."""
+    role = getattr(task, "_role", None)
+    return str(role._role_name) if role and role._role_collection == "quorate.swarm" else ""
+
+
+def task_id(task: t.Any) -> str:
+    """Return the ID that all copies of a task share."""
+    return str(task._uuid)
+
+
+def has_rescue(task: t.Any) -> bool:
+    """Whether the task is inside a block with a rescue section."""
+    parent = task._parent
+    while parent is not None and not getattr(parent, "rescue", None):
+        parent = parent._parent
+    return parent is not None
+
+
+def play_handlers(task: t.Any) -> list[t.Any]:
+    """Return the blocks of handlers of the task's play and of its roles."""
+    play = task.get_play()
+    return [*play.compile_roles_handlers(), *play.handlers]
+
+
+def result_parts(result: t.Any) -> tuple[str, t.Any, t.Any]:
+    """Return the host name, task and values of a callback's result. They are public since ansible-core 2.19."""
+    if hasattr(result, "result"):
+        return result.host.get_name(), result.task, result.result
+    return result._host.get_name(), result._task, result._result
+
+
+# -- running modules ---------------------------------------------------------------------------------------------------
+
+
+class QuickPackingAction(ActionBase):
+    """Packs modules without garbage collection, which is a third faster for the many files that ours import."""
+
+    def _configure_module(self, *args: t.Any, **options: t.Any) -> t.Any:
+        gc.disable()
+        try:
+            return super()._configure_module(*args, **options)
+        finally:
+            gc.enable()
+
+
+def keep_remote_tmp(plugin: t.Any) -> None:
+    """Keep Ansible from removing the task's temporary directory on the host."""
+    plugin._connection._shell.tmpdir = None
+
+
+def remove_remote_tmp(plugin: t.Any) -> None:
+    """Remove the task's temporary directory on the host."""
+    plugin._remove_tmp_path(plugin._connection._shell.tmpdir)
+
+
+@contextlib.contextmanager
+def raw_output_hidden(plugin: t.Any) -> t.Iterator[None]:
+    """Hide the module's raw output, which the ssh connection prints with -vvv."""
+    context = plugin._connection._play_context
+    before, context.no_log = context.no_log, True
+    try:
+        yield
+    finally:
+        context.no_log = before
+
+
+class ConnectionTimeout(BaseException):
+    """The time limit has passed. Not an Exception, because connection plugins catch those and retry."""
+
+
+@contextlib.contextmanager
+def connection_time_limit(plugin: t.Any, seconds: int) -> t.Iterator[None]:
+    """Raise ConnectionTimeout after this time, and drop the connection. It uses SIGALRM, as the keyword timeout does."""
+
+    def interrupt(*dummy: t.Any) -> None:
+        raise ConnectionTimeout
+
+    before = signal.signal(signal.SIGALRM, interrupt)
+    signal.alarm(seconds)
+    try:
+        yield
+    except ConnectionTimeout as interruption:
+        _kill_clients(interruption)
+        keep_remote_tmp(plugin)  # removing it would hang again
+        plugin._connection.reset()
+        raise
+    finally:
+        signal.alarm(0)
+        signal.signal(signal.SIGALRM, before)
+
+
+def _kill_clients(interruption: ConnectionTimeout) -> None:
+    """Kill the ssh client that the connection plugin was waiting for. Only its interrupted frames still refer to it."""
+    for frame, dummy in traceback.walk_tb(interruption.__traceback__):
+        for value in list(frame.f_locals.values()):
+            if isinstance(value, subprocess.Popen):
+                value.kill()
+                value.wait()

@@ -95,6 +95,7 @@ from ..module_utils.host.addresses import HostAddress
 from ..module_utils.host.daemon import has_systemd
 from ..module_utils.host.temporary_address import HOLD, Loan, take
 from ..module_utils.module import Host, run
+from ..module_utils.results.address import AddressResult, AddressState
 from ..module_utils.state.facts import read_state
 
 ARGUMENTS: dict[str, t.Any] = {
@@ -107,11 +108,10 @@ ARGUMENTS: dict[str, t.Any] = {
 }
 
 
-def shown(address: str, where: HostAddress | None) -> dict[str, t.Any]:
-    """The address as it is returned."""
-    if where is None:
-        return {"address": address, "kind": "none", "interface": None, "prefix": None}
-    return {"address": address, "kind": where.kind, "interface": where.interface, "prefix": where.prefix}
+def state_of(address: str, assigned: HostAddress | None) -> AddressState:
+    if assigned is None:
+        return AddressState(address, kind="none", interface=None, prefix=None)
+    return AddressState(address, kind=assigned.kind, interface=assigned.interface, prefix=assigned.prefix)
 
 
 def require_unused(managers: t.Iterable[tuple[str, str]], address: str) -> None:
@@ -126,7 +126,7 @@ def require_unused(managers: t.Iterable[tuple[str, str]], address: str) -> None:
             )
 
 
-def lend(host: Host) -> dict[str, t.Any]:
+def ensure_address(host: Host) -> AddressResult:
     """Give the address to this host, or take it back."""
     params = host.params
     facts = read_state(host.state.path, live=True, with_raft=False)
@@ -150,12 +150,14 @@ def lend(host: Host) -> dict[str, t.Any]:
             host.warn("This host has no systemd, so it does not give the address back by itself.")
         if not host.check:
             loan.give()
-    diff = {"before": shown(address, before), "after": shown(address, after)}
-    return {"changed": before != after, **diff["after"], "diff": diff}
+    state = state_of(address, after)
+    return AddressResult(
+        **vars(state), changed=before != after, diff={"before": state_of(address, before), "after": state}
+    )
 
 
 def main() -> None:
-    run(lend, {**DOCKER, **DAEMON, **ARGUMENTS})
+    run(ensure_address, {**DOCKER, **DAEMON, **ARGUMENTS})
 
 
 if __name__ == "__main__":

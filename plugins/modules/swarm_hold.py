@@ -85,6 +85,7 @@ from ..module_utils.errors import Refused
 from ..module_utils.module import Host, run
 from ..module_utils.operations.nodes.rules import find_node
 from ..module_utils.operations.workloads.hold import Held, hold, release
+from ..module_utils.results.hold import HoldResult
 
 ARGUMENTS: dict[str, t.Any] = {
     "node": {"type": "str", "required": True},
@@ -93,7 +94,7 @@ ARGUMENTS: dict[str, t.Any] = {
 }
 
 
-def change(host: Host) -> dict[str, t.Any]:
+def change(host: Host) -> HoldResult:
     engine, params = host.engine, host.params
     found = survey(engine)
     found.require_manager()
@@ -104,7 +105,7 @@ def change(host: Host) -> dict[str, t.Any]:
             held.lift()
         elif not host.check:
             release(engine, held.node_id, timeout=params["wait_timeout"])
-        return {"changed": bool(held.records), "services": held.names, "impact": []}
+        return HoldResult(changed=bool(held.records), services=held.names, impact=[])
     if node is None:
         raise Refused(f"hold the tasks of {params['node']}", "the swarm has no such node", "Correct the name or the ID")
     workloads = read_workloads(engine, Policy.from_options(params), here=node.id if node == found.this_node else "")
@@ -115,7 +116,7 @@ def change(host: Host) -> dict[str, t.Any]:
     if changed and not host.check:
         hold(engine, impact, timeout=params["wait_timeout"])
     services = sorted({*held.names, *(effect.service for effect in impact.with_fate(Fate.KEPT))})
-    return {"changed": changed, "services": services, "impact": impact.lines()}
+    return HoldResult(changed=changed, services=services, impact=impact.lines())
 
 
 def main() -> None:

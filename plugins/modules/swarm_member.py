@@ -171,7 +171,7 @@ import typing as t
 
 from ..module_utils.argspec import DAEMON, DOCKER, WAIT
 from ..module_utils.module import run
-from ..module_utils.operations.nodes.join_leave import become
+from ..module_utils.operations.nodes.join_leave import ensure_membership
 
 ARGUMENTS: dict[str, t.Any] = {
     "state": {"type": "str", "required": True, "choices": ["manager", "worker", "absent"]},
@@ -193,7 +193,7 @@ ARGUMENTS: dict[str, t.Any] = {
 
 def main() -> None:
     run(
-        become,
+        ensure_membership,
         {**DOCKER, **DAEMON, **WAIT, **ARGUMENTS},
         mutually_exclusive=[("init", "join_token")],
         required_if=[("rejoin", True, ("join_token", "cluster_id"))],

@@ -18,8 +18,8 @@ from simulated.engine import swarm_engine
 from simulated.history import swarm_history
 from simulated.info import swarm_info, swarm_quorum
 from simulated.keys import swarm_ca, swarm_unlock, swarm_unlock_key
-from simulated.member import swarm_address, swarm_member
-from simulated.nodes import swarm_maintenance, swarm_node, swarm_rebalance
+from simulated.member import swarm_address, swarm_member, swarm_node
+from simulated.nodes import swarm_maintenance, swarm_rebalance
 from simulated.recover import swarm_recover, swarm_storage_info, swarm_unpark
 from simulated.requirements import swarm_requirements
 from simulated.restore import swarm_restore

@@ -19,6 +19,7 @@ class NodeSummary:
     availability: str
     labels: dict[str, str]
     state: str
+    leader: bool | None = dataclasses.field(default=None, metadata=OMIT_NONE)  #: only with step_down
 
 
 @dataclasses.dataclass(frozen=True)

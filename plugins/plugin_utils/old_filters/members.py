@@ -9,7 +9,7 @@ import dataclasses
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes import rules as membership
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes import rules
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet
 from ansible_collections.quorate.swarm.plugins.plugin_utils.old_filters.plays import (
@@ -153,10 +153,12 @@ def rejoin_plan(infos: Infos, *, target: str, addresses: Addresses, even_if_heal
     listed = {node.id: node for node in play.infos[through["host"]].nodes}
     going = [listed[node_id] for node_id in step["replaces"] if node_id in listed]
     # One entry stays until the new node has its labels and availability.
-    kept = sorted(going, key=membership._is_bare)[:1]
+    kept = sorted(going, key=rules.is_unconfigured)[:1]
     if not step["rejoin"]:
         result.update(leave=False, join=False, why="it is a reachable manager, and former nodes of it are left")
-        kept = [node for node in kept if membership._is_bare(listed[info.node_id]) and not membership._is_bare(node)]
+        kept = [
+            node for node in kept if rules.is_unconfigured(listed[info.node_id]) and not rules.is_unconfigured(node)
+        ]
     return {
         **result,
         "needed": True,
@@ -178,7 +180,7 @@ def succession(nodes: t.Sequence[Info], *, node_id: str, former: t.Sequence[Info
         for node in Answer(nodes=former).nodes
         if node.hostname == listed[node_id].hostname
     }
-    spec, replaced = membership.succession(list({**listed, **named}.values()), listed[node_id], list(named))
+    spec, replaced = rules.succession(list({**listed, **named}.values()), listed[node_id], list(named))
     return {
         "give": {name.lower(): value for name, value in spec.items()},
         "remove": fleet.named(node for node in replaced if node.id in listed),

@@ -1,12 +1,20 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Simulated swarm_member and swarm_address."""
+"""Simulated swarm_member, swarm_address and swarm_node."""
 
 from __future__ import annotations
 
+import json
+
 from simulated_swarm import FIRST_ROOT_CA, Json
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
+from ansible_collections.quorate.swarm.plugins.module_utils.results.address import AddressResult
+from ansible_collections.quorate.swarm.plugins.module_utils.results.member import MemberResult
+from ansible_collections.quorate.swarm.plugins.module_utils.results.node import NodeDrain, NodeResult, NodeSummary
+from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
 from simulated.call import Call, Failed
 from simulated.facts import new_key, nodes_of
 
@@ -51,20 +59,22 @@ def swarm_member(call: Call) -> Json:
         changed = True
     elif wanted not in ("absent", state):
         raise Failed(f"Could not make this host a {wanted}: it is {state}.")
-    if call.check and changed:  # nobody can tell yet what it would get
-        told = {"state": wanted, "node_id": None, "cluster_id": None, "address": None, "rejoin_unfinished": False}
-        return {"changed": True, **told, "previous_node_id": previous or None, "quarantine": None, "nodes": None}
-    return {
-        "changed": changed,
-        "state": world.role(call.name) if host["cluster"] else "absent",
-        "node_id": None if changed and call.check else host["node"] or None,
-        "cluster_id": host["cluster"] or None,
-        "address": host["address"] if host["cluster"] else None,
-        "previous_node_id": previous or None,
-        "rejoin_unfinished": False,
-        "quarantine": quarantine,
-        "nodes": nodes_of(world, host["cluster"]) if world.state(call.name) == "manager" else None,
-    }
+    is_predicted = call.check and changed  # its identity is not known before the real run
+    is_member = bool(host["cluster"]) and not is_predicted
+    is_manager = is_member and world.state(call.name) == "manager"
+    role = world.role(call.name) if is_member else "absent"
+    result = MemberResult(
+        changed=changed,
+        state=wanted if is_predicted else role,
+        node_id=host["node"] if is_member else None,
+        cluster_id=host["cluster"] if is_member else None,
+        address=host["address"] if is_member else None,
+        previous_node_id=previous or None,
+        rejoin_unfinished=False,
+        quarantine=None if is_predicted else quarantine,
+        nodes=decode(list[Node], nodes_of(world, host["cluster"])) if is_manager else None,
+    )
+    return encode(result)
 
 
 def swarm_address(call: Call) -> Json:
@@ -76,10 +86,61 @@ def swarm_address(call: Call) -> Json:
     elif address != host["address"]:
         host["lent"] = address
     has = address in (host["address"], host["lent"])
-    return {
-        "changed": host["lent"] != before,
-        "address": address,
-        "kind": "none" if not has else "permanent" if address == host["address"] else "temporary",
-        "interface": "eth0" if has else None,
-        "prefix": 24 if has else None,
+    result = AddressResult(
+        changed=host["lent"] != before,
+        address=address,
+        kind="none" if not has else "permanent" if address == host["address"] else "temporary",
+        interface="eth0" if has else None,
+        prefix=24 if has else None,
+    )
+    return encode(result)
+
+
+def swarm_node(call: Call) -> Json:
+    call.require_manager()
+    world, options = call.world, call.options
+    cluster = call.host["cluster"]
+    swarm = world.swarms[cluster]
+    node, entry = call.node(options["node"])
+    if entry is None:
+        if options["state"] == "absent":
+            return encode(NodeResult(changed=False, node=None, drained=None))
+        raise Failed(f"Could not change {node}: there is no such node.")
+    before = json.dumps([swarm, entry])
+    if options["replaces"] is not None:
+        for former, old in list(swarm["nodes"].items()):
+            is_namesake = old["hostname"] == entry["hostname"] and not world.is_up(former)
+            if former != node and (former in options["replaces"] or is_namesake):
+                if old["member"]:
+                    raise Failed(f"Could not replace {former}: it is a member of the quorum.")
+                if not entry["labels"]:
+                    entry.update(labels=old["labels"], availability=old["availability"])
+                del swarm["nodes"][former]
+    if options["role"] == "manager" and entry["role"] == "worker" and not world.is_up(node):
+        raise Failed(f"Could not promote {node}: it is down, not ready.")
+    leaves = options["role"] == "worker" or options["state"] == "absent"
+    if leaves and entry["member"]:
+        left = {other: is_up for other, is_up in world.members(cluster).items() if other != node}
+        if sum(left.values()) <= len(left) // 2:
+            raise Failed(f"Could not demote {node}: the quorum would be lost.")
+    if options["state"] == "absent":
+        if world.is_up(node) and not options["force"]:
+            raise Failed(f"Could not remove {node}: it is not down.")
+        del swarm["nodes"][node]
+    if options["step_down"]:
+        swarm["leader"] = next((other for other, up in world.members(cluster).items() if up and other != node), node)
+    entry.update({name: options[name] for name in ("role", "availability") if options[name]})
+    entry["member"] = entry["role"] == "manager" and (entry["member"] or options["role"] == "manager")
+    entry["labels"] = {
+        name: value for name, value in {**entry["labels"], **(options["labels"] or {})}.items() if value is not None
     }
+    state = "ready" if world.is_up(node) else "down"
+    summary = NodeSummary(node, entry["hostname"], entry["role"], entry["availability"], entry["labels"], state)
+    drained = NodeDrain(services=swarm["services"], moved_first=[], stranded=[], interrupted=[], containers=[])
+    result = NodeResult(
+        changed=json.dumps([swarm, entry]) != before,
+        node=None if options["state"] == "absent" else summary,
+        drained=drained if options["availability"] == "drain" else None,
+        constraints=None if options["replaces"] is None else [],
+    )
+    return encode(result)

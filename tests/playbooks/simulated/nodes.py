@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import dataclasses
-import json
 
 from simulated_swarm import Json
 
@@ -19,55 +18,6 @@ from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.rul
     Visit,
 )
 from simulated.call import Call, Failed
-
-
-def swarm_node(call: Call) -> Json:
-    call.require_manager()
-    world, options = call.world, call.options
-    cluster = call.host["cluster"]
-    swarm = world.swarms[cluster]
-    node, entry = call.node(options["node"])
-    if entry is None:
-        if options["state"] == "absent":
-            return {"changed": False, "node": None, "drained": None}
-        raise Failed(f"Could not change {node}: there is no such node.")
-    before = json.dumps([swarm, entry])
-    if options["replaces"] is not None:
-        for former, old in list(swarm["nodes"].items()):
-            is_namesake = old["hostname"] == entry["hostname"] and not world.is_up(former)
-            if former != node and (former in options["replaces"] or is_namesake):
-                if old["member"]:
-                    raise Failed(f"Could not replace {former}: it is a member of the quorum.")
-                if not entry["labels"]:
-                    entry.update(labels=old["labels"], availability=old["availability"])
-                del swarm["nodes"][former]
-    if options["role"] == "manager" and entry["role"] == "worker" and not world.is_up(node):
-        raise Failed(f"Could not promote {node}: it is down, not ready.")
-    leaves = options["role"] == "worker" or options["state"] == "absent"
-    if leaves and entry["member"]:
-        left = {other: is_up for other, is_up in world.members(cluster).items() if other != node}
-        if sum(left.values()) <= len(left) // 2:
-            raise Failed(f"Could not demote {node}: the quorum would be lost.")
-    if options["state"] == "absent":
-        if world.is_up(node) and not options["force"]:
-            raise Failed(f"Could not remove {node}: it is not down.")
-        del swarm["nodes"][node]
-    if options["step_down"]:
-        swarm["leader"] = next((other for other, up in world.members(cluster).items() if up and other != node), node)
-    entry.update({name: options[name] for name in ("role", "availability") if options[name]})
-    entry["member"] = entry["role"] == "manager" and (entry["member"] or options["role"] == "manager")
-    entry["labels"] = {
-        name: value for name, value in {**entry["labels"], **(options["labels"] or {})}.items() if value is not None
-    }
-    drained = {"services": swarm["services"], "moved_first": [], "stranded": [], "interrupted": [], "containers": []}
-    return {
-        "changed": json.dumps([swarm, entry]) != before,
-        "node": None
-        if options["state"] == "absent"
-        else {name: entry[name] for name in ("hostname", "role", "availability", "labels")}
-        | {"id": node, "state": "ready" if world.is_up(node) else "down"},
-        "drained": drained if options["availability"] == "drain" else None,
-    }
 
 
 def swarm_maintenance(call: Call) -> Json:

@@ -23,30 +23,26 @@ from ...engine.survey import survey, wait_until_settled
 from ...engine.workload import Workloads, read_workloads
 from ...errors import QuorumLost, Refused, SwarmError, TimedOut, Unsettled
 from ...module import Host
+from ...results.node import NodeDrain, NodeProgress, NodeResult, NodeSummary
 from ...state.directory import StateDir
 from ...wait import wait_for, watch
 from ..workloads.hold import Held, hold, release
 from ..workloads.move_first import move_first
-from . import drain
-from . import rules as membership
+from . import drain, rules
 from .constraints import carry_over
-
-Json = t.Dict[str, t.Any]
-#: Whether there was a change, and the node before and after it.
-Change = t.Tuple[bool, t.Optional[Json], t.Optional[Json]]
 
 #: What may be changed of a node that stays.
 CHANGES = ("role", "availability", "labels", "step_down")
 #: Seconds after which the managers are not going to take a worker out of the quorum any more.
-_FORGOTTEN = 20
+_DEMOTION_TIMEOUT = 20
 #: Seconds in which the leader takes a change of role on.
-_TAKEN_ON = 3.0
+_ROLE_CHANGE_DELAY = 3.0
 #: Seconds for which a demoted leader must have been a ready worker before it is promoted again.
 _SETTLED = 3.0
 #: Seconds for which a running job is waited for although the user has allowed to go on.
 SHORT_JOB = 15
 #: What a manager may answer while the leader changes, which a demotion can bring about.
-_PASSING = (Unsettled, QuorumLost)
+_TRANSIENT = (Unsettled, QuorumLost)
 
 
 class NodeChange:
@@ -64,16 +60,33 @@ class NodeChange:
         self.nodes: t.Sequence[Node] = found.nodes
         self.this_node_id = found.local.node_id if found.local else ""
 
-    def run(self) -> Json:
+    def run(self) -> NodeResult:
         """Make the change, and return the result of swarm_node."""
-        self.host.known["drained"] = None
-        changed, before, after = self._change(membership.find_node(self.nodes, self.params["node"]))
-        return {"changed": changed, "node": after, "diff": {"before": before or {}, "after": after or {}}}
+        self._record(NodeProgress())
+        return self._change(rules.find_node(self.nodes, self.params["node"]))
 
-    def _change(self, node: Node | None) -> Change:
+    def _record(self, progress: NodeProgress) -> None:
+        self._progress = progress
+        self.host.report(progress)
+
+    def _record_drain(self, load: drain.Load) -> None:
+        names = self._workloads.containers.get(load.node.id)
+        drained = NodeDrain(**vars(load.summary()), containers=None if names is None else list(names))
+        self._record(NodeProgress(drained=drained))
+
+    def _result(self, changed: bool, before: NodeSummary | None, after: NodeSummary | None) -> NodeResult:
+        return NodeResult(
+            changed=changed,
+            node=after,
+            drained=self._progress.drained,
+            constraints=self._progress.constraints,
+            diff={"before": before or {}, "after": after or {}},
+        )
+
+    def _change(self, node: Node | None) -> NodeResult:
         if node is None:
             if self.params["state"] == "absent":
-                return False, None, None
+                return self._result(False, None, None)
             attempted = f"change node {self.params['node']}"
             raise Refused(attempted, "the swarm has no such node", "Correct the name or the ID")
         if self.params["state"] == "absent":
@@ -82,31 +95,29 @@ class NodeChange:
             return self._replace(node)
         return self._step_down(node) if self.params["step_down"] else self._update(node)
 
-    def _remove(self, node: Node) -> Change:
+    def _remove(self, node: Node) -> NodeResult:
         force = self.params["force"]
         if not force:
             # One that has left is ready for some seconds more; one that is a working manager has not.
             working = node.manager is not None and node.manager.reachable
             node = self._settled(node, "down", "ready" if working else "down")
-        demote = membership.removal_needs_demotion(
-            self.engine.nodes(), node, force=force, this_node_id=self.this_node_id
-        )
+        demote = rules.removal_needs_demotion(self.engine.nodes(), node, force=force, this_node_id=self.this_node_id)
         if not self.host.check:
             remove_node(self.engine, node, demote=demote, force=force, timeout=self.timeout)
-        return True, _shown(node, membership.spec_of(node)), None
+        return self._result(True, _summary(node, rules.spec_of(node)), None)
 
-    def _update(self, node: Node) -> Change:
+    def _update(self, node: Node) -> NodeResult:
         role = self.params["role"]
         change = {name: self.params[name] for name in ("role", "availability", "labels")}
-        before = membership.spec_of(node)
-        after = membership.changed_spec(before, **change)
+        before = rules.spec_of(node)
+        after = rules.changed_spec(before, **change)
         if before["Role"] != after["Role"]:
             if role == "manager":
                 node = self._settled(node, "ready", "down")
-                membership.require_promotable(node)
+                rules.require_promotable(node)
                 _require_joinable(self.engine, self.nodes, node, attempted=f"promote {node.name}")
             else:
-                membership.require_demotable(self.nodes, node, this_node_id=self.this_node_id)
+                rules.require_demotable(self.nodes, node, this_node_id=self.this_node_id)
         if (before["Role"], before["Labels"]) != (after["Role"], after["Labels"]):
             changed_node = dataclasses.replace(node, role=after["Role"], labels=after["Labels"])
             self._eviction(changed_node, Event.DRAIN).require_data_stays(f"change the role or labels of {node.name}")
@@ -129,8 +140,8 @@ class NodeChange:
                 undo_to = before["Availability"] if begins else None
                 wait_until_drained(self.engine, load, undo_to=undo_to, timeout=self.timeout)
                 Held(self.engine, node.id).forget_note()
-                self.host.known["drained"].update(load.as_dict())
-        return changed, _shown(node, before), _shown(node, after)
+                self._record_drain(load)
+        return self._result(changed, _summary(node, before), _summary(node, after))
 
     def _require_drainable(self, load: drain.Load) -> None:
         load.impact.require_data_stays(f"drain {load.node.name}")
@@ -147,22 +158,23 @@ class NodeChange:
         self._require_drainable(current)
         return current
 
-    def _replace(self, node: Node) -> Change:
+    def _replace(self, node: Node) -> NodeResult:
         """Give a new node what its host had before, and remove the former nodes after that: what is cut off loses nothing."""
         node = self._settled(node, "ready")
-        given, former = membership.succession(self.nodes, node, self.params["replaces"])
-        before = membership.spec_of(node)
+        given, former = rules.succession(self.nodes, node, self.params["replaces"])
+        before = rules.spec_of(node)
         former_ids = [*self.params["replaces"], *(entry.id for entry in former)]
-        carried, self.host.known["constraints"] = carry_over(
-            self.engine, node, former_ids, check=self.host.check, timeout=self.timeout
-        )
+        carried, constraints = carry_over(self.engine, node, former_ids, check=self.host.check, timeout=self.timeout)
+        self._record(NodeProgress(constraints=constraints))
         if not self.host.check:
             if given:
                 change = {"availability": given["Availability"], "labels": given["Labels"]}
                 change_node(self.engine, node, **change, timeout=self.timeout)
             for entry in former:
                 remove_node(self.engine, entry, demote=False, force=True, timeout=self.timeout)
-        return bool(given or former or carried), _shown(node, before), _shown(node, {**before, **given})
+        return self._result(
+            bool(given or former or carried), _summary(node, before), _summary(node, {**before, **given})
+        )
 
     def _settled(self, node: Node, *wanted: str) -> Node:
         """Wait until a node is in one of these states, and return it as it was seen last, also if it is not.
@@ -175,7 +187,7 @@ class NodeChange:
             lambda seen: seen.state in wanted,
             first=node,
             timeout=self.timeout,
-            tolerate=_PASSING,
+            tolerate=_TRANSIENT,
         )
 
     def _finish_change_of_role(self, node: Node, role: str) -> None:
@@ -186,13 +198,15 @@ class NodeChange:
         """
         is_worker = role == "worker"
         try:
-            wait_for_role(self.engine, node, role, timeout=min(_FORGOTTEN, self.timeout) if is_worker else self.timeout)
+            wait_for_role(
+                self.engine, node, role, timeout=min(_DEMOTION_TIMEOUT, self.timeout) if is_worker else self.timeout
+            )
         except TimedOut:
             if not is_worker:
                 raise
-            membership.require_demotable(self.engine.nodes(), node, this_node_id=self.this_node_id)
+            rules.require_demotable(self.engine.nodes(), node, this_node_id=self.this_node_id)
             self.engine.set_role(node.id, "manager")
-            time.sleep(_TAKEN_ON)
+            time.sleep(_ROLE_CHANGE_DELAY)
             change_node(self.engine, node, role=role, timeout=self.timeout)
 
     @functools.cached_property
@@ -220,30 +234,29 @@ class NodeChange:
     def _load(self, node: Node) -> drain.Load:
         """What a drain of this node is about, which is noted for the result as well."""
         load = drain.load_of(node, self._workloads, Event.DRAIN, avoid=self.params["avoid"])
-        self.host.known["drained"] = {
-            **load.as_dict(),
-            "containers": self._workloads.containers.get(node.id),
-        }
+        self._record_drain(load)
         return load
 
-    def _step_down(self, node: Node) -> Change:
-        leads = membership.leads(self.nodes, node, this_node_id=self.this_node_id)
+    def _step_down(self, node: Node) -> NodeResult:
+        leads = rules.leads(self.nodes, node, this_node_id=self.this_node_id)
         if leads:
             self._hand_over(node)
-        facts = _shown(node, membership.spec_of(node))
-        return leads, {**facts, "leader": leads}, {**facts, "leader": False}
+        summary = _summary(node, rules.spec_of(node))
+        return self._result(
+            leads, dataclasses.replace(summary, leader=leads), dataclasses.replace(summary, leader=False)
+        )
 
 
-def _shown(node: Node, spec: t.Mapping[str, t.Any]) -> Json:
-    """A node as it is returned, with this spec."""
-    return {
-        "id": node.id,
-        "hostname": node.hostname,
-        "role": spec["Role"],
-        "availability": spec["Availability"],
-        "labels": dict(spec["Labels"]),
-        "state": node.state,
-    }
+def _summary(node: Node, spec: t.Mapping[str, t.Any]) -> NodeSummary:
+    """Describe a node as it is with this API spec."""
+    return NodeSummary(
+        id=node.id,
+        hostname=node.hostname,
+        role=spec["Role"],
+        availability=spec["Availability"],
+        labels=dict(spec["Labels"]),
+        state=node.state,
+    )
 
 
 def _require_joinable(engine: Engine, nodes: t.Iterable[Node], node: Node, *, attempted: str) -> None:
@@ -257,12 +270,12 @@ def _require_joinable(engine: Engine, nodes: t.Iterable[Node], node: Node, *, at
 
 
 def change_node(engine: Engine, node: Node, *, timeout: float, **change: t.Any) -> None:
-    """Change a node's spec in one write, as membership.changed_spec() does, and wait until a change of role is real.
+    """Change a node's spec in one write, as rules.changed_spec() does, and wait until a change of role is real.
 
     Raises:
         TimedOut: The spec is changed, but the node did not follow in time.
     """
-    engine.update_node(node.id, functools.partial(membership.changed_spec, **change), attempted=f"change {node.name}")
+    engine.update_node(node.id, functools.partial(rules.changed_spec, **change), attempted=f"change {node.name}")
     if change.get("role"):
         wait_for_role(engine, node, change["role"], timeout=timeout)
 
@@ -274,11 +287,11 @@ def wait_for_role(engine: Engine, node: Node, role: str, *, timeout: float) -> N
 
 def _wait_for_membership(engine: Engine, node: Node, wanted: t.Container[str], *, timeout: float) -> None:
     wait_for(
-        lambda: membership.membership(engine.nodes(), node.id),
+        lambda: rules.membership(engine.nodes(), node.id),
         lambda seen: seen in wanted,
         attempted=f"see the change of {node.name} in the node list",
         timeout=timeout,
-        tolerate=_PASSING,
+        tolerate=_TRANSIENT,
         remedy=f"See the journal of the engine on {node.hostname or 'that node'}; the managers must reach it at port 2377",
     )
 
@@ -297,7 +310,7 @@ def wait_for_jobs(
             lambda names: not names,
             first=jobs,
             timeout=min(timeout, SHORT_JOB) if go_on else timeout,
-            tolerate=_PASSING,
+            tolerate=_TRANSIENT,
         )
     if jobs and not go_on:
         cause = f"the job {', '.join(jobs)} is still running there after {timeout:g} s"
@@ -365,7 +378,7 @@ def hand_over(engine: Engine, node: Node, *, timeout: float) -> None:
         Unsettled: The swarm did not settle before or afterwards, or the node did not follow.
     """
     nodes = wait_until_settled(engine, timeout=timeout)
-    if not membership.leads(nodes, node, this_node_id=engine.local_state().node_id):
+    if not rules.leads(nodes, node, this_node_id=engine.local_state().node_id):
         return
     attempted = f"make {node.name} hand over its leadership"
     _require_joinable(engine, nodes, node, attempted=attempted)
@@ -404,7 +417,7 @@ def _wait_until_replaced(engine: Engine, node: Node, *, timeout: float) -> None:
         nodes = engine.nodes()
         led = any(other.manager is not None and other.manager.leader for other in nodes if other.id != node.id)
         state = next((seen.state for seen in nodes if seen.id == node.id), "unknown")
-        seen = f"{membership.membership(nodes, node.id)}, {state}, {'another leader' if led else 'no other leader'}"
+        seen = f"{rules.membership(nodes, node.id)}, {state}, {'another leader' if led else 'no other leader'}"
         if seen != "worker, ready, another leader":
             since.clear()
             return seen

@@ -14,6 +14,7 @@ from ...engine.model import Node, Task
 from ...engine.placement import ENDED, REPLACED
 from ...engine.workload import Workloads
 from ...errors import Refused
+from ...results.node import DrainSummary, Interruption
 
 
 @dataclasses.dataclass
@@ -63,12 +64,18 @@ class Load:
     gaps: Gaps
     impact: Impact
 
-    def as_dict(self) -> dict[str, t.Any]:
-        """What the modules return of it."""
-        kinds = {"services": self.services, "moved_first": self.first, "stranded": self.stranded}
+    def summary(self) -> DrainSummary:
+        """Return the drain as the modules report it."""
         gaps = {name: self.gaps.seconds.get(service_id) for service_id, name in self.services.items()}
-        interrupted = [{"name": name, "seconds": round(gap, 1)} for name, gap in sorted(gaps.items()) if gap]
-        return {**{kind: self.names(service_ids) for kind, service_ids in kinds.items()}, "interrupted": interrupted}
+        return DrainSummary(
+            services=self.names(self.services),
+            moved_first=self.names(self.first),
+            stranded=self.names(self.stranded),
+            interrupted=[Interruption(name, round(gap, 1)) for name, gap in sorted(gaps.items()) if gap],
+        )
+
+    def as_dict(self) -> dict[str, t.Any]:
+        return dataclasses.asdict(self.summary())
 
     def names(self, service_ids: t.Iterable[str]) -> list[str]:
         return sorted(self.services[service_id] for service_id in service_ids)

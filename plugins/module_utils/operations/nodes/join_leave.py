@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import typing as t
 from pathlib import Path
 
@@ -25,6 +26,7 @@ from ...errors import (
 from ...file_names import NODE_CERTIFICATE
 from ...host.daemon_config import read_config
 from ...module import Host
+from ...results.member import MemberResult, Membership
 from ...state import certificates, rejoin_record
 from ...state.facts import read_state
 from ...state.network_settings import NetworkSettings
@@ -36,14 +38,14 @@ from .rules import membership
 
 Json = t.Dict[str, t.Any]
 
-_NOWHERE: Json = {"state": "absent", "node_id": None, "cluster_id": None, "address": None}
+_NOT_A_MEMBER = Membership("absent", node_id=None, cluster_id=None, address=None)
 #: Seconds for which a service is never up that fails over its swarm's state again and again (docs/how_swarm_behaves.md,
 #: Stop and start).
 _STEADY = 30.0
 _BOTH_WAYS = "that the managers and this host reach one another at port 2377"
 
 
-def become(host: Host) -> Json:
+def ensure_membership(host: Host) -> MemberResult:
     """Do what the options of swarm_member say, and return its result."""
     params, directory = host.params, host.state.path
     wanted, cluster_id = params["state"], params["cluster_id"]
@@ -54,20 +56,20 @@ def become(host: Host) -> Json:
     # A worker that finds no manager stays pending. Only a manager may be in an election that is worth waiting for.
     is_lost_worker = params["rejoin"] and read_state(directory, with_raft=False).role == "worker"
     found = survey(host.engine, timeout=QUICK if is_lost_worker else DECISIVE)
-    before = after = _facts(found, directory)
-    if cluster_id and before["state"] != "absent" and before["cluster_id"] is None:
+    before = after = _read_membership(found, directory)
+    if cluster_id and before.state != "absent" and before.cluster_id is None:
         host.warn(f"Could not see whether this host is in swarm {cluster_id}: install cryptography.")
     quarantine: Path | None = None
-    is_meant = before["cluster_id"] in (None, cluster_id)
-    rejoins = params["rejoin"] and found.state != "inactive" and not _is_member(found) and is_meant
+    is_same_swarm = before.cluster_id in (None, cluster_id)
+    rejoins = params["rejoin"] and found.state != "inactive" and not _is_member(found) and is_same_swarm
     record = rejoin.unfinished(host)
     if rejoins:
-        record = rejoin.record_of_node(host, before["node_id"] or "", record)
+        record = rejoin.record_of_node(host, before.node_id or "", record)
     will_enter = wanted != "absent" and (rejoins or found.state == "inactive")
     network = rejoin.network_settings(host, record if will_enter else None)
     if rejoins and record:
         _require_configuration(host, found)
-        _require_way_back(host)
+        _require_reachable_manager(host)
         if not host.check:
             record = rejoin.save(host, record, with_containers=found.state != "daemon_down")
             quarantine = leave(host, found, force=True)
@@ -76,7 +78,7 @@ def become(host: Host) -> Json:
     step = member_step(
         found,
         wanted=wanted,
-        cluster_id=before["cluster_id"],
+        cluster_id=before.cluster_id,
         expected_cluster_id=cluster_id,
         has_state=found.state in ("inactive", "daemon_down") and not rejoins and _has_files(directory),
         init=params["init"],
@@ -87,18 +89,18 @@ def become(host: Host) -> Json:
         _require_valid_configuration(host)
     nodes = found.nodes if step == "none" else ()
     if step != "none" and host.check:
-        after = {**_NOWHERE, "state": wanted}
+        after = dataclasses.replace(_NOT_A_MEMBER, state=wanted)
     elif step == "leave":
-        quarantine, after = leave(host, found, force=params["force"], start=params["start_engine"]), _NOWHERE
+        quarantine, after = leave(host, found, force=params["force"], start=params["start_engine"]), _NOT_A_MEMBER
     elif step != "none":
         entered = enter(host, network, creates=step == "init")
-        after, nodes = _facts(entered, directory), entered.nodes
-        if cluster_id and after["cluster_id"] not in (None, cluster_id):
+        after, nodes = _read_membership(entered, directory), entered.nodes
+        if cluster_id and after.cluster_id not in (None, cluster_id):
             raise Refused(
                 f"join swarm {cluster_id}",
-                f"this host is now in swarm {after['cluster_id']}, to which the token and the addresses belong",
+                f"this host is now in swarm {after.cluster_id}, to which the token and the addresses belong",
                 "Let it leave (state absent), and correct the token and the addresses",
-                cluster_id=after["cluster_id"],
+                cluster_id=after.cluster_id,
             )
     finishes = record is not None and params["finish_rejoin"]
     if record and finishes and not host.check:
@@ -106,18 +108,21 @@ def become(host: Host) -> Json:
             rejoin_record.discard(directory)
         else:
             rejoin.finish(host, record)
-    return {
-        "changed": step != "none" or finishes,
-        **after,
-        "rejoin_unfinished": record is not None and not finishes,
-        "nodes": [node.as_dict() for node in nodes] or None,
-        "previous_node_id": before["node_id"],
-        "quarantine": str(quarantine) if quarantine else None,
-        "diff": {"before": before, "after": after},
-    }
+    return MemberResult(
+        changed=step != "none" or finishes,
+        state=after.state,
+        node_id=after.node_id,
+        cluster_id=after.cluster_id,
+        address=after.address,
+        rejoin_unfinished=record is not None and not finishes,
+        nodes=list(nodes) or None,
+        previous_node_id=before.node_id,
+        quarantine=str(quarantine) if quarantine else None,
+        diff={"before": before, "after": after},
+    )
 
 
-def _facts(found: Survey, directory: Path) -> Json:
+def _read_membership(found: Survey, directory: Path) -> Membership:
     """What this host is, by its engine, or where that does not say, by the certificate on its disk."""
     local = found.local
     node_id, cluster_id = (local.node_id, local.cluster_id) if local else ("", "")
@@ -125,12 +130,12 @@ def _facts(found: Survey, directory: Path) -> Json:
         with contextlib.suppress(SwarmError, OSError):
             certificate = certificates.describe((directory / NODE_CERTIFICATE).read_bytes())
             node_id, cluster_id = node_id or certificate.node_id, cluster_id or certificate.cluster_id
-    return {
-        "state": "absent" if found.state == "inactive" else found.state,
-        "node_id": node_id or None,
-        "cluster_id": cluster_id or None,
-        "address": (local.node_address if local else "") or None,
-    }
+    return Membership(
+        state="absent" if found.state == "inactive" else found.state,
+        node_id=node_id or None,
+        cluster_id=cluster_id or None,
+        address=(local.node_address if local else "") or None,
+    )
 
 
 def _is_member(found: Survey) -> bool:
@@ -158,7 +163,7 @@ def _require_valid_configuration(host: Host) -> None:
         raise Refused("take this host out of its swarm", rejection, "Correct the daemon configuration first")
 
 
-def _require_way_back(host: Host) -> None:
+def _require_reachable_manager(host: Host) -> None:
     """Refuse to let this host leave when it reaches no manager, and so could not join anew."""
     peers = fence.probe_all(host.params["remote_addresses"], cluster_id=host.params["cluster_id"])
     if all(peer.state != "alive" for peer in peers):

@@ -219,19 +219,19 @@ def succession(nodes: t.Sequence[Node], node: Node, replaces: t.Sequence[str]) -
             attempted = f"let {node.name} take the place of {other.id}"
             remedy = "Demote it first, if the quorum holds without it"
             raise Refused(attempted, "that one is a member of the quorum", remedy)
-    heritage = next((other for other in former if not _is_bare(other) and not _is_waiting(other)), None)
+    source = next((other for other in former if not is_unconfigured(other) and not _is_waiting(other)), None)
     if former and replaces and _is_waiting(node):
-        heritage = heritage or former[-1]
-    elif _is_bare(node):
-        heritage = heritage or next(filter(_is_waiting, former), None)
+        source = source or former[-1]
+    elif is_unconfigured(node):
+        source = source or next(filter(_is_waiting, former), None)
     else:
-        heritage = None
-    if heritage is None:
+        source = None
+    if source is None:
         return {}, former
-    return {"Availability": heritage.availability, "Labels": dict(heritage.labels)}, former
+    return {"Availability": source.availability, "Labels": dict(source.labels)}, former
 
 
-def _is_bare(node: Node) -> bool:
+def is_unconfigured(node: Node) -> bool:
     """Whether nobody has given a node anything that would be lost with it."""
     return not node.labels and node.availability == "active"
 

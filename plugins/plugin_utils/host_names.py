@@ -9,7 +9,7 @@ import fnmatch
 import re
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answers
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfos
 
 
 def matching(typed: t.Iterable[str], known: t.Collection[str]) -> list[str]:
@@ -24,9 +24,9 @@ def matching(typed: t.Iterable[str], known: t.Collection[str]) -> list[str]:
     return [spelled(name) for name in typed]
 
 
-def hosts_named(typed: t.Iterable[str], infos: Answers) -> list[str]:
+def hosts_named(typed: t.Iterable[str], infos: HostInfos) -> list[str]:
     """The hosts that these inventory names, addresses or node IDs refer to."""
-    aliases = {host: {host, info.node_id, *info.words} - {""} for host, info in infos.items()}
+    aliases = {host: {host, info.node_id, *info.aliases} - {""} for host, info in infos.items()}
     names = matching(typed, set().union(*aliases.values()))
     return [host for host in infos if not aliases[host].isdisjoint(names)]
 

@@ -13,6 +13,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.address import host_
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.swarm import SwarmOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
 
@@ -21,10 +22,20 @@ Json = t.Dict[str, t.Any]
 Info = t.Mapping[str, t.Any]
 
 
-class Answer(t.Dict[str, t.Any]):
+class Answer(t.Dict[str, t.Any], HostInfo):
     """What a task has returned on a host, with what plans ask of it. Most of that is for results of swarm_info."""
 
-    words: frozenset[str] = frozenset()  #: the names and addresses by which a swarm may know the host
+    def __init__(self, raw: t.Any = (), *, partial: bool = True, **more: t.Any) -> None:
+        dict.__init__(self, raw, **more)
+        HostInfo.__init__(self, self, partial=partial)
+
+    @property
+    def words(self) -> frozenset[str]:
+        return self.aliases
+
+    @words.setter
+    def words(self, aliases: frozenset[str]) -> None:
+        self.aliases = aliases
 
     @property
     def state(self) -> str:
@@ -162,7 +173,7 @@ class Play:
         }
 
     def _answer(self, host: str, said: Info) -> Answer:
-        answer = Answer(said)
+        answer = Answer(said, partial=self.partial)
         words = (host, self.variables.get(host, {}).get("ansible_host"), self.address_of(host))
         answer.words = frozenset(str(word) for word in words if word)
         return answer

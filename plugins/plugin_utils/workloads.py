@@ -9,20 +9,24 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import Policy
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
 
-#: What the variables of a site begin with, for Impact.refusal().
+#: The prefix of the site's variables, for Impact.refusal().
 SITE_PREFIX = "swarm_"
 
 
-def workloads_of(play: Play, view: Answer, infos: t.Iterable[Answer]) -> Workloads:
-    """Combine the view of a manager with what each host knows of itself."""
-    own = {info.node_id: info["workloads"] for info in infos if info.get("workloads")}
-    return Workloads.from_facts(
-        view.get("workloads") or {},
-        policy=Policy.from_options(play.options, SITE_PREFIX),
-        containers={node_id: facts["containers"] for node_id, facts in own.items()},
-        shared={node_id: facts["shared"] for node_id, facts in own.items()},
+def workloads_of(play: Play, view: HostInfo, infos: t.Iterable[HostInfo]) -> Workloads:
+    """Combine a manager's view of the swarm with what each host reported about itself."""
+    swarm = view.facts.workloads
+    local = {info.node_id: info.facts.workloads for info in infos if info.facts.workloads}
+    return Workloads(
+        services=swarm.services if swarm else (),
+        tasks=swarm.tasks if swarm else (),
+        places=swarm.nodes if swarm else (),
+        policy=Policy.from_options(vars(play.site), SITE_PREFIX),
+        containers={node_id: facts.containers for node_id, facts in local.items()},
+        shared={node_id: facts.shared for node_id, facts in local.items()},
     )
 
 

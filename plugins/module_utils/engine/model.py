@@ -161,6 +161,11 @@ def version_of(thing: Json) -> int:
     return int((thing.get("Version") or {}).get("Index") or 0)
 
 
+def is_job(spec: Json) -> bool:
+    """Whether a service spec describes a replicated or a global job."""
+    return any(mode.endswith("Job") for mode in spec.get("Mode") or ())
+
+
 def reservations_of(template: Json) -> tuple[int, int]:
     """What each task of a service reserves: billionths of a processor, and bytes of memory."""
     reserved: Json = (template.get("Resources") or {}).get("Reservations") or {}

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Info, Json, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import SITE, options_of
 
@@ -51,6 +52,6 @@ def set_variable(play: Play, name: str, values: t.Mapping[str, str]) -> None:
     play.variables = {host: {**known, name: values.get(host, "")} for host, known in play.variables.items()}
 
 
-def other_host(host: str, info: Answer, problem: str | None) -> Json:
+def other_host(host: str, info: HostInfo, problem: str | None) -> Json:
     """An entry of C(others), the hosts that are in no swarm of a plan."""
     return {"host": host, "state": info.state, "problem": problem or None}

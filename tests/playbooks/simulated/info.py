@@ -41,7 +41,7 @@ def swarm_info(call: Call) -> Json:
             ],
         }
         if runs
-        else dict.fromkeys("id address hostname is_manager local_node_state is_leader error remote_managers".split()),
+        else dict.fromkeys("id address hostname is_manager local_node_state is_leader".split()),
         "engine": engine if runs else dict.fromkeys(engine),
         "cluster": {
             "id": cluster,
@@ -49,7 +49,8 @@ def swarm_info(call: Call) -> Json:
             "data_path_port": 4789,
             "default_address_pool": ["10.0.0.0/8"],
             "subnet_size": 24,
-            "spec": None,
+            "spec": {"labels": {}, "task_history_limit": 5, "raft": {}, "dispatcher": {}}
+            | {"node_certificate_expiry": None, "external_cas": []},
             "autolock": bool(world.key(call.name)),
             "root_ca_sha256": root_ca_of(world, cluster),
             "root_ca_issued": world.swarms[cluster]["root_ca"],

@@ -1,0 +1,237 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The result of swarm_info. The module's RETURN documents every field.
+
+No field is named like a dictionary method (C(items), C(keys), C(get)), because a template would find the method.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ..encoding import OMIT_NONE
+from ..engine.model import Node, Task
+from ..engine.placement import Place
+from ..engine.quorum import QuorumHealth
+from ..state.network_settings import NetworkSettings
+
+
+@dataclasses.dataclass(frozen=True)
+class RemoteManager:
+    id: str
+    address: str  #: IP:port
+
+
+@dataclasses.dataclass(frozen=True)
+class OwnNode:
+    """What an engine reports about its own node. Values are None while the engine is down."""
+
+    id: str | None = None
+    address: str | None = None
+    hostname: str | None = None
+    is_manager: bool | None = None
+    local_node_state: str | None = None
+    is_leader: bool | None = None
+    error: str = ""
+    remote_managers: list[RemoteManager] = dataclasses.field(default_factory=list)
+
+
+@dataclasses.dataclass(frozen=True)
+class EngineInfo:
+    """Values are None while the engine is down."""
+
+    version: str | None = None
+    api_version: str | None = None
+    root_dir: str | None = None
+    hostname: str | None = None
+
+
+@dataclasses.dataclass(frozen=True)
+class ExternalCA:
+    protocol: str | None
+    url: str | None
+
+
+@dataclasses.dataclass(frozen=True)
+class ClusterSpec:
+    labels: dict[str, str]
+    task_history_limit: int | None
+    raft: dict[str, t.Any]  #: as in the Engine API
+    dispatcher: dict[str, t.Any]  #: as in the Engine API
+    node_certificate_expiry: int | None
+    external_cas: list[ExternalCA]
+
+
+@dataclasses.dataclass(frozen=True)
+class ClusterInfo:
+    id: str
+    autolock: bool
+    root_rotation_in_progress: bool
+    join_tokens_name_root_ca: bool
+    node_certificate_expiry: int  #: nanoseconds
+    created: str
+    data_path_port: int
+    default_address_pool: list[str]
+    subnet_size: int
+    spec: ClusterSpec
+    root_ca_sha256: str | None
+    root_ca_issued: str | None
+    root_ca_expires: str | None
+
+
+@dataclasses.dataclass(frozen=True)
+class ManagerInfo:
+    id: str
+    hostname: str
+    state: str
+    address: str  #: IP:port
+    reachability: str
+    leader: bool
+
+
+@dataclasses.dataclass(frozen=True)
+class ServiceInfo:
+    id: str
+    name: str
+    mode: str
+    desired: int | None
+    running: int | None
+    start_first: bool
+
+    @property
+    def is_job(self) -> bool:
+        return self.mode.endswith("_job")
+
+
+@dataclasses.dataclass(frozen=True)
+class ObjectInfo:
+    """A secret or a config, without its content."""
+
+    id: str
+    name: str
+    version: int | None = dataclasses.field(default=None, metadata=OMIT_NONE)
+
+
+@dataclasses.dataclass(frozen=True)
+class NetworkInfo:
+    id: str
+    name: str
+    encrypted: bool
+    version: int | None = dataclasses.field(default=None, metadata=OMIT_NONE)
+
+
+@dataclasses.dataclass(frozen=True)
+class TaskCount:
+    node_id: str
+    running: int
+
+
+@dataclasses.dataclass(frozen=True)
+class WorkloadInfo:
+    services: list[dict[str, t.Any]]  #: as in the Engine API, without anything that may be secret
+    tasks: list[Task]
+    nodes: list[Place]
+    containers: list[str]
+    shared: list[str]
+
+
+@dataclasses.dataclass(frozen=True)
+class StartProblem:
+    """One reason why the engine would not start, or would start without its swarm."""
+
+    kind: str
+    message: str
+    remedy: str
+
+
+@dataclasses.dataclass(frozen=True)
+class RaftInfo:
+    term: int
+    commit_index: int
+    last_index: int
+    snapshot_index: int
+    node_id: str
+
+
+@dataclasses.dataclass(frozen=True)
+class UnfinishedRejoin:
+    """The node that a host was before it left its swarm."""
+
+    cluster_id: str
+    node_id: str
+    network: NetworkSettings
+
+
+@dataclasses.dataclass(frozen=True)
+class StateDirectoryInfo:
+    path: str = ""
+    exists: bool = False
+    size: int | None = None
+    free: int | None = None
+    snapshot_size: int | None = None
+    certificate_expires: str | None = None
+    root_ca_sha256: str | None = None
+    key: str = ""
+    kek_version: int | None = None
+    raft: RaftInfo | None = None
+    node_id: str | None = None
+    cluster_id: str | None = None
+    role: str | None = None
+    address: str | None = None
+    network: NetworkSettings = dataclasses.field(default_factory=NetworkSettings)
+    rejoin: UnfinishedRejoin | None = None
+    problems: list[str] = dataclasses.field(default_factory=list)
+
+
+@dataclasses.dataclass(frozen=True)
+class AddressInfo:
+    address: str
+    prefix: int
+    interface: str
+    kind: str
+
+
+@dataclasses.dataclass(frozen=True)
+class EngineRelease:
+    version: str
+    packages: list[str]
+
+
+@dataclasses.dataclass(frozen=True)
+class PackageInfo:
+    manager: str
+    names: list[str]
+    installed: EngineRelease | None
+    available: list[EngineRelease]
+    held: list[str]
+    upgrades: list[str]
+
+
+@dataclasses.dataclass(frozen=True)
+class SwarmInfo:
+    """A field is None if it was not gathered or could not be read."""
+
+    state: str
+    node: OwnNode
+    engine: EngineInfo
+    cluster: ClusterInfo | None = None
+    nodes: list[Node] | None = None
+    managers: list[ManagerInfo] | None = None
+    quorum: QuorumHealth | None = None
+    services: list[ServiceInfo] | None = None
+    networks: list[NetworkInfo] | None = None
+    secrets: list[ObjectInfo] | None = None
+    configs: list[ObjectInfo] | None = None
+    tasks: list[TaskCount] | None = None
+    containers: list[str] | None = None
+    workloads: WorkloadInfo | None = None
+    volumes: list[str] | None = None
+    start_problems: list[StartProblem] | None = None
+    stopped_containers: list[str] | None = None
+    state_directory: StateDirectoryInfo | None = None
+    addresses: list[AddressInfo] | None = None
+    packages: PackageInfo | None = None
+    reboot_required: bool | None = None
+    changed: bool = False

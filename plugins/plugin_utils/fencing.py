@@ -1,0 +1,140 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Check that all other managers are stopped before one manager takes over a swarm.
+
+Two old managers that keep running beside the new one form a second swarm with the same cluster ID.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.address import host_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils import host_names
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
+
+_IF_LOST = "if it is switched off for good or wiped, name"
+
+
+@dataclasses.dataclass(frozen=True)
+class KnownNode:
+    """A node that is known from an earlier time, for example from an archive."""
+
+    id: str
+    hostname: str
+    address: str  #: without a port
+
+    @property
+    def aliases(self) -> set[str]:
+        return {self.id, self.hostname, self.address}
+
+
+@dataclasses.dataclass
+class Fence:
+    """The result of the check."""
+
+    reasons: list[str] = dataclasses.field(default_factory=list)  #: why the takeover is unsafe; empty if it is safe
+    stopped: list[str] = dataclasses.field(default_factory=list)  #: hosts that run no manager of this swarm
+    running: list[str] = dataclasses.field(default_factory=list)  #: hosts that must be stopped first
+    lost: list[str] = dataclasses.field(default_factory=list)  #: names that were accepted as lost
+
+
+@dataclasses.dataclass(frozen=True)
+class _Unverified:
+    """A manager that blocks the takeover unless the operator declares it lost by one of its aliases."""
+
+    aliases: set[str]
+    reason: str
+
+
+def aliases_of(host: str, info: HostInfo, nodes: t.Iterable[KnownNode]) -> set[str]:
+    """Return all names that an operator may use for a host, including those of nodes with its ID or address."""
+    aliases = {host, *info.aliases}
+    matching = [node.aliases for node in nodes if node.id == info.node_id or node.address in aliases]
+    return aliases.union(*matching) - {""}
+
+
+def fence_plan(
+    infos: HostInfos,
+    *,
+    target: str,
+    cluster_id: str,
+    node_id: str,
+    managers: t.Sequence[KnownNode],
+    peers: t.Mapping[str, str] | None = None,
+    lost: t.Sequence[str],
+    variable: str,
+    may_stop: bool = False,
+) -> Fence:
+    """Decide whether every other manager of a swarm is known to be stopped.
+
+    Args:
+        infos: Every host that is, was or should be a manager.
+        target: The host that takes over, as the manager C(node_id).
+        managers: The swarm's earlier managers.
+        peers: The state that a probe found at each of their addresses.
+        lost: The names, addresses or node IDs that the operator declared lost in C(variable).
+        may_stop: Whether running members will be stopped, and so do not block the takeover.
+    """
+    fence = Fence()
+    unverified = []
+    aliases = {host: aliases_of(host, info, managers) for host, info in infos.items() if host != target}
+    for host in sorted(aliases):
+        info = infos[host]
+        if info.is_silent:
+            unverified.append(_Unverified(aliases[host], f"{host}: {info.why}; {_IF_LOST} it in {variable}"))
+        elif _runs_no_manager(info) or info.cluster_id not in ("", cluster_id):
+            fence.stopped.append(host)
+        elif may_stop and info.cluster_id:
+            fence.running.append(host)
+        else:
+            fence.reasons.append(
+                f"{host}: its engine runs as a member of swarm {info.cluster_id or 'unknown'} (state {info.state}); "
+                "stop docker.socket and docker.service there"
+            )
+    in_inventory = {node_id}.union(*aliases.values())
+    outsiders = [manager for manager in managers if manager.id not in in_inventory]
+    stopped_names = {alias for host in fence.stopped for alias in aliases[host]}
+    unverified += _unverified_outsiders(outsiders, peers or {}, stopped_names, variable)
+    names = set(infos).union(*(info.aliases for info in infos.values()), *(manager.aliases for manager in managers))
+    _accept_lost(fence, unverified, lost, names, variable)
+    return fence
+
+
+def _runs_no_manager(info: HostInfo) -> bool:
+    if info.state in ("pending", "error"):  # also the states of a worker that cannot reach its swarm
+        return info.state_directory.role == "worker"
+    return info.state in ("daemon_down", "inactive", "worker")
+
+
+def _unverified_outsiders(
+    managers: t.Iterable[KnownNode], peers: t.Mapping[str, str], stopped_names: set[str], variable: str
+) -> t.Iterator[_Unverified]:
+    """Judge the managers that are not in the inventory by the probes of their addresses."""
+    states = {host_of(address): state for address, state in peers.items()}
+    for manager in managers:
+        state = states.get(manager.address, "silent")
+        # A reinstalled machine may have the name of a partitioned manager, so a name says nothing about a silent one.
+        # A machine that refuses connections is up, and its name identifies it.
+        if state == "other" or (state == "closed" and manager.hostname in stopped_names):
+            continue
+        symptom = "does not answer" if state == "silent" else "refuses connections"
+        yield _Unverified(
+            manager.aliases,
+            f"manager {manager.hostname or manager.id} ({manager.address}) of the swarm {symptom} and is not a host of "
+            f"this inventory, so it may still be running; {_IF_LOST} its address in {variable}",
+        )
+
+
+def _accept_lost(
+    fence: Fence, unverified: t.Sequence[_Unverified], lost: t.Sequence[str], names: set[str], variable: str
+) -> None:
+    """Record the unverified managers that were declared lost, and add a reason for each of the others."""
+    declared = set(host_names.matching(lost, names))
+    fence.lost = sorted(declared.intersection(alias for manager in unverified for alias in manager.aliases))
+    fence.reasons += [manager.reason for manager in unverified if manager.aliases.isdisjoint(declared)]
+    unknown = sorted(declared - names)
+    if fence.reasons and unknown:
+        fence.reasons.append(f"{variable} names {', '.join(unknown)}, but no manager has that name")

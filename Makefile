@@ -13,7 +13,7 @@ SHELL := /bin/bash
 PYTHON := .venv/bin/python
 # One that a version manager puts first on PATH may be any version, or a shim.
 DEBIAN_PYTHON := $(firstword $(wildcard /usr/bin/python3) python3)
-CHECKS := $(PYTHON) tests/run_checks.py
+CHECKS := $(PYTHON) tools/run_checks.py
 # The lab needs root. sudo forgets PATH, which names the tools of .venv.
 ROOT := $(if $(filter-out 0,$(shell id -u)),sudo) env PATH="$(CURDIR)/.venv/bin:$$PATH" \
 	ANSIBLE_COLLECTIONS_PATH="$(CURDIR)/build"
@@ -22,7 +22,7 @@ help: ## show the targets
 	@sed -n 's/^\([a-z-]*\):.*## /  make \1\t/p' Makefile | expand -t 22
 
 demo: demo-ready ## back up a swarm of three managers, lose all three, bring it back
-	@$(ROOT) QUORATE_ANSIBLE="$(CURDIR)/build/demo-environment/bin" tests/demo/demo $(ARGS)
+	@$(ROOT) QUORATE_ANSIBLE="$(CURDIR)/build/demo-environment/bin" tools/demo/demo $(ARGS)
 
 test: scenarios-ready ## run all checks and all tests
 	@$(CHECKS)
@@ -53,13 +53,13 @@ size: checks-ready ## count lines, options, and the task files of each operation
 	@$(PYTHON) benchmarks/size.py $(ARGS)
 
 matrix: scenarios-ready ## test with every supported version, for hours; ARGS="core --only 2.16" runs some of it
-	@$(PYTHON) tests/run_matrix.py $(ARGS)
+	@$(PYTHON) tools/run_matrix.py $(ARGS)
 
 generate: checks-ready ## write the defaults and the tables of the roles anew from their argument_specs.yml
-	@$(PYTHON) tests/generate.py
+	@$(PYTHON) tools/generate.py
 
-update: checks-ready ## take the newest versions of all tools that the ranges in tests/requirements allow
-	@$(PYTHON) tests/environments.py update
+update: checks-ready ## take the newest versions of all tools that the ranges in tools/requirements allow
+	@$(PYTHON) tools/environments.py update
 
 lab: lab-ready ## bring up three managers and a worker to play with
 	@$(ROOT) tests/lab/lab up --managers 3 --workers 1
@@ -82,18 +82,18 @@ clean: ## remove everything that the other targets made in this directory
 	rm -rf .venv build .ansible .mypy_cache .pytest_cache .ruff_cache
 
 checks-ready:
-	@tests/setup tests/packages.txt
-	@$(DEBIAN_PYTHON) tests/environments.py
+	@tools/setup tools/packages.txt
+	@$(DEBIAN_PYTHON) tools/environments.py
 
 lab-ready: checks-ready
-	@tests/setup tests/lab/packages.txt
-	@$(PYTHON) tests/stage.py >/dev/null
+	@tools/setup tests/lab/packages.txt
+	@$(PYTHON) tools/stage.py >/dev/null
 
 scenarios-ready: lab-ready
-	@tests/setup tests/scenarios/packages.txt
-	@tests/scenarios/unpack prometheus prometheus promtool
+	@tools/setup tests/scenarios/packages.txt
+	@tools/unpack prometheus prometheus promtool
 
 demo-ready:
-	@tests/setup tests/demo/packages.txt tests/lab/packages.txt
-	@$(DEBIAN_PYTHON) tests/environments.py demo
-	@$(DEBIAN_PYTHON) tests/stage.py >/dev/null
+	@tools/setup tools/demo/packages.txt tests/lab/packages.txt
+	@$(DEBIAN_PYTHON) tools/environments.py demo
+	@$(DEBIAN_PYTHON) tools/stage.py >/dev/null

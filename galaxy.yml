@@ -49,18 +49,12 @@ build_ignore:
   - docs/site
   - extensions
   - pyproject.toml
-  - tests/demo
-  - tests/environments.py
   - tests/faults
   - tests/interface
   - tests/lab
   - tests/output
-  - tests/packages.txt
   - tests/plans
   - tests/playbooks
-  - tests/requirements
-  - tests/run_checks.py
-  - tests/run_matrix.py
   - tests/scenarios
-  - tests/setup
-  - tests/stage.py
+  - tests/results
+  - tools

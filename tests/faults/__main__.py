@@ -2,13 +2,13 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Runs operations of the collection under faults, one line a case, and writes docs/faults.md and docs/faults.json.
+"""Runs operations of the collection under faults, one line a case, and writes docs/faults.md and tests/results/faults.json.
 
 Usage: .venv/bin/python tests/faults [--list] [--operation NAME] [--point NAME] [--fault NAME] [--seed N] [--engine VERSION]
                                         [--labs N] [--again] [--limit SECONDS]
 
 Without a filter all cases run that were not survived yet with this seed and engine (build/faults/results.json, or
-docs/faults.json where there is none), so that an interrupted run goes on where it was; a filter, or --again, runs cases
+tests/results/faults.json where there is none), so that an interrupted run goes on where it was; a filter, or --again, runs cases
 again. At the end of a run without a filter the results are written into docs/. The exit status is 0 when no case of this
 run failed.
 """

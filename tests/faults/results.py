@@ -84,7 +84,7 @@ def _page(entries: list[dict[str, Any]]) -> str:
         "# Faults",
         "",
         "Each operation is hit by one fault at one point, on real hosts: three managers with autolock, and a load that writes",
-        "through each of them. `make faults` ran it and wrote this page and `docs/faults.json`, which also has the cases that",
+        "through each of them. `make faults` ran it and wrote this page and `tests/results/faults.json`, which also has the cases that",
         "are left out, with the reasons.",
         "",
         f"{len(entries)} cases: {told}. Docker Engine {engines}; seed {seeds}; {' to '.join(dict.fromkeys(dates[:1] + dates[-1:]))}.",

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Runs the checks of the collection, one line a step, and counts what passed and what failed.
 
-Usage: .venv/bin/python tests/run_checks.py [STEP...] [-- PYTEST_ARGUMENT...]
+Usage: .venv/bin/python tools/run_checks.py [STEP...] [-- PYTEST_ARGUMENT...]
 
 Without a STEP all of them run but "long" and "long-alone". "lint" stands for the steps that only read the files. With arguments behind
 "--", pytest runs with them on real hosts, and nothing else. The exit status is 0 when nothing failed.
@@ -33,6 +33,7 @@ from xml.etree import ElementTree
 import environments
 import yaml
 from environments import CORES, available_cores, core_environment, search_path
+from links import make_links_absolute
 from stage import COLLECTIONS, COPY, ROOT, stage
 
 BUILD = ROOT / "build"
@@ -44,7 +45,7 @@ VENV_BIN = Path(sys.executable).parent
 RUNTIME_DIRECTORIES = ("meta", "playbooks", "plugins", "roles")
 #: Development code that is not part of the built collection. ruff checks it; ansible-test has other rules.
 DEVELOPMENT_DIRECTORIES = (
-    "tests/demo",
+    "tools",
     "tests/faults",
     "tests/interface",
     "tests/lab",
@@ -190,6 +191,12 @@ def mypy() -> Outcome:
     return Outcome()
 
 
+def layers() -> Outcome:
+    """Imports point down the layers that pyproject.toml lists."""
+    run("lint-imports", "--no-cache", environment={"PYTHONPATH": str(BUILD)})
+    return Outcome()
+
+
 def yamllint() -> Outcome:
     """All YAML files."""
     run("yamllint", "--strict", ".")
@@ -204,7 +211,7 @@ def ansible_lint() -> Outcome:
 
 def generated() -> Outcome:
     """What is written from the specifications of the roles: their defaults, and the tables of their README files."""
-    run(sys.executable, "tests/generate.py", "--check")
+    run(sys.executable, "tools/generate.py", "--check")
     return Outcome()
 
 
@@ -277,7 +284,7 @@ def playbooks(core: str = "") -> Outcome:
     They are the oldest and the newest that this machine has a Python for.
     """
     cores = [core] if core else sorted({available_cores()[0], available_cores()[-1]})
-    path = os.pathsep.join(str(ROOT / name) for name in ("build", "tests", "tests/playbooks"))
+    path = os.pathsep.join(str(ROOT / name) for name in ("build", "tools", "tests", "tests/playbooks"))
     command = [sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", "--numprocesses=2", "tests/playbooks"]
     marks = [""] if core else ["not thorough", "not thorough and not trap"]
     reports, output = [BUILD / f"playbooks-{core}.xml" for core in cores], ""
@@ -294,7 +301,7 @@ def plans() -> Outcome:
     """Every operation on simulated swarms, with trouble at each of its steps."""
     report = BUILD / "plans.xml"
     report.unlink(missing_ok=True)
-    path = os.pathsep.join(str(ROOT / name) for name in ("build", "tests", "tests/playbooks"))
+    path = os.pathsep.join(str(ROOT / name) for name in ("build", "tools", "tests", "tests/playbooks"))
     python = core_environment(available_cores()[-1]) / "bin/python"
     command = (python, "-m", "pytest", "-q", "-p", "no:cacheprovider", "--numprocesses=2", f"--junitxml={report}")
     run(*command, "tests/plans", environment={"PYTHONPATH": path})
@@ -318,6 +325,8 @@ def package() -> Outcome:
     install = ("ansible-galaxy", "collection", "install", "--offline", "-p", target / "installed")
     run(*install, tarball, environment=environment)
     name = Path("ansible_collections/quorate/swarm")
+    if "/blob/main/docs/symptoms.md" not in (target / "installed" / name / "README.md").read_text():
+        raise StepFailed("The packaged README has no absolute link to docs/symptoms.md, so Galaxy cannot follow it.\n")
     for directory in RUNTIME_DIRECTORIES:
         if (target / "installed" / name / directory).is_dir():
             shutil.copytree(target / "installed" / name / directory, target / "bare" / name / directory)
@@ -360,8 +369,13 @@ def execution_environment(target: Path) -> None:
 
 def build(directory: Path) -> Path:
     """Build the collection from the copy into the directory and return the tarball."""
-    run("ansible-galaxy", "collection", "build", "--force", "--output-path", directory, COPY)
-    return next(directory.glob("quorate-swarm-*.tar.gz"))
+    galaxy = yaml.safe_load((COPY / "galaxy.yml").read_text())
+    with tempfile.TemporaryDirectory() as temporary:
+        source = Path(temporary, "swarm")
+        shutil.copytree(COPY, source, ignore=shutil.ignore_patterns("__pycache__", ".ansible", "output"))
+        make_links_absolute(source, galaxy["repository"])
+        run("ansible-galaxy", "collection", "build", "--force", "--output-path", directory, source)
+    return directory / f"quorate-swarm-{galaxy['version']}.tar.gz"
 
 
 def docs() -> Outcome:
@@ -436,6 +450,7 @@ LINT: Steps = {
     "generated": generated,
     "workflows": workflows,
     "changelog": changelog,
+    "layers": layers,
     "mypy": mypy,
     "documentation": documentation,
     "ansible-lint": ansible_lint,

@@ -3,13 +3,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Tests the collection with every version that the README claims, one line a cell, and writes docs/tested_versions.md.
 
-Usage: .venv/bin/python tests/run_matrix.py [GROUP...] [--only VERSION...] [--what WORDS]
+Usage: .venv/bin/python tools/run_matrix.py [GROUP...] [--only VERSION...] [--what WORDS]
 
 The groups are core (ansible-core: playbooks, unit tests and sanity, and with the oldest and the newest the demonstration,
 which backs up an autolocked swarm of three managers, loses them and restores it), engine (Docker Engine: the demonstration
 and scenarios), sdk (Docker SDK for Python: modules against a real engine, and the unit tests of what talks to it) and galaxy
 (what Galaxy checks when a collection is imported). Without a GROUP all of them run, one cell after the other. The table has
-the last result of each cell, kept in docs/tested_versions.json, so that they need not all run at once. The exit status is 0
+the last result of each cell, kept in tests/results/tested_versions.json, so that they need not all run at once. The exit status is 0
 when no cell of this run failed.
 """
 
@@ -48,7 +48,7 @@ from run_checks import (
 from stage import COPY, ROOT, stage
 
 MATRIX = BUILD / "matrix"
-RESULTS = ROOT / "docs/tested_versions.json"
+RESULTS = ROOT / "tests/results/tested_versions.json"
 TABLE = ROOT / "docs/tested_versions.md"
 
 #: Docker Engine, and the hosts that it is run on, whose Python the modules use.
@@ -123,7 +123,7 @@ def core_cells() -> Iterator[Cell]:
 
 def demonstrate(*arguments: str, environment: dict[str, str] | None = None) -> Outcome:
     """Run the demonstration, and count it as one test."""
-    status = as_root(ROOT / "tests/demo/demo", *arguments, environment=environment)
+    status = as_root(ROOT / "tools/demo/demo", *arguments, environment=environment)
     return Outcome(failed=int(status != 0), output=f"exit status {status}, see above")
 
 

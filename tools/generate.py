@@ -7,7 +7,7 @@ From roles/NAME/meta/argument_specs.yml, the defaults and typed options of each 
 From plugins/module_utils/engine/releases.py, the table in docs/known_defects.md.
 From plugins/plugin_utils/settings/old_names.py, the deprecated variables in the argument specs and in docs/variables.md.
 
-Usage: .venv/bin/python tests/generate.py [--check]
+Usage: .venv/bin/python tools/generate.py [--check]
 
 With --check it changes nothing, and fails when a file is not what it would write.
 """

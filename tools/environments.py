@@ -1,11 +1,11 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Makes the virtual environments. Each has exactly the packages of its lock file, tests/requirements/NAME.txt.
+"""Makes the virtual environments. Each has exactly the packages of its lock file, tools/requirements/NAME.txt.
 
-Usage: python3 tests/environments.py           make .venv, the environment "development"
-       python3 tests/environments.py demo      make only the environment of the demo
-       python3 tests/environments.py update    write the lock files anew, from the ranges in tests/requirements/NAME.in
+Usage: python3 tools/environments.py           make .venv, the environment "development"
+       python3 tools/environments.py demo      make only the environment of the demo
+       python3 tools/environments.py update    write the lock files anew, from the ranges in tools/requirements/NAME.in
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ import sys
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
-REQUIREMENTS = ROOT / "tests/requirements"
+REQUIREMENTS = ROOT / "tools/requirements"
 VENV = ROOT / ".venv"
 PIP = (f"{VENV}/bin/python", "-m", "pip", "--disable-pip-version-check")
 DEMO = ROOT / "build/demo-environment"

@@ -6,7 +6,7 @@
 ansible-test, ansible-lint and Python's imports all want a directory of that name, and ansible-test refuses a symbolic
 link. The copy has the files that git knows or would add, so what other tools left in the tree stays out.
 
-Usage: python3 tests/stage.py    (prints the directory of the copy)
+Usage: python3 tools/stage.py    (prints the directory of the copy)
 """
 
 from __future__ import annotations

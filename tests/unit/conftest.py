@@ -5,13 +5,18 @@
 
 from __future__ import annotations
 
+import dataclasses
+import importlib
 import json
+import sys
 from typing import Any, Callable, Dict
 
 import pytest
 from ansible.module_utils import basic
 from ansible.module_utils.common import warnings
 from ansible.module_utils.common.parameters import PASS_VARS
+
+from ansible_collections.quorate.swarm.plugins.module_utils.module import Host
 
 try:
     from ansible.module_utils import secrets
@@ -43,6 +48,16 @@ def masked(value: Any) -> Any:
     return secrets.mask_secrets(value) if secrets and isinstance(value, str) else value
 
 
+_REPORT = Host.report
+
+
+def check_readable(result: dict[str, Any], reported: list[Any]) -> None:
+    """A planner must be able to parse the JSON of a successful module with the type that the module returned."""
+    if sys.version_info >= (3, 10) and not result.get("failed") and reported and dataclasses.is_dataclass(reported[-1]):
+        decoding = importlib.import_module("ansible_collections.quorate.swarm.plugins.plugin_utils.decoding")
+        decoding.decode(type(reported[-1]), result)
+
+
 @pytest.fixture
 def run_module(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> RunModule:
     """Return a function that runs a module's main() with the given options and returns its result.
@@ -69,11 +84,14 @@ def run_module(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[st
         warnings._global_warnings.clear()  # a module begins without the warnings and the secrets of others
         if secrets:
             monkeypatch.setattr(secrets, "_secret_masker", type(secrets._secret_masker)())
+        reported: list[Any] = []
+        monkeypatch.setattr(Host, "report", lambda host, part: (reported.append(part), _REPORT(host, part)))
         capsys.readouterr()
         with pytest.raises(SystemExit):
             main()
         result: dict[str, Any] = json.loads(capsys.readouterr().out)
         result.pop("_ansible_new_secrets", None)  # the controller keeps them to itself
+        check_readable(result, reported)
         return result if registered else masked(result)
 
     return run

@@ -143,7 +143,9 @@ def _duplicate_nodes(infos: HostInfos) -> t.Iterator[tuple[Reason, list[str]]]:
             by_id.setdefault(info.node_id, []).append(host)
     for node_id, hosts in sorted(by_id.items()):
         if len(hosts) > 1:
-            cause = f"node ID {node_id} is used by more than one host ({', '.join(hosts)}): a state directory was copied"
+            cause = (
+                f"node ID {node_id} is used by more than one host ({', '.join(hosts)}): a state directory was copied"
+            )
             remedy = "Stop docker.socket and docker.service on the copy, and move its state directory away"
             yield Reason("node_id_twice", cause, remedy), hosts
 

@@ -63,7 +63,8 @@ def module_options(module: str, arguments: t.Mapping[str, t.Any], settings: Sett
     for option in options.keys() & KEY_OPTIONS:
         for secret in secret_parts(options[option]):
             register_secret(secret)
-        options[option] = split_unlock_keys(options[option])
+        if not isinstance(options[option], dict):  # Ansible refuses that, and names the option
+            options[option] = split_unlock_keys(options[option])
     return options
 
 

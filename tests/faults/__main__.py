@@ -4,13 +4,11 @@
 
 """Runs operations of the collection under faults, one line a case, and writes docs/faults.md and tests/results/faults.json.
 
-Usage: .venv/bin/python tests/faults [--list] [--operation NAME] [--point NAME] [--fault NAME] [--seed N] [--engine VERSION]
-                                        [--labs N] [--again] [--limit SECONDS]
+Usage: .venv/bin/python tests/faults --help
 
-Without a filter all cases run that were not survived yet with this seed and engine (build/faults/results.json, or
-tests/results/faults.json where there is none), so that an interrupted run goes on where it was; a filter, or --again, runs cases
-again. At the end of a run without a filter the results are written into docs/. The exit status is 0 when no case of this
-run failed.
+Each result is stored at once, with its commit. Without a filter, only the cases run that have not been survived yet, so the
+same command resumes an interrupted run. --since COMMIT also repeats older results. The exit status is 0 when all cases ran
+and none failed.
 """
 
 from __future__ import annotations
@@ -34,9 +32,10 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "lab"))
 
 from faults.case import FAILED, run_case
 from faults.injections import FAULTS
-from faults.results import Results
+from faults.page import write_page
+from faults.results import Results, tested_commit
 from faults.scene import Scene
-from faults.table import Case, all_cases, selected
+from faults.table import Case, all_cases, omissions, selected
 from helpers.runner import Runner
 
 from quorate_lab.slots import borrowed_lab
@@ -49,6 +48,7 @@ class Queue:
         self._cases = deque(cases)
         self._results = results
         self._seed = seed
+        self._commit = tested_commit()
         self._until = until
         self._total = len(cases)
         self._lock = threading.Lock()
@@ -75,6 +75,7 @@ class Queue:
                     traceback.print_exc()
                     scene.stale = True
                     continue
+                result.commit = self._commit
                 with self._lock:
                     self._results.add(result)
                     self.done += 1
@@ -109,9 +110,13 @@ def main() -> int:
     parser.add_argument("--seed", type=int, default=1, help="decides delays, choices and the order")
     parser.add_argument("--engine", default=os.environ.get("QUORATE_ENGINE") or "20.10")
     parser.add_argument("--labs", type=int, default=4, help="labs at the same time")
-    parser.add_argument("--again", action="store_true", help="also run cases that were survived")
-    parser.add_argument("--limit", type=float, default=80 * 60, help="begin no case after so many seconds")
+    parser.add_argument("--since", default="", metavar="COMMIT", help="repeat results from before this commit")
+    parser.add_argument("--left-out", action="store_true", help="only list what is not a case, and why")
+    parser.add_argument("--limit", type=float, default=float("inf"), help="begin no case after so many seconds")
     options = parser.parse_args()
+    if options.left_out:
+        print("\n".join(omissions()))
+        return 0
     cases = selected(options.operation, options.point, options.fault)
     if not cases:
         parser.error("there is no such case, see --list")
@@ -120,9 +125,9 @@ def main() -> int:
         print(f"{len(cases)} cases")
         return 0
     filtered = bool(options.operation or options.point or options.fault)
-    results = Results()
-    if not filtered and not options.again:
-        cases = [case for case in cases if not results.has(case, options.seed, options.engine)]
+    results = Results(all_cases())
+    if not filtered:
+        cases = [case for case in cases if not results.is_done(case, options.seed, options.engine, options.since)]
     random.Random(options.seed).shuffle(cases)
     cases.sort(key=lambda case: list(FAULTS).index(case.fault))  # a run that is interrupted has seen the worst ones
     began = time.monotonic()
@@ -134,8 +139,7 @@ def main() -> int:
         lane.start()
     for lane in lanes:
         lane.join()
-    if not filtered:
-        results.write_docs(all_cases())
+    write_page(all_cases(), results)
     took = datetime.timedelta(seconds=round(time.monotonic() - began))
     print(f"{queue.done} of {len(cases)} cases in {took}, {queue.failed} failed")
     return 1 if queue.failed or queue.done < len(cases) else 0

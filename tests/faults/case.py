@@ -41,6 +41,7 @@ class Result:
         before_rerun: What was not as it has to be before the operation was run again.
         help: What else than a rerun it took.
         violated: What was not as it has to be at the end, or must not be at any time.
+        commit: The commit that was tested.
     """
 
     operation: str
@@ -53,6 +54,7 @@ class Result:
     violated: list[str] = field(default_factory=list)
     seed: int = 0
     engine: str = ""
+    commit: str = ""
     date: str = ""
     took: float = 0
 

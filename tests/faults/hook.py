@@ -51,6 +51,7 @@ BETWEEN = {
 }
 
 _STEPS = "host/critical.py"
+_IMPORT = "from ansible_collections.quorate.swarm.plugins.module_utils.host.critical import reached"
 _HOOK = """
 
 import os
@@ -106,7 +107,7 @@ def with_hook(collections: Path, target: Path) -> Path:
         for line, point in points.items():
             begin = place_of(text, line)
             indentation = " " * (begin - text.rindex("\n", 0, begin) - 1)
-            text = f'{text[:begin]}from ..host.critical import reached; reached("{point}")\n{indentation}{text[begin:]}'
+            text = f'{text[:begin]}{_IMPORT}; reached("{point}")\n{indentation}{text[begin:]}'
         path.write_text(text)
     with (utils / _STEPS).open("a") as steps:
         steps.write(_HOOK)

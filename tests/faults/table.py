@@ -181,6 +181,17 @@ def all_cases() -> list[Case]:
     ]
 
 
+def omissions() -> list[str]:
+    """Every combination that is not a case, with the reason."""
+    return [
+        f"{Case(operation.name, point, fault)}: {reason}"
+        for operation in OPERATIONS.values()
+        for point in operation.points()
+        for fault in FAULTS
+        if (reason := left_out(operation, point, fault))
+    ]
+
+
 def selected(operation: str, point: str, fault: str) -> list[Case]:
     """The cases of an operation, at points whose name is or matches *point*, with a fault; an empty word means all."""
     return [

@@ -17,9 +17,10 @@ import pytest
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from faults import hook
-from faults.case import ALONE, RERUN, run_case
+from faults.case import ALONE, FAILED, RERUN, Result, run_case
 from faults.injections import FAULTS
 from faults.operations import OPERATIONS
+from faults.results import Results
 from faults.scene import Scene
 from faults.table import all_cases, left_out, selected
 from helpers.runner import Runner, collections_path
@@ -54,6 +55,19 @@ def test_fault(scene: Scene, operation: str, point: str, fault: str, outcome: li
     (case,) = selected(operation, point, fault)
     result = run_case(scene, case, seed=1)
     assert result.outcome in outcome, result
+
+
+@pytest.mark.essential
+def test_a_later_run_repeats_only_failed_and_unattributed_results(tmp_path):
+    cases = all_cases()[:5]
+    first = Results(cases, tmp_path / "results.json")
+    stored = [(ALONE, "abc1234"), (FAILED, "abc1234"), (ALONE, ""), (ALONE, "abc1234-modified")]
+    for case, (outcome, commit) in zip(cases, stored, strict=False):
+        first.add(Result(case.operation, str(case.point), case.fault, outcome, seed=1, engine="28.5", commit=commit))
+    later = Results(cases, tmp_path / "results.json")
+    assert [later.is_done(case, 1, "28.5") for case in cases] == [True, False, False, False, False]
+    assert not later.is_done(cases[0], 1, "20.10")
+    assert not later.is_done(cases[0], 1, "28.5", since="HEAD")
 
 
 @pytest.mark.essential

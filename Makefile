@@ -39,13 +39,13 @@ integration: scenarios-ready ## run the tests on real hosts; ARGS="tests/scenari
 long: scenarios-ready ## run those tests on real hosts that take too long for "make test"
 	@$(CHECKS) long long-alone
 
-faults: scenarios-ready ## hit every operation with faults at its steps, for an hour, and write docs/faults.md; ARGS="--list"
+faults: scenarios-ready ## hit every operation with faults at its steps, for two hours, and write docs/faults.md; ARGS="--list"
 	@$(ROOT) $(PYTHON) tests/faults $(ARGS)
 
 docs: checks-ready ## build the documentation site
 	@$(CHECKS) docs
 
-bench: scenarios-ready ## measure what it costs beside doing it by hand, for 90 minutes; ARGS="downtime fleet" measures some of it
+bench: scenarios-ready ## benchmark against shell scripts, for 90 minutes; ARGS="downtime fleet" measures some of it
 	@$(ROOT) $(PYTHON) benchmarks $(ARGS)
 	@$(PYTHON) benchmarks/page.py
 
@@ -55,7 +55,7 @@ size: checks-ready ## count lines, options, and the task files of each operation
 matrix: scenarios-ready ## test with every supported version, for hours; ARGS="core --only 2.16" runs some of it
 	@$(PYTHON) tools/run_matrix.py $(ARGS)
 
-generate: checks-ready ## write the defaults and the tables of the roles anew from their argument_specs.yml
+generate: checks-ready ## regenerate role defaults, option classes and tables from argument_specs.yml
 	@$(PYTHON) tools/generate.py
 
 update: checks-ready ## take the newest versions of all tools that the ranges in tools/requirements allow

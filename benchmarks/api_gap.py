@@ -16,13 +16,12 @@ from helpers.restore import engine_off, engine_on
 
 TITLE = "Management API blocked elsewhere"
 ABOUT = """
-The longest time without an answer of `GET /nodes` on any other manager of three, asked every 0.1 s, while one of them is
-backed up by the playbook, or while its engine is just stopped and started. The leader steps down before it is
-backed up. What is measured of a swarm that nobody touches is the time between two questions.
+The longest gap between answers to `GET /nodes`, polled every 0.1 s on the other two managers, while one manager is backed up by
+the playbook or simply restarted. A leader steps down before its backup. For an idle swarm, the figure is the polling interval.
 """
 REMAINS = """
-The backup of a follower blocks nobody. When the leader steps down, the others elect another one at once; that election is
-what there is beyond the swarm that nobody touches. Just stopped, a leader is missed for seconds before there is an election.
+Backing up a follower blocks no other manager. When the leader steps down, the others elect a new one at once, and that election
+is the only gap. A leader that is simply stopped is missed for seconds before the election starts.
 """
 
 FOLLOWER, LEADER = "a follower", "the leader"

@@ -13,16 +13,14 @@ from common import LARGE, MEGABYTE, SMALL, Bench, Host, Series, medians, of_two_
 
 TITLE = "Downtime of a manager"
 ABOUT = """
-From the last answer of the manager's API before the stop to the first one after it that shows the manager ready and
-reachable, asked every 0.05 s on the host. The manager is the only one of its swarm. The module runs as Ansible sends it,
-without the connection.
+The time from the last API answer before the stop to the first one that shows the manager ready and reachable, polled every 0.05
+s on the host. The swarm has one manager. The module runs as Ansible packs it, without a connection.
 """
 REMAINS = """
-Of the downtime, what is not the engine's own stop and start is the copy, and a call of systemd that proves that nobody has
-started the engine meanwhile. The start of an engine with a large state is its own reading of the snapshot; that of a small
-one takes a second more or less, by chance. A backup copies the snapshot before the stop; during it, what is left is the log,
-whose 64 MB are nearly all zeros. Packing and proving come after the start, and share the processors with the engine that is
-coming back.
+Beyond the engine's own stop and start, the downtime consists of the copy and one systemd call, which checks that nothing
+started the engine meanwhile. With a large state, the start is dominated by loading the snapshot; with a small one it varies by
+a second. The snapshot is copied before the stop, which leaves only the log, whose 64 MB are mostly zeros. Compression and
+verification run after the start and share the CPUs with the starting engine.
 """
 
 RESTART = "systemctl stop docker.socket docker.service && systemctl start docker.service"

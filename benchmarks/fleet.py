@@ -19,15 +19,13 @@ from quorate_lab import swarm
 
 TITLE = "Several swarms in one run"
 ABOUT = """
-Wall seconds of the backup playbook over an inventory of so many swarms of one manager each, all on this machine: the
-controller and all hosts share its processors. Beside it, how the shell script of the figure above grows, which is started
-for all swarms at the same time.
+Wall time of the backup playbook for several swarms of one manager each. The controller and all hosts share this machine's CPUs.
+For comparison, the shell script of the previous benchmark runs for all swarms in parallel.
 """
 REMAINS = """
-All swarms are backed up at the same time, and one alone mostly waits: for ssh, for its engine. A second one costs little;
-from there on the two processors are the limit, for the script as well, which grows no less: six engines that stop and
-start, and six archives that are packed, want the processors that all hosts and the controller share here. What Ansible adds
-for each swarm is a process for each task. Hosts of their own take the engines and the modules away from the controller.
+All swarms are backed up in parallel. A single backup mostly waits for ssh and the engine, so a second one costs little. Beyond
+that the two CPUs are the limit, equally for the script: six engines restart and six archives are compressed. Ansible adds one
+process per task and swarm. With separate hosts, the engines and modules do not load the controller.
 """
 
 COUNTS = (1, 2, 4, 6)

@@ -20,16 +20,15 @@ from quorate_lab.slots import borrowed_lab
 
 TITLE = "An upgrade of all engines"
 ABOUT = """
-Wall seconds from the command until all nodes of a swarm of five managers and four workers run Docker Engine 28.5 in place of 26.1, by
-packages that come at 10 MB/s. Each worker has a task that takes the 10 s to stop that Docker gives it. The loop waits for the same
-things as the playbook: it drains the node, waits until its tasks have stopped and run elsewhere, upgrades the packages, restarts the
-engine, waits until all nodes are ready and reachable, and makes the node active again. The leader has its turn last. Each run has a
-swarm of its own.
+Wall time to upgrade five managers and four workers from Docker Engine 26.1 to 28.5, with packages downloaded at 10 MB/s. Each
+worker runs a task that needs Docker's full 10 s to stop. The baseline loop waits for the same conditions as the playbook: it
+drains a node, waits until its tasks run elsewhere, upgrades the packages, restarts the engine, waits until all nodes are ready
+and reachable, and activates the node. The leader is last. Each run uses a new swarm.
 """
 REMAINS = """
-What the loop does not do is the difference: the playbook judges the health of the swarm, asks every package manager what it could
-install, backs the swarm up, lets the new engine start it from that archive, and moves tasks before they stop. All but the last is done
-once, whatever the number of nodes. It fetches the packages of all nodes at the same time, before the first one has its turn.
+Unlike the loop, the playbook checks the swarm's health, queries every package manager, backs up the swarm, test-restores that
+archive with the new engine, and moves tasks before stopping them. Only the last of these is repeated per node. Packages are
+downloaded on all nodes in parallel before the first drain.
 """
 #: Runs of each; one takes minutes.
 ROUNDS = 2

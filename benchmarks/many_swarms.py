@@ -14,15 +14,19 @@ from pathlib import Path
 
 from common import ROOT, Bench, Series, environment_of_ansible, execute, tool
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.results.backup import BackupResult
+from ansible_collections.quorate.swarm.plugins.module_utils.results.info import SwarmInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
+
 TITLE = "Hundreds of swarms in one run"
 ABOUT = """
-Processor seconds of the backup playbook for so many swarms of three managers, with 20 forks. Instead of the hosts, stand-ins answer
-at once, so that all of it is the work of the controller. Beside it a play that asks each manager for its state and backs up
-one in each swarm, and nothing else.
+CPU time of the backup playbook for many swarms of three managers, with 20 forks. Stubs answer in place of the hosts, so only
+the controller's work is measured. The baseline is a play that queries each manager and backs up one per swarm.
 """
 REMAINS = """
-Each task costs a process for each host, whether it does something there or is skipped. The playbook has one such task more than
-the play: the check of its arguments, which Ansible adds to every role. What it decides and reports, it does once for all hosts.
+Each task costs one process per host, even where it is skipped. The playbook has one such task more than the baseline: the
+argument validation that Ansible adds to every role. Planning and reporting run once for all hosts.
 """
 
 COUNTS = (1, 100, 300)
@@ -32,18 +36,13 @@ PLAYBOOK, CALLS = "playbook", "play of the two calls"
 #: Added to the action plugin of both modules: what they would answer.
 STAND_IN = """
 
+import json
+
+
 def _answer_at_once(self, module_args, task_vars, **more):
-    host = task_vars["inventory_hostname"]
-    swarm, number = host.split("-")
-    if self._task.action.endswith("backup"):
-        manifest = {"cluster": {"id": swarm}, "created": "2026-01-31T02:03:04Z"}
-        answer = {"archive": f"/srv/{host}.tar.gz", "checksum": "5" * 64, "size": 1, "downtime": 3.0, "removed": []}
-        return {"changed": True, **answer, "manifest": manifest, "steps": [{"step": "copy", "seconds": 1.0}]}
-    nodes = [{"id": f"{swarm}-{each}", "hostname": f"{swarm}-{each}", "address": "", "role": "manager", "manager": None,
-              "availability": "active", "state": "ready", "labels": {}, "engine_version": "", "version": 1}
-             for each in range(3)]
-    return {"state": "manager", "cluster": {"id": swarm}, "node": {"id": host, "is_leader": number == "0"}, "nodes": nodes,
-            "quorum": {"managers": 3}}
+    swarm, number = task_vars["inventory_hostname"].split("-")
+    answer = ANSWERS["backup" if self._task.action.endswith("backup") else number]
+    return json.loads(answer.replace("SWARM", swarm))
 
 
 ActionModule._execute_module = _answer_at_once
@@ -63,6 +62,23 @@ def names(count: int) -> str:
     return "1 swarm" if count == 1 else f"{count} swarms"
 
 
+def answers() -> dict[str, str]:
+    """The JSON of swarm_backup, and that of swarm_info on each manager. SWARM stands for the cluster ID."""
+
+    def complete(kind: type, **fields: object) -> str:
+        return json.dumps(encode(decode(kind, fields, partial=True)))
+
+    ready = {"role": "manager", "availability": "active", "state": "ready"}
+    nodes = [{"id": f"SWARM-{number}", "hostname": f"SWARM-{number}", **ready} for number in range(3)]
+    swarm = {"state": "manager", "cluster": {"id": "SWARM"}, "nodes": nodes, "quorum": {"managers": 3}}
+    infos = {
+        str(number): complete(SwarmInfo, **swarm, node={"id": f"SWARM-{number}", "is_leader": number == 0})
+        for number in range(3)
+    }
+    archive = {"archive": "/srv/SWARM.tar.gz", "checksum": "5" * 64, "size": 1, "downtime": 3.0, "removed": []}
+    return {**infos, "backup": complete(BackupResult, **archive, steps=[{"step": "copy", "seconds": 1.0}])}
+
+
 def prepare(folder: Path) -> None:
     """Write the inventories, the play, and a copy of the collection with the stand-ins."""
     collection = folder / "ansible_collections/quorate/swarm"
@@ -70,7 +86,7 @@ def prepare(folder: Path) -> None:
         ROOT / "build/ansible_collections/quorate/swarm", collection, ignore=shutil.ignore_patterns("tests")
     )
     with (collection / "plugins/action/swarm_info.py").open("a") as plugin:
-        plugin.write(STAND_IN)
+        plugin.write(f"{STAND_IN}ANSWERS = {answers()!r}\n")
     (folder / "play.yml").write_text(PLAY)
     variables = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable, "backup_method": "cold"}
     for count in COUNTS:

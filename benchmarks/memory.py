@@ -12,8 +12,8 @@ from common import LARGE, MEGABYTE, SIZES, SMALL, Bench, Series, measured, of_tw
 
 TITLE = "Memory of a backup"
 ABOUT = """
-The most memory that `swarm_backup` ever had, as the kernel counts it. The interpreter and the libraries alone take most
-of it. A run that measures the downtime too takes the backups of that figure.
+Peak memory of `swarm_backup`, as reported by the kernel. Most of it is the interpreter and the libraries. A run that also
+measures the downtime reuses those backups.
 """
 
 

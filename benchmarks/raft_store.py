@@ -18,10 +18,9 @@ from common import MEGABYTE, ROOT, Bench, Measured, Series
 
 TITLE = "Verifying a raft store"
 ABOUT = """
-Processor seconds for raft stores of 120 MB and of 20 MB with every object in the snapshot or in the log, the start of
-Python included; the files are in the page cache. Without a key only checksums are proven, as at the choice of the most
-advanced manager; with it every record is opened. The package `crc32c` (Debian: `python3-crc32c`) is used where it is
-installed.
+CPU time, including Python's startup, for raft stores of 120 MB and 20 MB with all objects in the snapshot or in the log. The
+files are in the page cache. Without a key only checksums are verified, as when choosing the most up-to-date manager; with the
+key every record is decrypted. The package `crc32c` (Debian: `python3-crc32c`) is used if installed.
 """
 
 #: What a process does with a state directory: its name, and the code behind the imports.

@@ -21,24 +21,23 @@ from quorate_lab.process import wait_until
 
 TITLE = "Recovery"
 ABOUT = """
-Wall seconds from the command until all three managers are ready and reachable. Total loss: three fresh hosts with the
-addresses of the old ones, and an archive on the controller. Quorum lost: one manager is left, and two fresh hosts with
-the addresses of the others. The script does what the manual of Docker says, without a question: it proves neither that the
-archive is good, nor that the other managers are down, nor that what came back is what was there, and it keeps no copy of
-the state that it forces a new cluster on. It cannot recover an autolocked swarm at all, so autolock is off. A play of the four
-calls of modules without which no quorum comes back shows what of the rest is their time, and that of Ansible.
+Wall time until all three managers are ready and reachable. Total loss: three fresh hosts with the old addresses, and an archive
+on the controller. Quorum lost: one surviving manager, and two fresh hosts with the other addresses. The script follows Docker's
+manual. It does not verify the archive, check that the other managers are down, compare the result or keep a copy of the old
+state. It cannot recover an autolocked swarm, so autolock is off. A play with only the four essential module calls shows their
+share and Ansible's.
 """
 REMAINS = """
-After a total loss the script waits some 21 s for the engine, which looks for the other managers when it starts. The playbook
-starts it outside its swarm, which takes a second, and needs the time for calls to hosts: it looks at all managers, brings
-the archive, proves it, restores, and makes three calls for each manager that joins, of which the script makes one.
+After a total loss the script waits about 21 s while the engine looks for the other managers. The playbook starts the engine
+outside its swarm, which takes a second, and spends its time on module calls: it inspects all managers, transfers and verifies
+the archive, restores, and makes three calls per joining manager where the script makes one.
 
-Where the quorum is lost, the script forces a new cluster on the running engine at once. Of the time of the playbook, a
-quarter is the module that recovers: it stops the engine, copies and proves its state, starts it, compares, and lets it
-write a snapshot for those who join. The rest is some twenty calls to hosts, each of which takes from half a second to two;
-the script makes four. Four calls of modules take Ansible more than half of that time already, so no playbook can be as fast
-as the script. The longer the log, the less that matters: without the snapshot, this engine sends a manager that joins 64 KB of
-the log a second, and until the second manager has it all there is no quorum.
+After a lost quorum the script forces a new cluster on the running engine at once. A quarter of the playbook's time is the
+recovery module, which stops the engine, copies and verifies its state, starts it, compares the result and triggers a snapshot
+for joining managers. The rest is about twenty module calls of 0.5 to 2 s each; the script makes four. Four calls alone take
+Ansible more than half of that time, so no playbook can match the script. This matters less with a longer log: without the
+snapshot, this engine sends a joining manager 64 KB of log per second, and there is no quorum until the second manager has all
+of it.
 """
 
 TOTAL, QUORUM, USED = "total loss", "quorum lost", "quorum lost, 320 kB written since the last snapshot"

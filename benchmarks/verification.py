@@ -12,13 +12,12 @@ from common import Bench, Host, Series, measured, of_two_sizes, sent_module
 
 TITLE = "Verifying an archive"
 ABOUT = """
-Processor seconds of `swarm_backup_info`, the start of Python included. `gzip -t` only finds an archive that is cut or has
-a flipped bit; the level files proves every file against the manifest too, and the level raft opens every record of the
-raft store.
+CPU time of `swarm_backup_info`, including Python's startup. `gzip -t` detects only truncation and flipped bits. Level `files`
+also checks every file against the manifest, and level `raft` decrypts every record of the raft store.
 """
 REMAINS = """
-Of a small archive, the start of Python is most of it. Of a large one, at the level raft, the checksums of the raft store are a good
-part, because the package `crc32c` is not installed on the hosts of the lab; what it saves, the figure of the raft store shows.
+For a small archive, Python's startup dominates. For a large one at level `raft`, the raft checksums are a large share, because
+the lab hosts lack the package `crc32c`. The raft store benchmark shows what it saves.
 """
 
 

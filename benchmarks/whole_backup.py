@@ -18,17 +18,16 @@ from quorate_lab.inventory import SSH_OPTIONS
 
 TITLE = "The whole backup of a swarm"
 ABOUT = """
-Wall seconds from the command to its end, for a swarm of three managers without much in it. The script takes the steps of
-the playbook, as far as a shell can: it asks the three managers for their state at the same time, chooses a follower, arms a
-timer that would start the engine again, stops it, copies the state, starts it, waits until the manager is ready and
-reachable, packs the copy, writes a checksum and reads the archive once. A play with only the two calls of modules that a
-backup needs shows what of the rest is Ansible itself. The ssh connections of Ansible are closed before each run.
+Wall time of a cold backup of a nearly empty swarm with three managers. The script follows the playbook as far as a shell can:
+it queries the managers in parallel, chooses a follower, arms a watchdog timer, stops the engine, copies the state, starts the
+engine, waits until the manager is ready and reachable, compresses the copy, writes a checksum and reads the archive once. A
+play with only the two essential module calls shows Ansible's own share. Ansible's ssh connections are closed before each run.
 """
 REMAINS = """
-What the script does not do is most of the difference: each call starts a Python with the Docker SDK, where the script asks
-`docker`; the backup opens every record of the copy, compares it object by object with what the API says, and compares each
-file of the archive with its manifest. The rest is the start of Ansible. What the playbook decides and reports makes it no slower
-than the play that does neither. The figures scatter because the engine needs one second to come back, or two more.
+Each module call starts Python with the Docker SDK, where the script calls `docker`. The backup also checks that the engine can
+start again, decrypts every record of the copy, compares each object with the API and checks each archived file against the
+manifest. The rest is Ansible's startup and the planning. The figures scatter because the engine takes either one or three
+seconds to return.
 """
 
 #: Arguments: the ssh command without the host, and the addresses of the managers of a swarm.

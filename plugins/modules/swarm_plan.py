@@ -12,10 +12,10 @@ module: swarm_plan
 short_description: Decide what each host does in an operation of this collection
 version_added: 0.1.0
 description:
-  - The roles of this collection use it. It reads what all hosts of the play have said, decides what each of them does next, and
-    prints that with the reasons.
+  - Used by the roles of this collection. Reads the registered results of all hosts, decides each host's next step, and prints
+    the plan with its reasons.
   - It runs on the controller, once for all hosts of the play, and changes nothing.
-  - The task needs C(run_once), and its play no C(serial).
+  - The task needs C(run_once), and the play must not use C(serial).
 extends_documentation_fragment:
   - quorate.swarm.attributes
 attributes:
@@ -28,7 +28,7 @@ options:
     type: str
     required: true
   phase:
-    description: Which of its decisions is made.
+    description: The planning phase to run.
     type: str
     default: plan
   seen:
@@ -55,7 +55,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 lines:
-  description: What was seen, what is next, and why.
+  description: The printed plan or report.
   returned: when a decision was made
   type: list
   elements: str

@@ -121,7 +121,7 @@ class KillAnsible(Fault):
 
 class CutSsh(Fault):
     name = "cut_ssh"
-    text = "the SSH connections of the host break off"
+    text = "the SSH connections to the host drop"
 
     def strike(self, hit: Hit) -> None:
         hit.host.run(["pkill", "-KILL", "-f", "^sshd.*: root@"], check=False)
@@ -152,7 +152,7 @@ class LoseUnsynced(CutPower):
 
 class LoseUnsyncedAfterwards(LoseUnsynced):
     name = "lose_unsynced_afterwards"
-    text = "the same, as soon as the operation has told its success"
+    text = "the same, as soon as the operation has reported success"
 
     def strike(self, hit: Hit) -> None:
         hit.release()
@@ -341,12 +341,12 @@ class BackUpMeanwhile(Fault):
 
 class GiveWrongKey(Fault):
     name = "wrong_key"
-    text = "it is given an unlock key of another swarm"
+    text = "the operation is given another swarm's unlock key"
 
 
 class TruncateArchive(Fault):
     name = "truncate_archive"
-    text = "the archive on the host ends early"
+    text = "the archive on the host is truncated"
 
     def strike(self, hit: Hit) -> None:
         (path,) = hit.host.run("ls /var/tmp/quorate-swarm-host-*/swarm_*.tar.gz").stdout.split()

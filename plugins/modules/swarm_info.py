@@ -385,7 +385,7 @@ ARGUMENTS: dict[str, t.Any] = {
 
 
 def main() -> None:
-    run(lambda host: {"changed": False, **report(host)}, {**DOCKER, **DAEMON, **SETTLE, **ARGUMENTS})
+    run(report, {**DOCKER, **DAEMON, **SETTLE, **ARGUMENTS})
 
 
 if __name__ == "__main__":

@@ -140,6 +140,7 @@ from ..module_utils.engine.survey import survey
 from ..module_utils.engine.verdict import verdict
 from ..module_utils.errors import Refused
 from ..module_utils.module import Host, run
+from ..module_utils.results.quorum import QuorumResult, Verdict, Zone, ZoneLayout
 
 ARGUMENTS: dict[str, t.Any] = {
     "stopping": {"type": "list", "elements": "str", "default": []},
@@ -152,33 +153,34 @@ ARGUMENTS: dict[str, t.Any] = {
 }
 
 
-def check(host: Host) -> dict[str, t.Any]:
+def check(host: Host) -> QuorumResult:
     params, addresses = host.params, None
     if params["require_static_addresses"] or params["expected_address"]:
         addresses = {known.address: known.kind == "permanent" for known in host.addresses}
     found = survey(host.engine, timeout=params["settle_timeout"], settled=True)
     names = ("stopping", "minimum_fault_tolerance", "require_odd", "zone_label", "expected_address")
     reasons = list(verdict(found, **{name: params[name] for name in names}, host_addresses=addresses))
-    host.known.update(
+    result = QuorumResult(
         state=found.state,
-        verdict={"ok": not reasons, "reasons": [reason.as_dict() for reason in reasons]},
-        quorum=found.health.as_dict() if found.health else None,
-        zones=zone_facts(found.nodes, params["zone_label"]) if found.health and params["zone_label"] else None,
+        verdict=Verdict(ok=not reasons, reasons=reasons),
+        quorum=found.health,
+        zones=zone_layout(found.nodes, params["zone_label"]) if found.health and params["zone_label"] else None,
     )
     if reasons and not params["report_only"]:
+        host.report(result)
         lines = "".join(f"\n- {reason.message}. {reason.remedy}." for reason in reasons)
         raise Refused("let the quorum pass", lines)
-    return {"changed": False}
+    return result
 
 
-def zone_facts(nodes: t.Collection[Node], label: str) -> dict[str, t.Any]:
+def zone_layout(nodes: t.Collection[Node], label: str) -> ZoneLayout:
     zones = managers_by_zone(nodes, label)
-    return {
-        "label": label,
-        "zones": [{"zone": zone, "managers": [node.id for node in held]} for zone, held in zones.items()],
-        "spread": sorted(map(len, zones.values()), reverse=True),
-        "ideal_spread": ideal_spread(len(managers_of(nodes)), len(zones)),
-    }
+    return ZoneLayout(
+        label=label,
+        zones=[Zone(zone, [node.id for node in managers]) for zone, managers in zones.items()],
+        spread=sorted(map(len, zones.values()), reverse=True),
+        ideal_spread=ideal_spread(len(managers_of(nodes)), len(zones)),
+    )
 
 
 def main() -> None:

@@ -10,7 +10,8 @@ import typing as t
 
 from ansible.errors import AnsibleFilterError
 from ansible.utils.display import Display
-from ansible.utils.unsafe_proxy import AnsibleUnsafeText, wrap_var
+
+from ansible_collections.quorate.swarm.plugins.plugin_utils import ansible_internals
 
 _PLUGINS = "ansible_collections.quorate.swarm.plugins"
 
@@ -39,7 +40,6 @@ def in_templates(name: str, module: str, *, takes_text: bool = False, replacemen
             raise AnsibleFilterError(f"quorate.swarm.{name}: {error}") from error
         except (AttributeError, KeyError, TypeError, ValueError) as error:
             raise AnsibleFilterError(f"quorate.swarm.{name}: the input is not what it has to be ({error!r})") from error
-        # What a managed host says is data. Before ansible-core 2.19, a text in it would be a template again otherwise.
-        return wrap_var(answer) if hasattr(AnsibleUnsafeText, "__UNSAFE__") else answer
+        return ansible_internals.untrusted(answer)
 
     return plugin

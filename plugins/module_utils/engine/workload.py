@@ -84,7 +84,7 @@ class Workloads:
     def as_facts(self) -> dict[str, t.Any]:
         """Services, tasks and nodes as swarm_info returns them."""
         return {
-            "services": [_without_secrets(service) for service in self.services],
+            "services": [without_secrets(service) for service in self.services],
             "tasks": [{**vars(task), "error": ""} for tasks in self.active_tasks.values() for task in tasks],
             "nodes": [
                 {**dataclasses.asdict(place), "plugins": sorted(place.plugins), "resources": list(place.resources)}
@@ -136,7 +136,7 @@ def shared_storage(engine: Engine) -> list[str]:
     return sorted({*paths, *names})
 
 
-def _without_secrets(service: Json) -> dict[str, t.Any]:
+def without_secrets(service: Json) -> dict[str, t.Any]:
     """A service reduced to what decides where its tasks run. Commands, labels and driver options may hold passwords."""
     spec, template = service["Spec"], service["Spec"]["TaskTemplate"]
     labels = spec.get("Labels") or {}

@@ -15,6 +15,7 @@ from ..encoding import OMIT_NONE
 from ..engine.model import Node, Task
 from ..engine.placement import Place
 from ..engine.quorum import QuorumHealth
+from ..engine.workload import Workloads, without_secrets
 from ..state.network_settings import NetworkSettings
 
 
@@ -90,6 +91,15 @@ class ManagerInfo:
     reachability: str
     leader: bool
 
+    @classmethod
+    def among(cls, nodes: t.Iterable[Node]) -> list[ManagerInfo]:
+        """Describe the nodes that are members of the quorum."""
+        return [
+            cls(node.id, node.hostname, node.state, manager.address, manager.reachability, manager.leader)
+            for node in nodes
+            if (manager := node.manager)
+        ]
+
 
 @dataclasses.dataclass(frozen=True)
 class ServiceInfo:
@@ -135,6 +145,17 @@ class WorkloadInfo:
     nodes: list[Place]
     containers: list[str]
     shared: list[str]
+
+    @classmethod
+    def of(cls, workloads: Workloads, containers: t.Iterable[str] = (), shared: t.Iterable[str] = ()) -> WorkloadInfo:
+        """Describe workloads without ended tasks, and without anything that may be secret."""
+        return cls(
+            services=[without_secrets(service) for service in workloads.services],
+            tasks=[dataclasses.replace(task, error="") for tasks in workloads.active_tasks.values() for task in tasks],
+            nodes=list(workloads.places),
+            containers=list(containers),
+            shared=list(shared),
+        )
 
 
 @dataclasses.dataclass(frozen=True)

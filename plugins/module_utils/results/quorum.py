@@ -17,8 +17,23 @@ class Verdict:
 
 
 @dataclasses.dataclass(frozen=True)
+class Zone:
+    zone: str
+    managers: list[str]  #: node IDs
+
+
+@dataclasses.dataclass(frozen=True)
+class ZoneLayout:
+    label: str
+    zones: list[Zone]
+    spread: list[int]
+    ideal_spread: list[int]
+
+
+@dataclasses.dataclass(frozen=True)
 class QuorumResult:
     verdict: Verdict
     state: str
     quorum: QuorumHealth | None
+    zones: ZoneLayout | None
     changed: bool = False

@@ -69,11 +69,3 @@ def write(state_directory: Path, record: RejoinRecord) -> None:
 def discard(state_directory: Path) -> None:
     with told_as("remove the record of the rejoin"):
         (state_directory.parent / FILE_NAME).unlink(missing_ok=True)
-
-
-def summary(state_directory: Path) -> dict[str, t.Any] | None:
-    """The record as swarm_info returns it."""
-    record = read(state_directory)
-    if record is None:
-        return None
-    return {"cluster_id": record.cluster_id, "node_id": record.node_id, "network": dataclasses.asdict(record.network)}

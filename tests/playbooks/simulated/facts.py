@@ -12,6 +12,7 @@ from simulated_swarm import OLD, Json, World
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import model, quorum
 from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
+from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
 
 KINDS = ("services", "networks", "secrets", "configs")
 
@@ -46,7 +47,7 @@ def nodes_of(world: World, cluster: str) -> list[Json]:
 
 
 def quorum_of(world: World, cluster: str) -> quorum.QuorumHealth:
-    return quorum.quorum_health([model.Node.from_facts(node) for node in nodes_of(world, cluster)])
+    return quorum.quorum_health(decode(list[model.Node], nodes_of(world, cluster)))
 
 
 def inventory_of(world: World, cluster: str) -> Json:

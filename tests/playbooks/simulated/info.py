@@ -5,156 +5,182 @@
 
 from __future__ import annotations
 
+import dataclasses
+
 from simulated_swarm import NEW, OLD, Json
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import Reason, quorum_health
+from ansible_collections.quorate.swarm.plugins.module_utils.results import info
+from ansible_collections.quorate.swarm.plugins.module_utils.results.quorum import QuorumResult, Verdict
+from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settings import NetworkSettings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
 from simulated.call import Call, Failed
-from simulated.facts import FAR, KINDS, items_of, nodes_of, quorum_of, root_ca_of
+from simulated.facts import FAR, items_of, nodes_of, quorum_of, root_ca_of
 from simulated.workloads import workload_facts
+
+CERTIFICATE_EXPIRY = 90 * 86400 * 10**9
 
 
 def swarm_info(call: Call) -> Json:
-    world, host, gather = call.world, call.host, call.options["gather"]
-    state, cluster, runs = world.state(call.name), host["cluster"], host["engine"]
-    led = state == "manager"
-    nodes = nodes_of(world, cluster) if led else []
-    leader = world.leader(cluster) if led else ""
-    known = nodes_of(world, cluster) if cluster and world.role(call.name) == "manager" else []
-    gone = "rpc error: The swarm does not have a leader."
-    engine = {
-        "version": host["version"],
-        "api_version": "1.41",
-        "root_dir": "/var/lib/docker",
-        "hostname": host["hostname"],
-    }
-    return {
-        "state": state,
-        "node": {
-            "id": host["node"] if state != "locked" else "",
-            "address": host["address"] if cluster else "",
-            "hostname": host["hostname"],
-            "is_manager": bool(known),
-            "local_node_state": state if state in ("inactive", "locked", "pending", "error") else "active",
-            "is_leader": leader == host["node"] if led else None,
-            "error": gone if state == "quorum_lost" else "",
-            "remote_managers": [
-                {"id": node["id"], "address": node["manager"]["address"]} for node in known if node["manager"]
-            ],
-        }
-        if runs
-        else dict.fromkeys("id address hostname is_manager local_node_state is_leader".split()),
-        "engine": engine if runs else dict.fromkeys(engine),
-        "cluster": {
-            "id": cluster,
-            "created": "2026-01-01T00:00:00Z",
-            "data_path_port": 4789,
-            "default_address_pool": ["10.0.0.0/8"],
-            "subnet_size": 24,
-            "spec": {"labels": {}, "task_history_limit": 5, "raft": {}, "dispatcher": {}}
-            | {"node_certificate_expiry": None, "external_cas": []},
-            "autolock": bool(world.key(call.name)),
-            "root_ca_sha256": root_ca_of(world, cluster),
-            "root_ca_issued": world.swarms[cluster]["root_ca"],
-            "join_tokens_name_root_ca": True,
-            "root_ca_expires": FAR,
-            "root_rotation_in_progress": False,
-            "node_certificate_expiry": 90 * 86400 * 10**9,
-        }
-        if led
-        else None,
-        "nodes": nodes if led and "nodes" in gather else None,
-        "managers": [
-            {
-                name: {**node, **node["manager"]}[name]
-                for name in ("id", "hostname", "address", "reachability", "leader")
-            }
-            | {"state": node["state"]}
-            for node in nodes
-            if node["manager"]
-        ]
-        if led
-        else None,
-        "quorum": quorum_of(world, cluster).as_dict() if led else None,
-        "services": [
-            {
-                **{name: item[name] for name in ("id", "name")},
-                **{"mode": "replicated", "desired": 1, "running": 1, "start_first": False},
-            }
-            for item in items_of(world, cluster, "services")
-        ]
-        if led and "services" in gather
-        else None,
-        **{kind: items_of(world, cluster, kind) if led and kind in gather else None for kind in KINDS[2:]},
-        "networks": [
-            {"id": item["id"], "name": item["name"], "encrypted": False}
-            for item in items_of(world, cluster, "networks")
-        ]
-        if led and "networks" in gather
-        else None,
-        "tasks": [] if led and "tasks" in gather else None,
-        "containers": [] if runs and "containers" in gather else None,
-        "workloads": workload_facts(call) if runs and "workloads" in gather else None,
-        "volumes": host.get("volumes", []) if runs and "volumes" in gather else None,
-        "start_problems": host.get("start_problems", []) if "start" in gather else None,
-        "stopped_containers": host.get("stopped_containers", []) if runs and "start" in gather else None,
-        "state_directory": state_directory(call) if {"disk", "identity"}.intersection(gather) else None,
-        "addresses": [
-            {"address": address, "prefix": 24, "interface": "eth0", "kind": kind}
-            for address, kind in ((host["address"], "permanent"), (host["lent"], "temporary"))
-            if address
-        ]
-        if "addresses" in gather
-        else None,
-        "packages": {
-            "manager": "apt",
-            "names": ["docker-ce"],
-            "installed": release(host["installed"]),
-            "available": [release(NEW), release(OLD)],
-            "held": [],
-            "upgrades": ["docker-ce"] if host["installed"] == OLD else [],
-        }
-        if "packages" in gather
-        else None,
-        "reboot_required": False if "reboot" in gather else None,
-    }
+    facts = host_facts(call)
+    if call.host["engine"]:
+        facts = with_engine(call, facts)
+    if facts.state == "manager":
+        facts = with_swarm(call, facts)
+    return encode(facts)
 
 
-def release(version: str) -> Json:
-    return {"version": version, "packages": [f"docker-ce=5:{version}-1~debian.12~bookworm"]}
+def host_facts(call: Call) -> info.SwarmInfo:
+    host, gather = call.host, call.options["gather"]
+    addresses = [
+        info.AddressInfo(address, 24, "eth0", kind)
+        for address, kind in ((host["address"], "permanent"), (host["lent"], "temporary"))
+        if address
+    ]
+    problems = [info.StartProblem(**problem) for problem in host.get("start_problems", [])]
+    return info.SwarmInfo(
+        state=call.world.state(call.name),
+        node=info.OwnNode(),
+        engine=info.EngineInfo(),
+        start_problems=problems if "start" in gather else None,
+        state_directory=state_directory(call) if {"disk", "identity"}.intersection(gather) else None,
+        addresses=addresses if "addresses" in gather else None,
+        packages=packages(host["installed"]) if "packages" in gather else None,
+        reboot_required=False if "reboot" in gather else None,
+    )
 
 
-def state_directory(call: Call) -> Json:
-    world, host, there = call.world, call.host, bool(call.host["cluster"])
-    index = world.swarm(call.name)["index"] if there else 0
-    key = world.key(call.name) if there else ""
-    return {
-        "path": "/var/lib/docker/swarm",
-        "exists": there,
-        "size": 1000,
-        "free": 1 << 40,
-        "snapshot_size": 0,
-        "certificate_expires": FAR if there else None,
-        "root_ca_sha256": root_ca_of(world, host["cluster"]) if there else None,
-        "key": "absent" if not there else "sealed" if key else "open",
-        "kek_version": 0 if there else None,
-        "raft": {"term": 1, "commit_index": index, "last_index": index, "snapshot_index": 0} | {"node_id": host["node"]}
-        if there and world.role(call.name) == "manager"
-        else None,
-        "node_id": host["node"] or None,
-        "cluster_id": host["cluster"] or None,
-        "role": world.role(call.name) if there else None,
-        "address": f"{(world.entry(call.name) or host)['address']}:2377" if there else None,
-        "network": dict.fromkeys(("advertise_address", "listen_address", "data_path_address"), "")
-        | host.get("network", {}),
-        "rejoin": host.get("rejoin"),
-        "problems": [],
-    }
+def with_engine(call: Call, facts: info.SwarmInfo) -> info.SwarmInfo:
+    host, gather = call.host, call.options["gather"]
+    return dataclasses.replace(
+        facts,
+        node=own_node(call, facts.state),
+        engine=info.EngineInfo(host["version"], "1.41", "/var/lib/docker", host["hostname"]),
+        containers=[] if "containers" in gather else None,
+        workloads=decode(info.WorkloadInfo, workload_facts(call)) if "workloads" in gather else None,
+        volumes=host.get("volumes", []) if "volumes" in gather else None,
+        stopped_containers=host.get("stopped_containers", []) if "start" in gather else None,
+    )
+
+
+def with_swarm(call: Call, facts: info.SwarmInfo) -> info.SwarmInfo:
+    gather, nodes = call.options["gather"], node_list(call)
+
+    def objects(kind: str) -> list[info.ObjectInfo]:
+        return [info.ObjectInfo(**item) for item in items_of(call.world, call.host["cluster"], kind)]
+
+    services = [info.ServiceInfo(item.id, item.name, "replicated", 1, 1, False) for item in objects("services")]
+    networks = [info.NetworkInfo(item.id, item.name, encrypted=False) for item in objects("networks")]
+    return dataclasses.replace(
+        facts,
+        cluster=cluster_info(call),
+        nodes=nodes if "nodes" in gather else None,
+        managers=info.ManagerInfo.among(nodes),
+        quorum=quorum_health(nodes),
+        services=services if "services" in gather else None,
+        networks=networks if "networks" in gather else None,
+        secrets=objects("secrets") if "secrets" in gather else None,
+        configs=objects("configs") if "configs" in gather else None,
+        tasks=[] if "tasks" in gather else None,
+    )
+
+
+def node_list(call: Call) -> list[Node]:
+    return decode(list[Node], nodes_of(call.world, call.host["cluster"]))
+
+
+def own_node(call: Call, state: str) -> info.OwnNode:
+    world, host, cluster = call.world, call.host, call.host["cluster"]
+    known = node_list(call) if cluster and world.role(call.name) == "manager" else []
+    return info.OwnNode(
+        id=host["node"] if state != "locked" else "",
+        address=host["address"] if cluster else "",
+        hostname=host["hostname"],
+        is_manager=bool(known),
+        local_node_state=state if state in ("inactive", "locked", "pending", "error") else "active",
+        is_leader=world.leader(cluster) == host["node"] if state == "manager" else None,
+        error="rpc error: The swarm does not have a leader." if state == "quorum_lost" else "",
+        remote_managers=[info.RemoteManager(node.id, node.manager.address) for node in known if node.manager],
+    )
+
+
+def cluster_info(call: Call) -> info.ClusterInfo:
+    world, cluster = call.world, call.host["cluster"]
+    return info.ClusterInfo(
+        id=cluster,
+        created="2026-01-01T00:00:00Z",
+        data_path_port=4789,
+        default_address_pool=["10.0.0.0/8"],
+        subnet_size=24,
+        spec=info.ClusterSpec(
+            labels={},
+            task_history_limit=5,
+            raft={},
+            dispatcher={},
+            node_certificate_expiry=CERTIFICATE_EXPIRY,
+            external_cas=[],
+        ),
+        autolock=bool(world.key(call.name)),
+        root_ca_sha256=root_ca_of(world, cluster),
+        root_ca_issued=world.swarms[cluster]["root_ca"],
+        join_tokens_name_root_ca=True,
+        root_ca_expires=FAR,
+        root_rotation_in_progress=False,
+        node_certificate_expiry=CERTIFICATE_EXPIRY,
+    )
+
+
+def packages(installed: str) -> info.PackageInfo:
+    return info.PackageInfo(
+        manager="apt",
+        names=["docker-ce"],
+        installed=release(installed),
+        available=[release(NEW), release(OLD)],
+        held=[],
+        upgrades=["docker-ce"] if installed == OLD else [],
+    )
+
+
+def release(version: str) -> info.EngineRelease:
+    return info.EngineRelease(version, [f"docker-ce=5:{version}-1~debian.12~bookworm"])
+
+
+def state_directory(call: Call) -> info.StateDirectoryInfo:
+    world, host = call.world, call.host
+    empty = info.StateDirectoryInfo(
+        path="/var/lib/docker/swarm",
+        size=1000,
+        free=1 << 40,
+        snapshot_size=0,
+        key="absent",
+        node_id=host["node"] or None,
+        network=NetworkSettings(**host.get("network", {})),
+        rejoin=decode(info.UnfinishedRejoin, host["rejoin"]) if host.get("rejoin") else None,
+    )
+    if not host["cluster"]:
+        return empty
+    index, role = world.swarm(call.name)["index"], world.role(call.name)
+    return dataclasses.replace(
+        empty,
+        exists=True,
+        certificate_expires=FAR,
+        root_ca_sha256=root_ca_of(world, host["cluster"]),
+        key="sealed" if world.key(call.name) else "open",
+        kek_version=0,
+        raft=info.RaftInfo(1, index, index, 0, host["node"]) if role == "manager" else None,
+        cluster_id=host["cluster"],
+        role=role,
+        address=f"{(world.entry(call.name) or host)['address']}:2377",
+    )
 
 
 def swarm_quorum(call: Call) -> Json:
     state = call.world.state(call.name)
-    health = quorum_of(call.world, call.host["cluster"]).as_dict() if state == "manager" else None
-    reasons = list(health["reasons"]) if health else [{"code": state, "message": f"is {state}", "remedy": "Repair it"}]
-    answer: Json = {"verdict": {"ok": not reasons, "reasons": reasons}, "state": state, "quorum": health}
+    health = quorum_of(call.world, call.host["cluster"]) if state == "manager" else None
+    reasons = list(health.reasons) if health else [Reason(state, f"is {state}", "Repair it")]
+    result = encode(QuorumResult(Verdict(not reasons, reasons), state, health, zones=None))
     if reasons and not call.options["report_only"]:
-        raise Failed("The quorum does not pass.", **answer)
-    return {"changed": False, **answer}
+        raise Failed("The quorum does not pass.", **result)
+    return result

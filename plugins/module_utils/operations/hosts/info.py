@@ -1,11 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What swarm_info returns, in the words of its documentation.
-
-No key of a returned dictionary is the name of a method of dictionaries (C(items), C(keys), C(values), C(get) ...),
-because a template would reach the method instead.
-"""
+"""Gather the result of swarm_info."""
 
 from __future__ import annotations
 
@@ -14,73 +10,87 @@ import dataclasses
 import re
 import typing as t
 
-from ...engine.model import Cluster, LocalState, Task, item_of
+from ...engine.client import Engine
+from ...engine.model import Cluster, Json, LocalState, Task, item_of
 from ...engine.storage import Policy
 from ...engine.survey import Survey, survey
 from ...engine.workload import Workloads, read_workloads, shared_storage, volumes_of
 from ...errors import MissingLibrary, SwarmError
 from ...host.packages import package_manager
 from ...module import Host
+from ...raft.store import RaftPosition
+from ...results.info import (
+    AddressInfo,
+    ClusterInfo,
+    ClusterSpec,
+    EngineInfo,
+    EngineRelease,
+    ExternalCA,
+    ManagerInfo,
+    NetworkInfo,
+    ObjectInfo,
+    OwnNode,
+    PackageInfo,
+    RaftInfo,
+    RemoteManager,
+    ServiceInfo,
+    StateDirectoryInfo,
+    SwarmInfo,
+    TaskCount,
+    UnfinishedRejoin,
+    WorkloadInfo,
+)
 from ...state import certificates, rejoin_record
 from ...state.facts import StateFacts, read_state
 from .standalone import stopped_containers
 from .startable import start_problems
 
-Json = t.Dict[str, t.Any]
+T = t.TypeVar("T")
 
 
-def report(host: Host) -> Json:
-    """Gather everything. Raises SwarmError only for what says nothing about the swarm."""
+def report(host: Host) -> SwarmInfo:
+    """Gather the requested facts. Raises SwarmError only for failures that say nothing about the swarm."""
     engine, gather, awaited = host.engine, host.params["gather"], host.params["await_nodes"]
     settled = awaited is not None and host.params["await_settled"]
     found = survey(engine, timeout=host.params["settle_timeout"], settled=settled, awaited=awaited or ())
-    local, health, is_usable = found.local, found.health, found.state == "manager"
-    readers: dict[str, t.Callable[[], t.Any]] = {
-        "services": lambda: [service_facts(entry) for entry in engine.services()],
-        "networks": lambda: [network_facts(entry) for entry in engine.networks() if entry.get("Scope") == "swarm"],
-        "secrets": lambda: [item_of(entry) for entry in engine.secrets()],
-        "configs": lambda: [item_of(entry) for entry in engine.configs()],
-        "tasks": lambda: running_tasks(engine.tasks()),
-    }
-    return {
-        "state": found.state,
-        "node": node_facts(found),
-        "engine": engine_facts(host, local),
-        "cluster": attempt(host, lambda: cluster_facts(host)) if is_usable else None,
-        "nodes": [node.as_dict() for node in found.nodes] if health and "nodes" in gather else None,
-        "managers": [
-            {"id": node.id, "hostname": node.hostname, "state": node.state, **dataclasses.asdict(node.manager)}
-            for node in found.nodes
-            if node.manager
-        ]
-        if health
-        else None,
-        "quorum": health.as_dict() if health else None,
-        **{kind: attempt(host, read) if is_usable and kind in gather else None for kind, read in readers.items()},
-        "containers": attempt(host, engine.plain_containers) if local and "containers" in gather else None,
-        "workloads": attempt(host, lambda: workload_facts(host, is_usable))
-        if local and "workloads" in gather
-        else None,
-        "volumes": attempt(host, lambda: sorted(volume["Name"] for volume in volumes_of(engine)))
-        if local and "volumes" in gather
-        else None,
-        "start_problems": attempt(host, lambda: [each.as_dict() for each in start_problems(host)])
-        if "start" in gather
-        else None,
-        "stopped_containers": attempt(host, lambda: [each.name for each in stopped_containers(host)])
-        if local and "start" in gather
-        else None,
-        "state_directory": on_disk(host) if {"disk", "identity"}.intersection(gather) else None,
-        "addresses": attempt(host, lambda: addresses(host)) if "addresses" in gather else None,
-        "packages": attempt(host, lambda: package_manager(host.run).facts()) if "packages" in gather else None,
-        "reboot_required": attempt(host, lambda: package_manager(host.run).wants_reboot())
-        if "reboot" in gather
-        else None,
-    }
+    is_manager = found.state == "manager"
+
+    def from_host(subset: str, read: t.Callable[[], T]) -> T | None:
+        return attempt(host, read) if subset in gather else None
+
+    def from_engine(subset: str, read: t.Callable[[], T]) -> T | None:
+        return from_host(subset, read) if found.local else None
+
+    def from_swarm(subset: str, read: t.Callable[[], T]) -> T | None:
+        return from_host(subset, read) if is_manager else None
+
+    return SwarmInfo(
+        state=found.state,
+        node=node_facts(found),
+        engine=engine_facts(host, found.local),
+        cluster=attempt(host, lambda: cluster_facts(host)) if is_manager else None,
+        nodes=list(found.nodes) if found.health and "nodes" in gather else None,
+        managers=ManagerInfo.among(found.nodes) if found.health else None,
+        quorum=found.health,
+        services=from_swarm("services", lambda: [service_facts(service) for service in engine.services()]),
+        networks=from_swarm("networks", lambda: swarm_networks(engine)),
+        secrets=from_swarm("secrets", lambda: [ObjectInfo(**item_of(secret)) for secret in engine.secrets()]),
+        configs=from_swarm("configs", lambda: [ObjectInfo(**item_of(config)) for config in engine.configs()]),
+        tasks=from_swarm("tasks", lambda: running_tasks(engine.tasks())),
+        containers=from_engine("containers", engine.plain_containers),
+        workloads=from_engine("workloads", lambda: workload_facts(engine, is_manager)),
+        volumes=from_engine("volumes", lambda: sorted(volume["Name"] for volume in volumes_of(engine))),
+        start_problems=from_host("start", lambda: start_problems(host)),
+        stopped_containers=from_engine("start", lambda: [container.name for container in stopped_containers(host)]),
+        state_directory=state_directory_facts(host) if "disk" in gather or "identity" in gather else None,
+        addresses=from_host("addresses", lambda: address_facts(host)),
+        packages=from_host("packages", lambda: package_facts(host)),
+        reboot_required=from_host("reboot", lambda: package_manager(host.run).wants_reboot()),
+    )
 
 
-def attempt(host: Host, read: t.Callable[[], t.Any]) -> t.Any:
-    """Read, or warn and return None: the swarm may change between two reads, which is no failure."""
+def attempt(host: Host, read: t.Callable[[], T]) -> T | None:
+    """Read a value, or warn and return None. The swarm may change between two reads, and that is not a failure."""
     try:
         return read()
     except SwarmError as error:
@@ -88,140 +98,160 @@ def attempt(host: Host, read: t.Callable[[], t.Any]) -> t.Any:
         return None
 
 
-def engine_facts(host: Host, local: LocalState | None) -> Json:
-    """What is known of the engine; all None while it is down."""
+def engine_facts(host: Host, local: LocalState | None) -> EngineInfo:
     if local is None:
-        return dict.fromkeys(("version", "api_version", "root_dir", "hostname"))
-    return {
-        "version": local.engine_version,
-        "api_version": attempt(host, lambda: host.engine.version().get("ApiVersion")),
-        "root_dir": local.root_dir,
-        "hostname": local.hostname,
-    }
+        return EngineInfo()
+    return EngineInfo(
+        version=local.engine_version,
+        api_version=attempt(host, lambda: host.engine.version().get("ApiVersion")),
+        root_dir=local.root_dir,
+        hostname=local.hostname,
+    )
 
 
-def running_tasks(tasks: t.Iterable[Task]) -> list[Json]:
-    """How many tasks run on each node that has any."""
+def running_tasks(tasks: t.Iterable[Task]) -> list[TaskCount]:
     counts = collections.Counter(task.node_id for task in tasks if task.state == "running" and task.node_id)
-    return [{"node_id": node_id, "running": count} for node_id, count in sorted(counts.items())]
+    return [TaskCount(node_id, count) for node_id, count in sorted(counts.items())]
 
 
-def workload_facts(host: Host, is_manager: bool) -> Json:
-    """What runs in the swarm, as far as this host knows."""
-    swarm = read_workloads(host.engine, Policy()) if is_manager else Workloads()
-    return {**swarm.as_facts(), "containers": host.engine.plain_containers(), "shared": shared_storage(host.engine)}
+def workload_facts(engine: Engine, is_manager: bool) -> WorkloadInfo:
+    workloads = read_workloads(engine, Policy()) if is_manager else Workloads()
+    return WorkloadInfo.of(workloads, engine.plain_containers(), shared_storage(engine))
 
 
-def addresses(host: Host) -> list[Json]:
-    """The addresses by which other hosts may know this one."""
-    names = ("address", "prefix", "interface", "kind")
-    return [{name: getattr(known, name) for name in names} for known in host.addresses if not known.loopback]
+def address_facts(host: Host) -> list[AddressInfo]:
+    external = (entry for entry in host.addresses if not entry.loopback)
+    return [AddressInfo(entry.address, entry.prefix, entry.interface, entry.kind) for entry in external]
 
 
-def node_facts(found: Survey) -> Json:
-    """What is known of this host's own node. A value is None when nobody can tell."""
-    local, error, this_node = found.local, str(found.error) if found.error else "", found.this_node
+def package_facts(host: Host) -> PackageInfo:
+    facts = package_manager(host.run).facts()
+    return PackageInfo(
+        manager=facts["manager"],
+        names=facts["names"],
+        installed=EngineRelease(**facts["installed"]) if facts["installed"] else None,
+        available=[EngineRelease(**release) for release in facts["available"]],
+        held=facts["held"],
+        upgrades=facts["upgrades"],
+    )
+
+
+def node_facts(found: Survey) -> OwnNode:
+    local, listed = found.local, found.this_node
+    error = str(found.error) if found.error else ""
     if local is None:
-        unknown = dict.fromkeys(("id", "address", "hostname", "is_manager", "is_leader", "local_node_state"))
-        return {**unknown, "error": error, "remote_managers": []}
-    # A locked manager says that it has no control, but nothing else is ever locked (docs/how_swarm_behaves.md, Unlock).
+        return OwnNode(error=error)
+    # A locked engine reports no control API, but only managers are ever locked (docs/how_swarm_behaves.md, Unlock).
     is_manager = local.control_available or local.state == "locked"
-    return {
-        "id": local.node_id,
-        "address": local.node_address,
-        "hostname": local.hostname,
-        "is_manager": is_manager,
-        "local_node_state": local.local_node_state,
-        "is_leader": this_node.manager.leader if this_node and this_node.manager else None if is_manager else False,
-        "error": local.error or error,
-        "remote_managers": [{"id": node_id, "address": address} for node_id, address in local.remote_managers],
-    }
+    is_leader = None if is_manager else False
+    if listed and listed.manager:
+        is_leader = listed.manager.leader
+    return OwnNode(
+        id=local.node_id,
+        address=local.node_address,
+        hostname=local.hostname,
+        is_manager=is_manager,
+        local_node_state=local.local_node_state,
+        is_leader=is_leader,
+        error=local.error or error,
+        remote_managers=[RemoteManager(node_id, address) for node_id, address in local.remote_managers],
+    )
 
 
-def network_facts(network: t.Mapping[str, t.Any]) -> Json:
-    """A network, and whether it is an overlay network whose traffic is encrypted. That option needs no value."""
-    return {**item_of(network), "encrypted": "encrypted" in (network.get("Options") or {})}
+def swarm_networks(engine: Engine) -> list[NetworkInfo]:
+    """List the networks of scope swarm. The option C(encrypted) takes effect without a value."""
+    return [
+        NetworkInfo(**item_of(network), encrypted="encrypted" in (network.get("Options") or {}))
+        for network in engine.networks()
+        if network.get("Scope") == "swarm"
+    ]
 
 
-def service_facts(service: t.Mapping[str, t.Any]) -> Json:
-    """A service with the tasks it should have and has (GET /services?status=true, API 1.41)."""
+def service_facts(service: Json) -> ServiceInfo:
+    """Describe an entry of GET /services?status=true (API 1.41)."""
     spec, status = service["Spec"], service.get("ServiceStatus") or {}
     mode = next(iter(spec.get("Mode") or ()), "Replicated")
-    return {
-        "id": service["ID"],
-        "name": spec.get("Name") or "",
-        "mode": re.sub(r"\B(?=[A-Z])", "_", mode).lower(),  # ReplicatedJob: replicated_job
-        "desired": status.get("DesiredTasks"),
-        "running": status.get("RunningTasks"),
-        "start_first": (spec.get("UpdateConfig") or {}).get("Order") == "start-first",
-    }
+    return ServiceInfo(
+        id=service["ID"],
+        name=spec.get("Name") or "",
+        mode=re.sub(r"\B(?=[A-Z])", "_", mode).lower(),  # ReplicatedJob: replicated_job
+        desired=status.get("DesiredTasks"),
+        running=status.get("RunningTasks"),
+        start_first=(spec.get("UpdateConfig") or {}).get("Order") == "start-first",
+    )
 
 
-def cluster_facts(host: Host) -> Json:
-    """The cluster object, with its root CA by digest and date."""
+def cluster_facts(host: Host) -> ClusterInfo:
     swarm = host.engine.swarm()
-    facts = dataclasses.asdict(Cluster.from_api(swarm))
-    pem = facts.pop("root_ca").encode()
-    return {
-        **facts,
-        "created": swarm.get("CreatedAt") or "",
-        "data_path_port": swarm.get("DataPathPort") or 0,
-        "default_address_pool": swarm.get("DefaultAddrPool") or [],
-        "subnet_size": swarm.get("SubnetSize") or 0,
-        "spec": spec_facts(swarm.get("Spec") or {}),
-        "root_ca_sha256": attempt(host, lambda: certificates.digest(pem)),
-        "root_ca_issued": attempt(host, lambda: certificates.issued(pem)),
-        "root_ca_expires": attempt(host, lambda: certificates.expires(pem)),
-    }
+    cluster = Cluster.from_api(swarm)
+    pem = cluster.root_ca.encode()
+    return ClusterInfo(
+        id=cluster.id,
+        autolock=cluster.autolock,
+        root_rotation_in_progress=cluster.root_rotation_in_progress,
+        join_tokens_name_root_ca=cluster.join_tokens_name_root_ca,
+        node_certificate_expiry=cluster.node_certificate_expiry,
+        created=swarm.get("CreatedAt") or "",
+        data_path_port=swarm.get("DataPathPort") or 0,
+        default_address_pool=swarm.get("DefaultAddrPool") or [],
+        subnet_size=swarm.get("SubnetSize") or 0,
+        spec=spec_facts(swarm.get("Spec") or {}),
+        root_ca_sha256=attempt(host, lambda: certificates.digest(pem)),
+        root_ca_issued=attempt(host, lambda: certificates.issued(pem)),
+        root_ca_expires=attempt(host, lambda: certificates.expires(pem)),
+    )
 
 
-def spec_facts(spec: Json) -> Json:
-    """The settings of a swarm. Fields are picked by name, because CAConfig may hold a signing key and credentials."""
+def spec_facts(spec: Json) -> ClusterSpec:
+    """Pick the settings of a swarm by name, because CAConfig may hold a signing key and credentials."""
     ca_config = spec.get("CAConfig") or {}
-    return {
-        "labels": spec.get("Labels") or {},
-        "task_history_limit": (spec.get("Orchestration") or {}).get("TaskHistoryRetentionLimit"),
-        "raft": spec.get("Raft") or {},
-        "dispatcher": spec.get("Dispatcher") or {},
-        "node_certificate_expiry": ca_config.get("NodeCertExpiry"),
-        "external_cas": [
-            {"protocol": ca.get("Protocol"), "url": ca.get("URL")} for ca in ca_config.get("ExternalCAs") or ()
-        ],
-    }
+    return ClusterSpec(
+        labels=spec.get("Labels") or {},
+        task_history_limit=(spec.get("Orchestration") or {}).get("TaskHistoryRetentionLimit"),
+        raft=spec.get("Raft") or {},
+        dispatcher=spec.get("Dispatcher") or {},
+        node_certificate_expiry=ca_config.get("NodeCertExpiry"),
+        external_cas=[ExternalCA(ca.get("Protocol"), ca.get("URL")) for ca in ca_config.get("ExternalCAs") or ()],
+    )
 
 
-def on_disk(host: Host) -> Json | None:
-    """What is known of the state directory; None, and a warning, when it may not be read."""
-    place, path = host.state, host.state.path
-    sizes: dict[str, int | None] = dict.fromkeys(("size", "free", "snapshot_size"))
+def state_directory_facts(host: Host) -> StateDirectoryInfo | None:
+    """Describe the state directory, or warn and return None if it cannot be read."""
+    directory, path = host.state, host.state.path
+    usage = StateDirectoryInfo()
     try:
-        has_files = path.exists() and any(path.iterdir())
         if path.exists():
-            sizes = {"size": place.size(), "free": place.free(), "snapshot_size": place.snapshot_size()}
+            usage = StateDirectoryInfo(
+                exists=any(path.iterdir()),
+                size=directory.size(),
+                free=directory.free(),
+                snapshot_size=directory.snapshot_size(),
+            )
     except OSError as error:
         host.warn(f"Could not read the state directory {path}: {error.strerror}. Run the task with become.")
         return None
-    known = read_state(path, live=True, with_raft="disk" in host.params["gather"]) if has_files else StateFacts()
-    missing = {problem.cause: problem for problem in known.problems if isinstance(problem, MissingLibrary)}
-    for warning in (*map(str, missing.values()), *known.warnings):
+    state = read_state(path, live=True, with_raft="disk" in host.params["gather"]) if usage.exists else StateFacts()
+    missing_libraries = {problem.cause: problem for problem in state.problems if isinstance(problem, MissingLibrary)}
+    for warning in (*map(str, missing_libraries.values()), *state.warnings):
         host.warn(warning)
-    raft = dataclasses.asdict(known.raft) if known.raft else None
-    if raft is not None:
-        del raft["warnings"]
-    return {
-        "path": str(path),
-        "exists": has_files,
-        **sizes,
-        "certificate_expires": known.certificate_expires,
-        "root_ca_sha256": known.root_ca_sha256,
-        "key": "absent" if known.sealed is None else "sealed" if known.sealed else "open",
-        "kek_version": known.kek_version,
-        "raft": raft,
-        "node_id": known.node_id,
-        "cluster_id": known.cluster_id,
-        "role": known.role,
-        "address": known.address,
-        "network": dataclasses.asdict(known.network),
-        "rejoin": attempt(host, lambda: rejoin_record.summary(path)),
-        "problems": [str(problem) for problem in known.problems if not isinstance(problem, MissingLibrary)],
-    }
+    rejoin = attempt(host, lambda: rejoin_record.read(path))
+    return dataclasses.replace(
+        usage,
+        path=str(path),
+        certificate_expires=state.certificate_expires,
+        root_ca_sha256=state.root_ca_sha256,
+        key={None: "absent", True: "sealed", False: "open"}[state.sealed],
+        kek_version=state.kek_version,
+        raft=raft_facts(state.raft) if state.raft else None,
+        node_id=state.node_id,
+        cluster_id=state.cluster_id,
+        role=state.role,
+        address=state.address,
+        network=state.network,
+        rejoin=UnfinishedRejoin(rejoin.cluster_id, rejoin.node_id, rejoin.network) if rejoin else None,
+        problems=[str(problem) for problem in state.problems if not isinstance(problem, MissingLibrary)],
+    )
+
+
+def raft_facts(raft: RaftPosition) -> RaftInfo:
+    return RaftInfo(raft.term, raft.commit_index, raft.last_index, raft.snapshot_index, raft.node_id)

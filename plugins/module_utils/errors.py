@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What can go wrong with a swarm, and how to recognise it in an answer of the engine."""
+"""The collection's errors, and the classification of Engine API errors."""
 
 from __future__ import annotations
 
@@ -10,16 +10,16 @@ import typing as t
 
 
 class SwarmError(Exception):
-    """Something that was attempted failed, with its cause and what to do next.
+    """A failed operation, with its cause and remedy.
 
     Args:
         attempted: What was attempted, on which host or object, as a phrase in the infinitive ("read the node list").
-        cause: Why it failed; by default what is always true of this kind.
-        remedy: What the operator does next, as a sentence; likewise.
-        details: Facts for programs. They are returned as C(error_details) and must not hold secrets.
+        cause: Why it failed; defaults to the class attribute.
+        remedy: What the operator does next, as a sentence; defaults to the class attribute.
+        details: Machine-readable facts. They are returned as C(error_details) and must not hold secrets.
     """
 
-    #: Its word for programs, made of the name of the class, such as C(not_a_manager).
+    #: Machine-readable identifier, derived from the class name, such as C(not_a_manager).
     kind = "swarm_error"
     cause = ""
     remedy = ""
@@ -55,13 +55,13 @@ class QuorumLost(SwarmError):
     """The managers that can reach one another are fewer than the majority: no leader, no reads, no writes."""
 
     cause = "the swarm has no leader: fewer managers than the majority can reach one another"
-    remedy = "Bring the missing managers back first; force a new cluster only when they are lost for good"
+    remedy = "Bring the missing managers back first; force a new cluster only if they are permanently lost"
 
 
 class Unsettled(SwarmError):
     """The swarm gave no decisive answer in time: an election may be running, or nodes are in state unknown."""
 
-    cause = "the swarm did not decide in time"
+    cause = "the swarm did not respond in time"
     remedy = "An election may be running: wait half a minute and run again"
 
 
@@ -70,41 +70,41 @@ class Unreachable(SwarmError):
 
 
 class PermissionDenied(SwarmError):
-    """The engine's socket, or a file of its state, is there, but this user may not use it."""
+    """This user may not access the engine's socket or state files."""
 
 
 class EngineError(SwarmError):
-    """The engine refused a request with an answer that means none of the other kinds."""
+    """The engine rejected a request for a reason that no other error class covers."""
 
 
 class OutOfSequence(EngineError):
-    """The object was changed by somebody else between read and write."""
+    """The object was modified between our read and our write."""
 
-    cause = "the object was changed at the same time"
+    cause = "the object was modified concurrently"
     remedy = "Run again"
 
 
 class BadArchive(SwarmError):
-    """A backup archive, or a state directory, is not what it has to be."""
+    """A backup archive or a state directory is damaged or invalid."""
 
 
 class CopyFailed(SwarmError):
-    """A copy of an archive could not be made, read back or removed, or it is not what was copied."""
+    """A copy of an archive could not be written, read back or removed, or differs from the original."""
 
 
 class BadEscrow(SwarmError):
-    """The escrow of unlock keys cannot be read or written, or what is to be put in it is no unlock key of a swarm."""
+    """The unlock key escrow cannot be read or written, or a value to store is not an unlock key."""
 
 
 class WrongKey(SwarmError):
-    """An unlock key is malformed, or does not fit."""
+    """An unlock key is malformed or incorrect."""
 
     cause = "the engine rejected the unlock key"
     remedy = "Use the key that was current on this manager"
 
 
 class Refused(SwarmError):
-    """A guard said no. The remedy names the option that allows it, where there is one."""
+    """A safety check failed. The remedy names the option that overrides it, if there is one."""
 
 
 class UpdateFailed(SwarmError):
@@ -123,10 +123,10 @@ class MissingLibrary(SwarmError):
     """A Python library, or a program, that is needed is not installed."""
 
 
-#: What the engine writes, in small letters, by what it means for a swarm. It uses status 503 for three of these and 500
+#: Lower-case patterns of the engine's messages for each error class. The engine uses status 503 for three of these and 500
 #: for two, so the text decides (docs/how_swarm_behaves.md, Unlock and Loss of the quorum and Members and Tasks; moby
 #: daemon/cluster/errors.go).
-_SIGNS: dict[type[SwarmError], str] = {
+_PATTERNS: dict[type[SwarmError], str] = {
     Locked: "encrypted and needs to be unlocked|encrypted and locked",
     QuorumLost: "does not have a leader|too few managers are online|no elected primary cluster manager",
     Unsettled: "deadlineexceeded|deadline exceeded|node lost leader status|leader has changed",
@@ -137,14 +137,14 @@ _SIGNS: dict[type[SwarmError], str] = {
 
 
 def error_from_answer(*, attempted: str, status: int, message: str) -> SwarmError:
-    """Name what an Engine API error means for a swarm, by its HTTP status and its text."""
+    """Classify an Engine API error by its message."""
     text = " ".join(message.split())
-    for kind, signs in _SIGNS.items():
-        if re.search(signs, text.lower()):
+    for kind, pattern in _PATTERNS.items():
+        if re.search(pattern, text.lower()):
             return kind(attempted, status=status, message=text)
     return EngineError(attempted, f"the engine answered {status}: {text}", status=status, message=text)
 
 
 def failure(error: SwarmError) -> dict[str, t.Any]:
-    """Return the error as what a task says that has failed."""
+    """Return the result of a task that failed with this error."""
     return {"failed": True, "msg": str(error), "error": error.kind, "error_details": error.details}

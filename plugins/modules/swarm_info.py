@@ -7,13 +7,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_info
-short_description: Find the state of a host's Docker Swarm, whatever it is
+short_description: Gather facts about a host's Docker Engine and swarm
 version_added: 0.1.0
 description:
-  - Returns what this host's engine, its state directory and, on a manager, its swarm are in.
-  - It answers in every state, also when the engine is down or locked, or when the quorum is lost. It fails only when it
-    may not read, or cannot.
-  - Join tokens and keys are never in the result.
+  - Returns the state of this host's engine, its swarm state directory and, on a manager, its swarm.
+  - Also succeeds when the engine is down or locked, or the quorum is lost. Fails only when it cannot query the engine
+    at all, for example because of missing permissions or libraries.
+  - The result never contains join tokens or keys.
 extends_documentation_fragment:
   - quorate.swarm.docker
   - quorate.swarm.daemon
@@ -24,27 +24,27 @@ requirements:
 options:
   gather:
     description:
-      - What to return besides the state, the engine, the cluster, the managers and the quorum, which always are.
-      - V(disk) reads the state directory of this host, for which root is needed. Leave it out when O(docker_host) is
-        another host. V(identity) does so too, but does not check the raft store, which takes seconds where it is large.
-      - V(containers), V(volumes) and V(addresses) are those of this host. V(addresses) need C(ip).
-      - V(packages) and V(reboot) are what its package manager says, which is apt or dnf. For V(packages) it refreshes its lists.
-      - V(start) checks whether the engine could start again. It needs root.
-      - V(tasks) counts the running tasks of each node.
-      - V(workloads) is what the roles need to predict the effect of a restart or a drain on the applications.
+      - Additional facts to gather. The state, engine, cluster, managers and quorum are always returned.
+      - V(disk) reads this host's state directory and requires root. Omit it when O(docker_host) is a remote engine.
+        V(identity) does the same without verifying the raft store, which takes seconds for a large store.
+      - V(containers), V(volumes) and V(addresses) describe this host. V(addresses) requires C(ip).
+      - V(packages) and V(reboot) query apt or dnf. V(packages) refreshes the package lists.
+      - V(start) checks whether the engine could start again. It requires root.
+      - V(tasks) counts the running tasks on each node.
+      - V(workloads) is used by the roles to predict how a restart or a drain affects applications.
     type: list
     elements: str
     choices: [nodes, services, networks, secrets, configs, disk, identity, containers, addresses, packages, reboot, workloads, volumes, start, tasks]
     default: [nodes, services, networks, secrets, configs, disk]
   await_nodes:
     description:
-      - IDs of nodes that a manager waits for, in the time of O(settle_timeout), until they are ready, and reachable where they are
-        managers. With this option, even an empty list, it also waits until no node is in state V(unknown).
-      - What is so after that time is returned.
+      - On a manager, wait until the nodes with these IDs are ready and, if they are managers, reachable. Any value,
+        even an empty list, also waits until no node is in state V(unknown).
+      - After O(settle_timeout) the module returns the current state without failing.
     type: list
     elements: str
   await_settled:
-    description: With V(false), O(await_nodes) waits for its nodes alone, although others are in state V(unknown).
+    description: If V(false), O(await_nodes) ignores other nodes that are in state V(unknown).
     type: bool
     default: true
 seealso:
@@ -53,16 +53,16 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: See what this host is in the swarm
+- name: Gather swarm facts
   quorate.swarm.swarm_info:
   register: swarm
 
-- name: Stop the play where the quorum is lost
+- name: Fail if the quorum is lost
   ansible.builtin.fail:
     msg: "{{ swarm.node.error }}"
   when: swarm.state == 'quorum_lost'
 
-- name: Ask a remote engine
+- name: Query a remote engine
   quorate.swarm.swarm_info:
     docker_host: tcp://10.0.0.11:2376
     validate_certs: true
@@ -72,16 +72,16 @@ EXAMPLES = r"""
 RETURN = r"""
 state:
   description:
-    - What this host is in the swarm.
-    - V(daemon_down) - no engine answers.
-    - V(inactive) - the engine is in no swarm.
-    - V(pending) - it is joining, or starting, and has not found the managers.
+    - The state of this host in the swarm.
+    - V(daemon_down) - the engine does not respond.
+    - V(inactive) - the engine is not in a swarm.
+    - V(pending) - the node is joining or starting, and has not reached a manager yet.
     - V(locked) - a manager that waits for its unlock key.
-    - V(error) - its swarm component failed; RV(node.error) says why.
+    - V(error) - the engine's swarm component failed; see RV(node.error).
     - V(worker) - a worker.
     - V(quorum_lost) - a manager whose swarm has no leader, or whose leader reaches less than the majority.
-    - V(unsettled) - a manager that gave no decisive answer in O(settle_timeout).
-    - V(manager) - a manager of a swarm with a leader and a reachable majority. RV(quorum.healthy) says whether all is well.
+    - V(unsettled) - a manager that gave no conclusive response within O(settle_timeout).
+    - V(manager) - a manager of a swarm with a leader and a reachable majority. See also RV(quorum.healthy).
   returned: success
   type: str
   sample: manager
@@ -93,9 +93,9 @@ node:
     id: {description: "Node ID; empty when the engine is in no swarm, or locked.", type: str}
     address: {description: Address of this host as it is known to the swarm., type: str}
     hostname: {description: Host name of the engine., type: str}
-    is_manager: {description: "Whether it is a manager, even a locked one or one without a leader.", type: bool}
+    is_manager: {description: "Whether the node is a manager, even if locked or leaderless.", type: bool}
     local_node_state: {description: The engine's C(LocalNodeState)., type: str}
-    is_leader: {description: Whether it leads the swarm; null when nobody can tell., type: bool}
+    is_leader: {description: Whether the node is the leader; null if unknown., type: bool}
     error: {description: Why this engine cannot be used as a manager; empty when it can., type: str}
     remote_managers:
       description: The managers that this node knows of.
@@ -109,10 +109,10 @@ engine:
   returned: success
   type: dict
   contains:
-    version: {description: Its version., type: str}
+    version: {description: Engine version., type: str}
     api_version: {description: The newest API version that it supports., type: str}
-    root_dir: {description: Its data root., type: str}
-    hostname: {description: Its host name., type: str}
+    root_dir: {description: Data root directory., type: str}
+    hostname: {description: Host name., type: str}
 cluster:
   description: The cluster object; null unless RV(state=manager).
   returned: success
@@ -128,20 +128,20 @@ cluster:
       type: dict
       contains:
         labels: {description: Labels of the swarm., type: dict}
-        task_history_limit: {description: Old tasks that are kept per slot., type: int}
+        task_history_limit: {description: Number of old tasks kept per slot., type: int}
         raft: {description: C(Spec.Raft) of the Engine API., type: dict}
         dispatcher: {description: C(Spec.Dispatcher) of the Engine API., type: dict}
-        node_certificate_expiry: {description: Nanoseconds for which a node certificate is valid., type: int}
+        node_certificate_expiry: {description: Validity period of node certificates in nanoseconds., type: int}
         external_cas: {description: "External CAs, each with C(protocol) and C(url).", type: list, elements: dict}
     autolock: {description: Whether the managers are locked after a restart., type: bool}
     root_ca_sha256: {description: SHA-256 of the root CA certificate. Null when C(cryptography) is missing., type: str}
-    root_ca_issued: {description: "When that certificate was made, in UTC. Null likewise.", type: str}
-    root_ca_expires: {description: "When that certificate ends, in UTC. Null when C(cryptography) is missing.", type: str}
+    root_ca_issued: {description: "Issue time of the root CA, in UTC. Null without C(cryptography).", type: str}
+    root_ca_expires: {description: "Expiry time of the root CA, in UTC. Null without C(cryptography).", type: str}
     root_rotation_in_progress: {description: Whether the root CA is being replaced., type: bool}
-    join_tokens_name_root_ca: {description: Whether both join tokens are of this root CA., type: bool}
-    node_certificate_expiry: {description: "Nanoseconds for which a node certificate is valid.", type: int}
+    join_tokens_name_root_ca: {description: Whether both join tokens match this root CA., type: bool}
+    node_certificate_expiry: {description: "Validity period of node certificates in nanoseconds.", type: int}
 nodes:
-  description: All nodes. Null when nobody can tell, or when V(nodes) is not in O(gather).
+  description: All nodes. Null if unknown, or when V(nodes) is not in O(gather).
   returned: success
   type: list
   elements: dict
@@ -156,12 +156,12 @@ nodes:
     engine_version: {description: Version of its engine., type: str}
     manager:
       description:
-        - Its part in the quorum, with C(address), C(reachability) and C(leader). Null for a worker, and for a manager by
-          role that is no member of the quorum.
+        - Manager status, with C(address), C(reachability) and C(leader). Null for a worker, and for a node that has
+          the manager role but is not in the quorum.
       type: dict
     version: {description: Version index of the node object., type: int}
 managers:
-  description: The members of the quorum; null when nobody can tell.
+  description: The members of the quorum; null if unknown.
   returned: success
   type: list
   elements: dict
@@ -170,28 +170,28 @@ managers:
     hostname: {description: Host name., type: str}
     address: {description: "Raft address, as IP and port.", type: str}
     reachability: {description: "V(reachable), V(unreachable) or V(unknown).", type: str}
-    leader: {description: Whether it leads the swarm., type: bool}
+    leader: {description: Whether the node is the leader., type: bool}
     state: {description: State of the node., type: str}
 quorum:
-  description: The quorum; null when nobody can tell.
+  description: The quorum; null if unknown.
   returned: success
   type: dict
   contains:
-    managers: {description: "Members, reachable or not.", type: int}
-    reachable: {description: Those that can be reached., type: int}
-    majority: {description: How many must be reachable., type: int}
-    fault_tolerance: {description: How many may fail when all are reachable., type: int}
-    can_lose: {description: How many more may fail now., type: int}
+    managers: {description: "Number of managers, reachable or not.", type: int}
+    reachable: {description: Number of reachable managers., type: int}
+    majority: {description: Number of managers that must be reachable., type: int}
+    fault_tolerance: {description: Number of managers that may fail when all are reachable., type: int}
+    can_lose: {description: Number of additional managers that may fail now., type: int}
     leader: {description: Node ID of the leader., type: str}
     healthy: {description: "Whether there is a leader, all managers are reachable, and no node is unknown.", type: bool}
     reasons:
-      description: Why it is not healthy.
+      description: Why the quorum is unhealthy.
       type: list
       elements: dict
       contains:
-        code: {description: An identifier for programs., type: str}
+        code: {description: Machine-readable identifier., type: str}
         message: {description: What is wrong., type: str}
-        remedy: {description: What to do about it., type: str}
+        remedy: {description: How to fix it., type: str}
 services:
   description: The services, with O(gather=services). Null when they cannot be read.
   returned: success
@@ -199,10 +199,10 @@ services:
   elements: dict
   contains:
     id: {description: Service ID., type: str}
-    name: {description: Its name., type: str}
+    name: {description: Service name., type: str}
     mode: {description: "V(replicated), V(global), V(replicated_job) or V(global_job).", type: str}
-    desired: {description: Tasks that it should have., type: int}
-    running: {description: Tasks that run. Those of lost nodes count until the node is down., type: int}
+    desired: {description: Desired number of tasks., type: int}
+    running: {description: Number of running tasks. Tasks on a lost node count until it is down., type: int}
     start_first: {description: "Whether its updates start a new task before the old one stops.", type: bool}
 networks:
   description: The networks of the swarm, with O(gather=networks). Null when they cannot be read.
@@ -215,7 +215,7 @@ networks:
     version: {description: "The version index. Only with an engine that reports one; Docker does not.", type: int}
     encrypted: {description: Whether its traffic between nodes is encrypted., type: bool}
 secrets:
-  description: The secrets, with O(gather=secrets). Null when they cannot be read. Their values never are.
+  description: The secrets, with O(gather=secrets). Null when they cannot be read. Values are never returned.
   returned: success
   type: list
   elements: dict
@@ -224,30 +224,30 @@ secrets:
     name: {description: The name., type: str}
     version: {description: The version index., type: int}
 configs:
-  description: The configs, likewise, with O(gather=configs).
+  description: The configs without their data, with O(gather=configs). Null when they cannot be read.
   returned: success
   type: list
   elements: dict
   contains: *item
 containers:
   description:
-    - Names of the containers that run on this engine and are not tasks of a swarm, with O(gather=containers). Draining the
-      node leaves them. Null when they cannot be read.
+    - Names of the running standalone containers, with O(gather=containers). Draining the node does not
+      affect them. Null when they cannot be read.
   returned: success
   type: list
   elements: str
 workloads:
-  description: What runs where, with O(gather=workloads). Null when it cannot be read.
+  description: Services and their placement, with O(gather=workloads). Null when it cannot be read.
   returned: success
   type: dict
   contains:
     services:
       description:
-        - The services in the form of the Engine API, reduced to placement, mounts and policies. Empty unless RV(state=manager).
+        - The services in Engine API format, reduced to placement, mounts and policies. Empty unless RV(state=manager).
       type: list
       elements: dict
-    tasks: {description: "The tasks that run or are about to, likewise.", type: list, elements: dict}
-    nodes: {description: "The nodes as the scheduler sees them, likewise.", type: list, elements: dict}
+    tasks: {description: "Running and starting tasks. Only on a manager.", type: list, elements: dict}
+    nodes: {description: "The nodes as the scheduler sees them. Only on a manager.", type: list, elements: dict}
     containers: {description: Names of the standalone containers that run on this host., type: list, elements: str}
     shared: {description: Volumes and directories of this host that are shared storage., type: list, elements: str}
 volumes:
@@ -263,7 +263,7 @@ start_problems:
   contains:
     kind: {description: "V(configuration), V(address), V(state), V(certificate) or V(raft).", type: str}
     message: {description: What is wrong., type: str}
-    remedy: {description: What to do., type: str}
+    remedy: {description: How to fix it., type: str}
 stopped_containers:
   description: Names of the standalone containers that an interrupted run has left stopped, with O(gather=start).
   returned: success
@@ -271,17 +271,17 @@ stopped_containers:
   elements: str
 state_directory:
   description:
-    - What the state directory on this host holds, whether the engine runs or not. Null when it may not be read, or when
+    - This host's swarm state directory, even if the engine is stopped. Null when it cannot be read, or when
       neither V(disk) nor V(identity) is in O(gather).
   returned: success
   type: dict
   contains:
     path: {description: The directory., type: str}
-    exists: {description: Whether there is swarm state in it., type: bool}
-    size: {description: "Bytes of its files, without those that a backup leaves out.", type: int}
-    free: {description: Bytes that are free on its file system., type: int}
-    snapshot_size: {description: Bytes of the newest raft snapshot; 0 without one., type: int}
-    certificate_expires: {description: "When the node certificate ends, in UTC.", type: str}
+    exists: {description: Whether it contains swarm state., type: bool}
+    size: {description: "Size in bytes, excluding files that a backup skips.", type: int}
+    free: {description: Free bytes on its file system., type: int}
+    snapshot_size: {description: Size of the newest raft snapshot in bytes; 0 without one., type: int}
+    certificate_expires: {description: "When the node certificate expires, in UTC.", type: str}
     root_ca_sha256: {description: SHA-256 of the root CA certificate that this node trusts., type: str}
     key: {description: "V(sealed) by autolock, V(open), or V(absent).", type: str}
     kek_version: {description: Version index at which this node adopted its unlock key., type: int}
@@ -292,7 +292,7 @@ state_directory:
       type: dict
     node_id: {description: Node ID in the certificate., type: str}
     cluster_id: {description: Cluster ID in the certificate., type: str}
-    role: {description: "V(manager) or V(worker), by the certificate.", type: str}
+    role: {description: "V(manager) or V(worker), according to the certificate.", type: str}
     address: {description: The address under which the swarm knows this node., type: str}
     network: {description: "C(advertise_address), C(listen_address) and C(data_path_address) of this node.", type: dict}
     rejoin:
@@ -300,40 +300,40 @@ state_directory:
       type: dict
     problems: {description: Why an engine would not start from this directory., type: list, elements: str}
 addresses:
-  description: The addresses of this host but the loopback ones, with O(gather=addresses). Null when they cannot be read.
+  description: This host's non-loopback addresses, with O(gather=addresses). Null when they cannot be read.
   returned: success
   type: list
   elements: dict
   contains:
     address: {description: IP address., type: str}
-    prefix: {description: Length of its prefix., type: int}
-    interface: {description: The interface that has it., type: str}
-    kind: {description: "V(permanent), V(leased) where its lifetime is limited, or V(temporary) where it was lent.", type: str}
+    prefix: {description: Prefix length., type: int}
+    interface: {description: Network interface., type: str}
+    kind: {description: "V(permanent), V(leased) (limited lifetime) or V(temporary) (added by this collection).", type: str}
 packages:
-  description: The packages of the engine of this host, with O(gather=packages). Null when they cannot be read.
+  description: This host's engine packages, with O(gather=packages). Null when they cannot be read.
   returned: success
   type: dict
   contains:
     manager: {description: "The package manager: V(apt), V(dnf) or V(dnf5).", type: str}
     names:
-      description: Their names, that is the one with C(dockerd) and all others of its version. None when it belongs to no package.
+      description: The package that owns C(dockerd) and all others with the same version. Empty if no package owns it.
       type: list
       elements: str
     installed:
       description:
-        - What is installed, as the C(version) of the engine, and as C(packages), names with versions as M(ansible.builtin.package)
-          takes them. Null when the engine belongs to no package.
+        - The installed engine C(version), and its C(packages) as versioned names for M(ansible.builtin.package).
+          Null if the engine was not installed from a package.
       type: dict
     available:
-      description: What could be installed, likewise. The first one is what the package manager would take by itself.
+      description: Installable releases, in the same format. The first is the package manager's default candidate.
       type: list
       elements: dict
-    held: {description: Packages that an administrator keeps from being upgraded., type: list, elements: str}
-    upgrades: {description: Packages that an upgrade of all would change., type: list, elements: str}
+    held: {description: Packages that are held or version-locked., type: list, elements: str}
+    upgrades: {description: Packages that a full upgrade would change., type: list, elements: str}
 reboot_required:
   description:
-    - Whether something that is installed is in use only after a reboot, with O(gather=reboot). Null when nobody can tell.
-    - On Debian and Ubuntu that is so when C(/run/reboot-required) exists.
+    - Whether installed updates require a reboot, with O(gather=reboot). Null if unknown.
+    - On Debian and Ubuntu this means that C(/run/reboot-required) exists.
   returned: success
   type: bool
 tasks:
@@ -343,13 +343,13 @@ tasks:
   elements: dict
   contains:
     node_id: {description: Node ID., type: str}
-    running: {description: "Tasks that run there, as far as the managers know.", type: int}
+    running: {description: "Number of running tasks, as known to the managers.", type: int}
 error:
-  description: Kind of the error, such as V(permission_denied) or V(missing_library).
+  description: Error kind, such as V(permission_denied) or V(missing_library).
   returned: failure
   type: str
 error_details:
-  description: Facts about the error.
+  description: Machine-readable error details.
   returned: failure
   type: dict
 """

@@ -10,35 +10,35 @@ module: swarm_quorum
 short_description: Check the quorum of a Docker Swarm, and whether managers may stop
 version_added: 0.1.0
 description:
-  - Fails with every reason why the quorum does not pass, and what to do about each.
-  - It passes when there is a leader, all managers are reachable, no node is in state V(unknown), and every check that
-    was asked for holds. A host that is no manager with a quorum does not pass.
+  - Checks the quorum, and fails with a list of all problems and their remedies.
+  - The check passes when there is a leader, all managers are reachable, no node is in state V(unknown), and all
+    requested conditions hold. It fails on any host that is not a manager with a quorum.
 extends_documentation_fragment:
   - quorate.swarm.docker
   - quorate.swarm.timeouts.settle
   - quorate.swarm.attributes
 options:
   stopping:
-    description: Nodes that are about to stop, by ID or by unique host name. The quorum has to hold without them.
+    description: Nodes that are about to stop, by ID or by unique host name. The quorum must hold without them.
     type: list
     elements: str
     default: []
   minimum_fault_tolerance:
-    description: How many managers must be able to fail now, before O(stopping) stop.
+    description: Number of manager failures that the swarm must tolerate now, before the nodes in O(stopping) stop.
     type: int
   require_odd:
-    description: Whether the number of managers must be odd. An even number stands no more failures than one manager less.
+    description: Require an odd number of managers. An even number tolerates no more failures than one manager fewer.
     type: bool
     default: false
   zone_label:
     description:
-      - Node label that names the zone of a node. The managers have to be spread as evenly as can be over all zones, such as 2-2-1
-        over three, and no zone may hold so many that its loss is that of the quorum.
+      - Node label that names the zone of a node. The managers must be spread as evenly as possible over all zones, such as 2-2-1
+        over three, and the quorum must survive the loss of any zone.
     type: str
   require_static_addresses:
     description:
-      - Whether the address by which the managers know this one must be a fixed address of this host, not a leased one.
-      - It is looked up on this host with C(ip), so O(docker_host) has to be its own engine.
+      - Require this manager's advertised address to be a static address of this host, not a DHCP lease.
+      - Addresses are read with C(ip), so O(docker_host) must be the local engine.
     type: bool
     default: false
   expected_address:
@@ -56,11 +56,11 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: See that this manager may be stopped
+- name: Check that this manager can be stopped safely
   quorate.swarm.swarm_quorum:
     stopping: ["{{ swarm.node.id }}"]
 
-- name: See that the managers are laid out well
+- name: Check the number, zones and addresses of the managers
   quorate.swarm.swarm_quorum:
     minimum_fault_tolerance: 1
     require_odd: true
@@ -70,27 +70,27 @@ EXAMPLES = r"""
 
 RETURN = r"""
 verdict:
-  description: Whether the quorum passes.
-  returned: always, unless the engine may not be asked
+  description: The result of the checks.
+  returned: always, unless the engine cannot be queried
   type: dict
   contains:
-    ok: {description: Whether there is no reason against it., type: bool}
+    ok: {description: Whether all checks passed., type: bool}
     reasons:
-      description: Every reason why it does not pass.
+      description: The problems found.
       type: list
       elements: dict
       contains:
         code:
           description:
-            - A word for programs.
+            - Machine-readable identifier.
             - From the health of the quorum, V(no_leader), V(quorum_lost), V(managers_unreachable) or V(nodes_unknown).
             - From the checks, V(stop_loses_quorum), V(unknown_node), V(ambiguous_node), V(fault_tolerance_too_low),
               V(even_managers), V(zone_unknown), V(zones_uneven), V(zone_holds_majority), V(address_not_on_host),
               V(address_dynamic) or V(address_not_expected).
-            - From an engine that cannot tell, V(not_a_manager), V(locked), V(quorum_lost), V(unsettled) or V(unreachable).
+            - From an engine that cannot list the nodes, V(not_a_manager), V(locked), V(quorum_lost), V(unsettled) or V(unreachable).
           type: str
         message: {description: "What is wrong, with the numbers and the nodes.", type: str}
-        remedy: {description: What to do about it., type: str}
+        remedy: {description: How to fix it., type: str}
   sample:
     ok: false
     reasons:
@@ -98,17 +98,17 @@ verdict:
         message: with m2 (x1n8lbvdvhs6zbzmrs7sbk1gh) down, 1 of 3 managers are reachable, 2 are needed
         remedy: Bring unreachable managers back first, stop fewer at once, or add managers
 state:
-  description: What this host is in the swarm, as RV(quorate.swarm.swarm_info#module:state).
-  returned: always, unless the engine may not be asked
+  description: The state of this host in the swarm, as RV(quorate.swarm.swarm_info#module:state).
+  returned: always, unless the engine cannot be queried
   type: str
   sample: manager
 quorum:
-  description: The quorum, as RV(quorate.swarm.swarm_info#module:quorum). Null when nobody can tell.
-  returned: always, unless the engine may not be asked
+  description: The quorum, as RV(quorate.swarm.swarm_info#module:quorum). Null if unknown.
+  returned: always, unless the engine cannot be queried
   type: dict
 zones:
   description: How the managers are spread over zones. Null without O(zone_label), or when the nodes cannot be listed.
-  returned: always, unless the engine may not be asked
+  returned: always, unless the engine cannot be queried
   type: dict
   contains:
     label: {description: The node label., type: str}
@@ -122,11 +122,11 @@ zones:
     spread: {description: "Managers per zone, largest first.", type: list, elements: int, sample: [2, 1, 0]}
     ideal_spread: {description: The most even spread., type: list, elements: int, sample: [1, 1, 1]}
 error:
-  description: Kind of the error, such as V(refused) when the quorum does not pass.
+  description: Error kind, such as V(refused) when a check fails.
   returned: failure
   type: str
 error_details:
-  description: Facts about the error.
+  description: Machine-readable error details.
   returned: failure
   type: dict
 """
@@ -169,7 +169,7 @@ def check(host: Host) -> QuorumResult:
     if reasons and not params["report_only"]:
         host.report(result)
         lines = "".join(f"\n- {reason.message}. {reason.remedy}." for reason in reasons)
-        raise Refused("let the quorum pass", lines)
+        raise Refused("pass the quorum check", lines)
     return result
 
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Ask the facts of a swarm a question in JMESPath, and compare the answer with the expected one. Pure."""
+"""Evaluate JMESPath queries over swarm facts, and compare the results with expected values. Pure."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ except ImportError:
 else:
     HAS_JMESPATH = True
 
-_SYNTAX = "Put strings in single quotes, numbers and booleans in backquotes, and values are compared with =="
+_SYNTAX = "Put strings in single quotes, numbers and booleans in backquotes, and compare values with =="
 
 
 def swarm_query(facts: t.Any, query: str) -> t.Any:
@@ -38,7 +38,7 @@ def swarm_query(facts: t.Any, query: str) -> t.Any:
         wanted = " or ".join(types).replace("array-", "array of ")
         cause = f"{error.function_name}() takes {wanted}, and was given {error.actual_type}"
         names = ", ".join(sorted(map(str, plain))) if isinstance(plain, dict) else "no names"
-        raise Refused(attempted, cause, f"A field that is not there is null; the facts have {names}") from error
+        raise Refused(attempted, cause, f"A missing field is null; the facts have {names}") from error
     except jmespath.exceptions.JMESPathError as error:
         raise Refused(attempted, " ".join(str(error).split()), _SYNTAX) from error
 
@@ -47,18 +47,18 @@ def unmet_expectations(facts: t.Any, expectations: t.Sequence[t.Mapping[str, t.A
     """Return the expectations that the facts do not meet; none when they meet all.
 
     An expectation has C(query), either C(is) or C(at_least), and C(message). One whose query cannot be evaluated over these facts
-    is not met. One that makes no sense with any facts is refused, so that an empty dictionary as facts finds these beforehand.
+    is not met. An invalid one raises Refused, so calling this with empty facts validates the list.
 
     Returns: For each C(query), C(message) (a line for people), C(found) and C(wanted).
     """
     if isinstance(expectations, (str, t.Mapping)):
         remedy = "Give a list of query, is or at_least, and message"
         raise Refused("read the expectations", "they are not a list", remedy)
-    for place, expectation in enumerate(expectations, 1):
-        problem = _nonsense(expectation)
+    for number, expectation in enumerate(expectations, 1):
+        problem = _validation_error(expectation)
         if problem:
-            remedy = "Give query, and either is or at_least, and message if you like"
-            raise Refused(f"read expectation {place} of {len(expectations)}", problem, remedy)
+            remedy = "Give query, either is or at_least, and optionally message"
+            raise Refused(f"read expectation {number} of {len(expectations)}", problem, remedy)
         _compiled(expectation["query"])
     unmet = []
     for expectation in expectations:
@@ -77,36 +77,38 @@ def unmet_expectations(facts: t.Any, expectations: t.Sequence[t.Mapping[str, t.A
             wanted = _shown(expected)
             is_met = isinstance(found, bool) is isinstance(expected, bool) and bool(found == expected)
         if trouble or not is_met:
-            told = f"{query}: {trouble or f'it is {_shown(found)}, {wanted} is expected'}"
-            message = f"{expectation['message']} ({told})" if expectation.get("message") else told
+            detail = f"{query}: {trouble or f'it is {_shown(found)}, {wanted} is expected'}"
+            message = f"{expectation['message']} ({detail})" if expectation.get("message") else detail
             unmet.append({"query": query, "message": message, "found": found, "wanted": wanted})
     return unmet
 
 
-def _nonsense(expectation: t.Any) -> str:
-    """Why an expectation makes no sense with any facts; empty when it does."""
+def _validation_error(expectation: t.Any) -> str:
+    """Return why an expectation is invalid regardless of the facts, or an empty string."""
     if not isinstance(expectation, t.Mapping):
         return "it is not a dictionary"
     unknown = sorted(set(map(str, expectation)) - {"query", "is", "at_least", "message"})
     if unknown:
-        return f"{', '.join(unknown)} has no meaning"
+        return f"{', '.join(unknown)} is not a supported key"
     if "query" not in expectation or ("is" in expectation) is ("at_least" in expectation):
         return "it has no query, or not exactly one of is and at_least"
     least = expectation.get("at_least", 0)
     with contextlib.suppress(TypeError, ValueError):
-        float("no number" if isinstance(least, bool) else least)  # a template may have made a text of a number
+        float("no number" if isinstance(least, bool) else least)  # a template may have rendered the number as a string
         return ""
     return f"at_least is not a number but {_shown(least)}"
 
 
 def _compiled(query: t.Any) -> t.Any:
-    """Read an expression, down to the names of its functions."""
+    """Compile an expression and check the names of its functions."""
     attempted = f"evaluate the query {query}"
     if not HAS_JMESPATH:
         cause = "jmespath is not installed on the controller for the Python of Ansible"
         raise MissingLibrary(attempted, cause, "Install it there with pip, or put it into the execution environment")
     if not isinstance(query, str) or not query.strip():
-        raise Refused("evaluate a query", f"it is not text but {_shown(query)}", "Give a JMESPath expression")
+        raise Refused(
+            "evaluate a query", f"expected a non-empty string, got {_shown(query)}", "Give a JMESPath expression"
+        )
     query = str(query)
     try:
         compiled = jmespath.compile(query)
@@ -130,7 +132,7 @@ def _functions(tree: t.Any) -> set[str]:
 
 
 def _plain(value: t.Any) -> t.Any:
-    """The value in Python's own types: jmespath goes by the name of a type, and Ansible has types of its own."""
+    """Convert a value to built-in types. jmespath compares type names, and Ansible uses subclasses."""
     if isinstance(value, t.Mapping):
         return {_plain(key): _plain(inner) for key, inner in value.items()}
     if isinstance(value, (list, tuple)):

@@ -17,10 +17,9 @@ _PLUGINS = "ansible_collections.quorate.swarm.plugins"
 
 
 def in_templates(name: str, module: str, *, takes_text: bool = False, replacement: str = "") -> t.Callable[..., t.Any]:
-    """Return a function so that its errors are those of the filter or test of its name.
+    """Wrap a function as a filter or test that reports errors under its own name.
 
-    It is imported from its module when it is used: for any filter of a collection Ansible loads all of them, in the process of
-    each task for each host.
+    The function is imported on first use, because Ansible loads all filters of a collection for each task and host.
 
     Args:
         name: Of the function, and of the filter or test.
@@ -39,7 +38,7 @@ def in_templates(name: str, module: str, *, takes_text: bool = False, replacemen
         except errors.SwarmError as error:
             raise AnsibleFilterError(f"quorate.swarm.{name}: {error}") from error
         except (AttributeError, KeyError, TypeError, ValueError) as error:
-            raise AnsibleFilterError(f"quorate.swarm.{name}: the input is not what it has to be ({error!r})") from error
+            raise AnsibleFilterError(f"quorate.swarm.{name}: invalid input ({error!r})") from error
         return ansible_internals.untrusted(answer)
 
     return plugin

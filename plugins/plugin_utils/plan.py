@@ -193,6 +193,10 @@ class Play:
         """Return what the inventory sets for a host."""
         return HostVariables(**self.variables.get(host, {}))
 
+    def has_result(self, name: str) -> bool:
+        """Whether this phase was given a registered result, even if every host skipped its task."""
+        return name in self.said
+
     def outcomes(self, name: str, kind: type[T]) -> t.Mapping[str, Outcome[T]]:
         """Return a registered result for each host that did not skip the task."""
         if (name, kind) not in self._outcomes:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The workloads of a swarm, from what its hosts have returned for swarm_info with gather=workloads."""
+"""Assemble the workloads of a swarm from its hosts' results of swarm_info with gather=workloads."""
 
 from __future__ import annotations
 

@@ -5,9 +5,11 @@
 
 from __future__ import annotations
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import Place
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
+from ansible_collections.quorate.swarm.plugins.module_utils.results.info import WorkloadInfo
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_node, api_service, api_task
 
 
@@ -33,7 +35,7 @@ def workloads(services, tasks, nodes=("m1", "m2", "m3", "w1", "w2"), **more):
 
 def with_workloads(infos, services=(), tasks=(), **containers):
     """Add the workloads to what hosts have returned for swarm_info."""
-    facts = workloads(services, tasks).as_facts()
+    facts = encode(WorkloadInfo.of(workloads(services, tasks)))
     return {
         host: {**info, "workloads": {**facts, "containers": containers.get(host, []), "shared": []}}
         for host, info in infos.items()

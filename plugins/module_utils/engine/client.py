@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Talk to the Engine API. No other file does.
+"""The only client of the Engine API.
 
 It uses the Docker SDK for Python for connection, TLS and version negotiation, and plain requests of the SDK's HTTP
 session where the SDK has no method or no time-out of its own for one call.
@@ -57,7 +57,7 @@ Change = t.Callable[[Json], Json]
 
 
 def without_data(chunks: t.Iterable[bytes]) -> bytes:
-    """Leave the base64 out of every C(Data) of an answer in JSON while it comes in.
+    """Strip the base64 value of every C(Data) field from a streamed JSON response.
 
     A list of configs holds their content, and no filter of the API leaves it out (Docker Engine API, ConfigList): half
     a gigabyte in a large swarm, of which only the names are wanted.
@@ -72,7 +72,7 @@ def without_data(chunks: t.Iterable[bytes]) -> bytes:
 
 
 def as_list(chunks: t.Iterable[bytes]) -> bytes:
-    """Make a list of a stream of JSON objects, one a line."""
+    """Convert a stream of JSON lines to a JSON array."""
     return b"[" + b",".join(b"".join(chunks).splitlines()) + b"]"
 
 
@@ -231,11 +231,11 @@ class Engine:
         return self.call("GET", path, attempted=f"read {what}", **options)
 
     def version(self) -> Json:
-        """GET /version. Works whatever the swarm does."""
+        """GET /version. Works in every swarm state."""
         return self._read("/version", "the engine's version", timeout=QUICK)
 
     def answers(self) -> bool:
-        """Whether it is up, whatever its swarm does."""
+        """Whether the engine responds, regardless of its swarm state."""
         try:
             return bool(self.version())
         except SwarmError:
@@ -279,16 +279,16 @@ class Engine:
         return self._read(f"/services/{service_id}", f"service {service_id}")
 
     def tasks(self, *, service_id: str | None = None) -> list[Task]:
-        """The tasks of all services, or of one, with those that have ended and are not forgotten yet."""
+        """The tasks of all services, or of one, including the task history."""
         params = {} if service_id is None else {"filters": json.dumps({"service": [service_id]})}
         return [Task.from_api(task) for task in self._read("/tasks", "the tasks of the swarm", params=params)]
 
     def containers(self) -> list[Json]:
-        """The containers of this host, those that do not run included."""
+        """All containers of this host, including stopped ones."""
         return self._read("/containers/json", "the containers", params={"all": "true"})
 
     def plain_containers(self) -> list[str]:
-        """Names of the containers that run on this engine and are not tasks of a swarm: nobody moves them."""
+        """Names of the running standalone containers, which Swarm does not reschedule."""
         return sorted(
             container["Names"][0].lstrip("/")
             for container in self._read("/containers/json", "the containers")
@@ -296,7 +296,7 @@ class Engine:
         )
 
     def container_events(self) -> list[Json]:
-        """What this engine remembers of its containers, up to 256 events of all kinds: created, started, died ..."""
+        """The container events among the last 256 events, which is all that the engine keeps."""
         params = {"since": "0", "until": str(int(time.time()) + 1), "filters": '{"type":["container"]}'}
         return self._read("/events", "the events of containers", params=params, keep=as_list)
 
@@ -313,7 +313,7 @@ class Engine:
         return max(again, listed, key=lambda networks: sum(each.get("Scope") == "swarm" for each in networks))
 
     def swarm_network(self, name: str) -> str:
-        """The ID of a network of the swarm, also of those that every swarm has and no list shows."""
+        """The ID of a swarm network. Also finds predefined networks, which are not listed."""
         return str(self._read(f"/networks/{name}", f"the network {name} of the swarm", params={"scope": "swarm"})["Id"])
 
     def secrets(self) -> list[Json]:
@@ -324,7 +324,7 @@ class Engine:
         return self._read("/configs", "the names of the configs", keep=without_data)
 
     def inventory(self) -> dict[str, list[Json]]:
-        """All that a swarm consists of, as it stands in a manifest. Only on a manager with a leader."""
+        """The objects of the swarm in manifest format. Requires a manager with a leader."""
         return inventory_of(
             self.nodes(),
             services=self.services(),
@@ -334,7 +334,7 @@ class Engine:
         )
 
     def unlock_key(self) -> str:
-        """GET /swarm/unlockkey: the current key, or an empty text when autolock is off. A secret."""
+        """GET /swarm/unlockkey: the current key, or an empty string when autolock is off. A secret."""
         return self._read("/swarm/unlockkey", "the unlock key")["UnlockKey"]
 
     # -- actions -------------------------------------------------------------------------------------------------
@@ -393,7 +393,7 @@ class Engine:
         return str(made.get("ID") or made["Id"])
 
     def _update(self, path: str, change: Change, *, attempted: str, **params: str) -> Json:
-        """Read the spec of an object, change it, and write it back; again when somebody else was faster.
+        """Read, change and write the spec of an object. Retries after a concurrent update.
 
         Returns: the object as it was before.
         """
@@ -438,24 +438,24 @@ class Engine:
         self._update(f"/services/{service_id}", lambda spec: spec, attempted=attempted, rollback="previous")
 
     def update_swarm(self, change: Change, *, attempted: str) -> int:
-        """Read the swarm's spec, change it, and write it back, likewise.
+        """Read, change and write the swarm's spec. Retries after a concurrent update.
 
         Returns: the version index that the write was based on. The write's own raft index is higher.
         """
         return int(self._update("/swarm", change, attempted=attempted)["Version"]["Index"])
 
     def set_autolock(self, autolock: bool) -> None:
-        """Switch autolock on, which makes an unlock key, or off, after which nobody tells the key any more."""
+        """Enable autolock, which creates an unlock key, or disable it, after which the key cannot be read."""
         encryption = {"EncryptionConfig": {"AutoLockManagers": autolock}}
         attempted = f"switch autolock {'on' if autolock else 'off'}"
         self._update("/swarm", lambda spec: {**spec, **encryption}, attempted=attempted)
 
     def rotate_unlock_key(self) -> None:
-        """Let the swarm make a new unlock key. With autolock off nothing happens, and no error."""
+        """Rotate the unlock key. With autolock off, the engine silently ignores the request."""
         self._update("/swarm", lambda spec: spec, attempted="rotate the unlock key", rotateManagerUnlockKey="true")
 
     def rotate_root_ca(self) -> None:
-        """Let the swarm make a new root CA. Both join tokens are replaced at once, and again when the last node has followed."""
+        """Rotate the root CA. Both join tokens change immediately, and again when the rotation completes."""
 
         def change(spec: Json) -> Json:
             config = spec.get("CAConfig") or {}

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Turn the Engine API's answers into plain values. Pure."""
+"""Parse Engine API responses into plain values. Pure."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ STATES = ("daemon_down", "inactive", "pending", "locked", "error", "worker", "qu
 
 @dataclasses.dataclass(frozen=True)
 class LocalState:
-    """What GET /info says of this engine and the swarm (moby api/types/swarm Info)."""
+    """The engine and its swarm membership, from GET /info (moby api/types/swarm Info)."""
 
     node_id: str
     node_address: str
@@ -58,7 +58,7 @@ class LocalState:
 
     @property
     def state(self) -> str:
-        """One word of STATES.
+        """One of STATES.
 
         ControlAvailable proves nothing (docs/how_swarm_behaves.md, Loss of the quorum): a manager without a leader
         keeps it, and after a restart without quorum it is also C(pending). The error text tells a lost quorum from an
@@ -144,7 +144,7 @@ class Node:
 
     @property
     def is_back(self) -> bool:
-        """Whether it is ready, and reachable where its role is that of a manager."""
+        """Whether the node is ready and, if it has the manager role, reachable."""
         return self.state == "ready" and (self.role != "manager" or self.is_reachable)
 
     @property
@@ -157,7 +157,7 @@ class Node:
 
 
 def version_of(thing: Json) -> int:
-    """The version index of an object of the API; 0 for a network, of which the API tells none."""
+    """Return the version index of an API object; 0 for a network, which has none in the API."""
     return int((thing.get("Version") or {}).get("Index") or 0)
 
 
@@ -167,7 +167,7 @@ def is_job(spec: Json) -> bool:
 
 
 def reservations_of(template: Json) -> tuple[int, int]:
-    """What each task of a service reserves: billionths of a processor, and bytes of memory."""
+    """Return the nano-CPUs and bytes of memory that each task reserves."""
     reserved: Json = (template.get("Resources") or {}).get("Reservations") or {}
     return int(reserved.get("NanoCPUs") or 0), int(reserved.get("MemoryBytes") or 0)
 
@@ -177,9 +177,9 @@ class Task:
     """A task of a service (moby api/types/swarm Task).
 
     Attributes:
-        force_update: The counter of its service when it was made.
-        cpus: Billionths of a processor that it reserves.
-        memory: Bytes that it reserves.
+        force_update: The service's ForceUpdate counter when the task was created.
+        cpus: Reserved nano-CPUs.
+        memory: Reserved bytes.
         since: When it entered its state, by the clock of its node.
     """
 
@@ -260,14 +260,14 @@ class Cluster:
 
 
 def item_of(thing: Json) -> dict[str, t.Any]:
-    """A service, network, secret or config as it stands in a manifest: ID, name and version, never its content."""
+    """Return the manifest entry of a service, network, secret or config: ID, name and version, never content."""
     version = version_of(thing)
     name = (thing.get("Spec") or thing).get("Name") or ""
     return {"id": thing.get("ID") or thing.get("Id") or "", "name": name, **({"version": version} if version else {})}
 
 
 def inventory_of(nodes: t.Iterable[Node], **things: t.Iterable[Json]) -> dict[str, list[dict[str, t.Any]]]:
-    """What a swarm consists of, as it stands in a manifest, each kind sorted by ID.
+    """List the objects of a swarm in manifest format, each kind sorted by ID.
 
     Args:
         nodes: Its nodes.
@@ -322,12 +322,12 @@ def version_tuple(version: str) -> tuple[int, ...]:
 
 
 def is_version(version: str, wanted: str) -> bool:
-    """Whether a version is a wanted one, which may have fewer numbers, such as 28.5."""
+    """Whether a version matches the wanted one, which may be a prefix such as 28.5."""
     numbers = version_tuple(wanted)
     return version_tuple(version)[: len(numbers)] == numbers
 
 
 def find_nodes(nodes: t.Collection[Node], wanted: str) -> list[Node]:
-    """Return the nodes that a name given by an operator means: the node with this ID, else all with this host name."""
+    """Return the node with this ID, or else all nodes with this host name."""
     by_id = [node for node in nodes if node.id == wanted]
     return by_id or [node for node in nodes if node.hostname == wanted]

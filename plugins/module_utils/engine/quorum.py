@@ -16,7 +16,7 @@ from .model import Node, find_nodes
 
 @dataclasses.dataclass(frozen=True)
 class Reason:
-    """Why a verdict is negative, and what to do about it. The code is a word for programs, stable over releases."""
+    """A problem and its remedy. The code is machine-readable and stable across releases."""
 
     code: str
     message: str
@@ -103,7 +103,7 @@ def quorum_health(nodes: t.Collection[Node]) -> QuorumHealth:
             yield Reason(
                 "managers_unreachable",
                 f"{len(missing)} of {len(members)} managers are not reachable: {names_of(missing)}",
-                "Start the engine there, or demote and remove the manager if it is gone for good",
+                "Start the engine there, or demote and remove the manager if it is permanently lost",
             )
         yield from settling_reasons(nodes)
 
@@ -121,19 +121,19 @@ def quorum_health(nodes: t.Collection[Node]) -> QuorumHealth:
 
 
 def settling_reasons(nodes: t.Iterable[Node]) -> Reasons:
-    """Why the swarm is still busy with a change of leader or a restart."""
+    """Check that the swarm has settled after a leader change or a restart."""
     waiting = [node for node in nodes if node.state == "unknown"]
     if waiting:
         yield Reason(
             "nodes_unknown",
             f"{len(waiting)} node(s) are in state unknown: {names_of(waiting)}",
-            "After a change of leader this lasts some seconds; if it stays, the node does not reach the managers: "
+            "After a change of leader this lasts a few seconds; if it persists, the node cannot reach the managers: "
             "start its engine, or remove it",
         )
 
 
 def stop_reasons(nodes: t.Collection[Node], stopping: t.Iterable[str]) -> Reasons:
-    """Why the nodes with these IDs or host names may not be stopped now, as far as the quorum is concerned."""
+    """Check that the quorum survives stopping the nodes with these IDs or host names."""
     chosen: list[Node] = []
     for wanted in stopping:
         found = find_nodes(nodes, wanted)
@@ -157,7 +157,7 @@ def stop_reasons(nodes: t.Collection[Node], stopping: t.Iterable[str]) -> Reason
 
 
 def tolerance_reasons(health: QuorumHealth, minimum: int) -> Reasons:
-    """Why the swarm does not stand the loss of so many managers now."""
+    """Check that the swarm currently tolerates the loss of this many managers."""
     wanted = 2 * minimum + 1
     if health.can_lose < minimum:
         yield Reason(
@@ -169,7 +169,7 @@ def tolerance_reasons(health: QuorumHealth, minimum: int) -> Reasons:
 
 
 def odd_reasons(managers: int) -> Reasons:
-    """Why an even number of managers is not good: one costs a manager and gives no tolerance."""
+    """Check that the number of managers is odd. An even number adds no fault tolerance."""
     fewer = max(1, managers - 1)
     if managers % 2 == 0:
         yield Reason(
@@ -180,7 +180,7 @@ def odd_reasons(managers: int) -> Reasons:
 
 
 def zone_reasons(nodes: t.Collection[Node], label: str) -> Reasons:
-    """Why the managers are not spread evenly over the zones that a node label names.
+    """Check that the managers are spread evenly over the zones that a node label names.
 
     A zone is every value of the label on any node, so a zone that has only workers counts as well.
     """
@@ -223,7 +223,7 @@ def managers_by_zone(nodes: t.Iterable[Node], label: str) -> dict[str, list[Node
 
 
 def address_reasons(node: Node, *, host_addresses: t.Mapping[str, bool], expected: str | None) -> Reasons:
-    """Why this manager's address is not a fixed address of its host.
+    """Check that this manager's address is a static address of its host.
 
     Args:
         node: This manager as the swarm sees it.
@@ -243,7 +243,7 @@ def address_reasons(node: Node, *, host_addresses: t.Mapping[str, bool], expecte
         yield Reason(
             "address_dynamic",
             f"the address {address} of {node.name} is leased, and managers must not change theirs",
-            "Configure it as a static address, or reserve it for good where leases are given out",
+            "Configure it as a static address, or reserve it on the DHCP server",
         )
     if expected and host_of(expected) != address:
         yield Reason(
@@ -254,7 +254,7 @@ def address_reasons(node: Node, *, host_addresses: t.Mapping[str, bool], expecte
 
 
 def ideal_spread(managers: int, zones: int) -> list[int]:
-    """Managers for each zone, largest first, as even as can be: (5, 3) -> [2, 2, 1].
+    """Return the most even number of managers per zone, largest first: (5, 3) -> [2, 2, 1].
 
     Docker's table (1-1-1, 2-2-1, 3-2-2, 3-3-3 over three zones) is this, for any number of zones.
     """
@@ -262,7 +262,7 @@ def ideal_spread(managers: int, zones: int) -> list[int]:
 
 
 def manager_layout(managers: int, zones: t.Sequence[str] | t.Mapping[str, t.Sequence[str]]) -> dict[str, t.Any]:
-    """Place so many managers in zones, as evenly as their hosts allow: the filter of this name, see its documentation.
+    """Distribute managers over zones as evenly as their hosts allow. Documented as the filter of this name.
 
     Args:
         managers: How many managers there should be.
@@ -272,7 +272,7 @@ def manager_layout(managers: int, zones: t.Sequence[str] | t.Mapping[str, t.Sequ
     if managers < 1 or not zones:
         raise Refused(attempted, "there is nothing to place" if zones else "no zone is named", "Give at least one")
     if isinstance(zones, str) or len(set(zones)) < len(zones):
-        raise Refused(attempted, f"these are not the names of zones, each once: {zones}", "Give a list of names")
+        raise Refused(attempted, f"expected a list of unique zone names: {zones}", "Give a list of names")
     free = {zone: [""] * managers for zone in zones}
     if isinstance(zones, t.Mapping):
         free = {zone: list(zones[zone]) for zone in zones}
@@ -311,12 +311,11 @@ def next_managers(count: int, held: dict[str, int], free: t.Mapping[str, list[st
 
 
 def quorate(seen: t.Mapping[str, t.Any] | None) -> bool:
-    """Whether a result of swarm_info, or the C(quorum) in one, shows a quorum: a leader and a reachable majority.
+    """Whether a result of swarm_info, or its C(quorum), shows a leader and a reachable majority.
 
-    None, which swarm_info has for C(quorum) where nobody can tell, shows none. Raises Refused for what shows neither a
-    quorum nor the lack of one, such as the result of a task that failed.
+    An unknown quorum (None) counts as no quorum. Raises Refused for other input, such as the result of a failed task.
     """
-    attempted = "tell whether there is a quorum"
+    attempted = "determine whether there is a quorum"
     if seen is None:
         return False
     if seen.get("failed") or seen.get("unreachable") or seen.get("skipped"):

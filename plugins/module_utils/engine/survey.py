@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Find out in which state this engine and its swarm are, whatever that state is."""
+"""Determine the state of this engine and its swarm, including all failure states."""
 
 from __future__ import annotations
 
@@ -23,13 +23,13 @@ DECISIVE = 30.0
 
 @dataclasses.dataclass(frozen=True)
 class Survey:
-    """What was found.
+    """The state of an engine and its swarm.
 
     Attributes:
-        state: One word of model.STATES.
-        local: What the engine says of itself; None when it is down.
-        nodes: The node list; empty where nobody can tell.
-        health: The quorum; None where nobody can tell.
+        state: One of model.STATES.
+        local: What the engine reports about itself; None when it is down.
+        nodes: The node list; empty if unknown.
+        health: The quorum; None if unknown.
         error: Why state is not C(manager), as the error that an operation needing a manager would raise.
     """
 
@@ -45,7 +45,7 @@ class Survey:
         return next((node for node in self.nodes if self.local and node.id == self.local.node_id), None)
 
     def require_manager(self) -> None:
-        """Raise what keeps this engine from being a manager with a leader."""
+        """Raise an error unless this engine is a manager with a leader."""
         if self.error is not None:
             raise self.error
 
@@ -53,15 +53,15 @@ class Survey:
 def survey(
     engine: Engine, *, timeout: float = DECISIVE, settled: bool = False, awaited: t.Container[str] = ()
 ) -> Survey:
-    """Find the state, waiting out what passes by itself, and never take a lost quorum for "not a manager".
+    """Determine the state, waiting for transient states to pass. A lost quorum is never "not a manager".
 
     An election looks like a lost quorum: the engine hangs, or says that there is no leader, after a power cut of all
-    managers for 25 s and more although two of three are up again. So no leader is believed only when none has shown
-    itself for the whole time.
+    managers for 25 s and more although two of three are up again. The quorum therefore counts as lost only if no
+    leader appears within the timeout.
 
     Args:
         engine: The engine of this host.
-        timeout: Seconds to wait for a state that lasts.
+        timeout: Seconds to wait for a stable state.
         settled: Whether to wait, in the same time, until no node is in state unknown (docs/how_swarm_behaves.md, Change
             of leader).
         awaited: IDs of nodes to wait for as well, until they are ready, and reachable where they are managers by their
@@ -70,18 +70,18 @@ def survey(
     Raises:
         SwarmError: only for what says nothing about the swarm: a missing or broken library, no permission, a TLS error.
     """
-    attempted = "find out the state of this engine's swarm"
-    remedy = "Run again; if it stays, restart the engine of this host"
+    attempted = "determine the state of this engine's swarm"
+    remedy = "Run again; if the problem persists, restart the engine of this host"
     last = Survey("unsettled", error=Unsettled(attempted, f"not within {timeout:g} s: its engine hangs", remedy))
     end = time.monotonic() + timeout
 
-    def look() -> Survey:
+    def probe() -> Survey:
         nonlocal last
-        # The last look begins in the last second: the later, the surer it is that an engine no longer hangs.
-        last = _look(engine, timeout=max(1.0, min(QUICK, end - time.monotonic() - 1)))
+        # The last probe starts in the last second, when the engine is least likely to still hang.
+        last = _probe(engine, timeout=max(1.0, min(QUICK, end - time.monotonic() - 1)))
         return last
 
-    def lasts(found: Survey) -> bool:
+    def is_stable(found: Survey) -> bool:
         return (
             found.state not in ("pending", "quorum_lost", "unsettled")
             and not (settled and any(settling_reasons(found.nodes)))
@@ -89,12 +89,12 @@ def survey(
         )
 
     with contextlib.suppress(TimedOut):
-        wait_for(look, lasts, attempted=attempted, timeout=timeout, tolerate=(Unsettled,))
+        wait_for(probe, is_stable, attempted=attempted, timeout=timeout, tolerate=(Unsettled,))
     return last
 
 
-def _look(engine: Engine, *, timeout: float) -> Survey:
-    """Find the state as it is at this moment. Raises Unsettled when the engine hangs."""
+def _probe(engine: Engine, *, timeout: float) -> Survey:
+    """Determine the current state. Raises Unsettled if the engine hangs."""
     try:
         local = engine.local_state(timeout=timeout)
     except Unreachable as error:
@@ -102,7 +102,7 @@ def _look(engine: Engine, *, timeout: float) -> Survey:
             raise
         return Survey("daemon_down", error=error)
     if local.state != "manager":
-        return Survey(local.state, local=local, error=_why_not(local))
+        return Survey(local.state, local=local, error=_manager_error(local))
     try:
         nodes = tuple(engine.nodes(timeout=timeout))
     except (QuorumLost, Locked, NotAManager) as error:
@@ -115,19 +115,19 @@ def _look(engine: Engine, *, timeout: float) -> Survey:
     return Survey("quorum_lost", local, nodes, health, QuorumLost("use this manager", f"the quorum is lost: {numbers}"))
 
 
-def _why_not(local: LocalState) -> SwarmError:
+def _manager_error(local: LocalState) -> SwarmError:
     attempted = f"use the engine of {local.hostname} as a manager"
-    words = f" ({local.error})" if local.error else ""
+    detail = f" ({local.error})" if local.error else ""
     if local.state == "locked":
         return Locked(attempted)
     if local.state == "quorum_lost":
         return QuorumLost(attempted)
     if local.state == "unsettled":
-        return Unsettled(attempted, f"{Unsettled.cause}{words}")
+        return Unsettled(attempted, f"{Unsettled.cause}{detail}")
     if local.state == "pending":
-        return Unsettled(attempted, f"it is still joining its swarm{words}", "Wait, then run again")
+        return Unsettled(attempted, f"it is still joining its swarm{detail}", "Wait, then run again")
     if local.state == "error":
-        return NotAManager(attempted, f"its swarm is in state error{words}", "See the journal of the engine")
+        return NotAManager(attempted, f"its swarm is in state error{detail}", "See the journal of the engine")
     return NotAManager(attempted, "it is in no swarm" if local.state == "inactive" else "it is a worker")
 
 
@@ -140,6 +140,6 @@ def wait_until_settled(engine: Engine, *, timeout: float) -> tuple[Node, ...]:
     found = survey(engine, timeout=timeout, settled=True)
     found.require_manager()
     for reason in settling_reasons(found.nodes):
-        remedy = "Start the engines of these nodes or remove the nodes, or give wait_timeout more seconds"
-        raise Unsettled("see the swarm settled", f"not within {timeout:g} s: {reason.message}", remedy)
+        remedy = "Start the engines of these nodes or remove the nodes, or increase wait_timeout"
+        raise Unsettled("wait for the swarm to settle", f"not within {timeout:g} s: {reason.message}", remedy)
     return found.nodes

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Make one verdict from the checks of swarm_quorum. Pure."""
+"""Run the checks of swarm_quorum. Pure."""
 
 from __future__ import annotations
 
@@ -29,10 +29,10 @@ def verdict(
     host_addresses: t.Mapping[str, bool] | None = None,
     expected_address: str | None = None,
 ) -> Reasons:
-    """Every reason why the quorum does not pass the checks, which are options of swarm_quorum; none when it passes.
+    """Yield every problem that the checks find. The arguments are options of swarm_quorum.
 
-    C(host_addresses) are those of this host, each with whether it is fixed. Without a node list there is one reason, why
-    this engine cannot show one.
+    C(host_addresses) maps each address of this host to whether it is static. Without a node list, the only problem is
+    the reason why the engine cannot provide one.
     """
     if found.health is None:
         if found.error is not None:

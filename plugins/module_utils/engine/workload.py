@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What runs in a swarm, as a value that impact.py judges. It holds no secrets, so it can travel to the controller."""
+"""The services and tasks of a swarm, as input for impact.py."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ MOUNTS = Path("/proc/mounts")
 
 @dataclasses.dataclass(frozen=True)
 class Workloads:
-    """The services, tasks and nodes of a swarm, and what single nodes know of themselves."""
+    """The services, tasks and nodes of a swarm, with facts that only each node's own engine has."""
 
     services: t.Sequence[Json] = ()  #: as the API lists them
     tasks: t.Sequence[Task] = ()
@@ -60,7 +60,7 @@ class Workloads:
         return (self.nodes[node_id].hostname if node_id in self.nodes else "") or node_id
 
     def data_of(self, service: Json, task: Task) -> tuple[LocalData, ...]:
-        """The data of a task that only its node has."""
+        """Return the node-local data of a task."""
         values = {
             "Service.ID": service["ID"],
             "Task.Slot": str(task.slot or task.node_id),
@@ -105,7 +105,7 @@ class Workloads:
 
 
 def read_workloads(engine: Engine, policy: Policy, *, here: str = "") -> Workloads:
-    """Read the workloads from a manager; with its node ID C(here), also what it knows of its own node."""
+    """Read the workloads from a manager. Given its node ID C(here), include its containers and shared storage."""
     services = engine.services()
     has_data = any(local_data(service["Spec"], policy) for service in services)
     return Workloads(

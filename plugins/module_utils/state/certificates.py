@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The certificates of a swarm node: whose they are, who issued them, how long they last. Pure.
+"""Read, verify and reissue the certificates of a swarm node. Pure.
 
 A node certificate says O = cluster ID, OU = swarm-manager or swarm-worker, CN = node ID (moby/swarmkit
 ca/certificates.go). Its file may hold an intermediate after the leaf, and the file of the root CA two roots while the CA
@@ -42,7 +42,7 @@ _BACKDATE = datetime.timedelta(hours=1)
 
 @dataclasses.dataclass(frozen=True)
 class Certificate:
-    """A node certificate: whose it is, when its validity begins and ends (ISO 8601 in UTC), and its public key.
+    """A node certificate: its identity, validity period (ISO 8601 in UTC) and public key.
 
     An engine does not start a swarm with an expired certificate. The key is SubjectPublicKeyInfo, DER.
     """
@@ -56,7 +56,7 @@ class Certificate:
 
 
 def require_cryptography(attempted: str) -> None:
-    """Insist on the library that reads certificates and keys. Raises MissingLibrary."""
+    """Raise MissingLibrary unless cryptography is usable."""
     if not HAS_CRYPTOGRAPHY:
         raise missing_requirement(attempted, "cryptography")
 
@@ -82,12 +82,12 @@ def describe(pem: bytes) -> Certificate:
 
 
 def issued(pem: bytes) -> str:
-    """When the first certificate of a file begins, likewise. Swarm dates a new root CA five minutes back."""
+    """When the first certificate of a file becomes valid. Swarm backdates a new root CA by five minutes."""
     return _iso(_load(pem)[0], "not_valid_before")
 
 
 def expires(pem: bytes) -> str:
-    """When the first certificate of a file ends, whatever it is for; ISO 8601 in UTC."""
+    """When the first certificate of a file expires, as ISO 8601 in UTC."""
     return _iso(_load(pem)[0], "not_valid_after")
 
 
@@ -97,7 +97,7 @@ def digest(pem: bytes) -> str:
 
 
 def is_issued_by(pem: bytes, roots: bytes) -> bool:
-    """Whether the first certificate of swarm-node.crt leads to one of swarm-root-ca.crt, directly or over its others."""
+    """Whether the leaf in swarm-node.crt chains to a root in swarm-root-ca.crt, directly or via an intermediate."""
     leaf, *intermediates = _load(pem)
     anchors = _load(roots)
     trusted = anchors + [each for each in intermediates if any(_signed_by(each, anchor) for anchor in anchors)]
@@ -105,7 +105,7 @@ def is_issued_by(pem: bytes, roots: bytes) -> bool:
 
 
 def reissue(pem: bytes, *, ca_certificate: bytes, ca_key: bytes, now: float) -> bytes:
-    """Issue a node certificate again: the same subject, names, key and uses, valid from now on for as long as it was.
+    """Reissue a node certificate from now, with the same subject, names, key, usages and lifetime.
 
     Args:
         pem: Content of swarm-node.crt; what follows the first certificate is kept.

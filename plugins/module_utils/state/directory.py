@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Copy a swarm state directory, put another in its place, and put the old one back.
+"""Copy, replace and roll back a swarm state directory.
 
 state/facts.py reads what is in it.
 """
@@ -28,14 +28,14 @@ _WORK_PREFIX = ".quorate-swarm-"
 
 
 def utc_stamp(now: float | None = None) -> str:
-    """Time as it stands in names of archives and quarantined directories: 20260131T235959Z."""
+    """Format a time for the names of archives and quarantined directories: 20260131T235959Z."""
     return time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(now))
 
 
 class StateDir:
-    """The state directory of one engine, and the folders that we make beside it.
+    """The state directory of an engine, and our work folders.
 
-    They lie beside it because only a rename within one file system cannot be left half done.
+    The work folders are its siblings, because a rename is atomic only within one file system.
     """
 
     def __init__(self, path: Path) -> None:
@@ -45,7 +45,7 @@ class StateDir:
 
     @property
     def exists(self) -> bool:
-        """Whether it holds anything, be it damaged. An engine that is in no swarm keeps an empty directory."""
+        """Whether it contains anything, even damaged state. An engine outside a swarm keeps an empty directory."""
         return next(self.path.rglob("*"), None) is not None
 
     def size(self) -> int:
@@ -100,11 +100,11 @@ class StateDir:
         try:
             return room(self.path.parent)
         except OSError as error:
-            remedy = "Give the state directory of this engine as state_directory"
+            remedy = "Set state_directory to this engine's state directory"
             raise Refused(f"copy the swarm state beside {self.path}", str(error), remedy) from error
 
     def require_room(self, archives: Path | None = None) -> None:
-        """Refuse what would fill a disk of this host: a copy beside the directory, and its archive, which is no larger.
+        """Raise Refused unless there is space for a copy of the directory and for its archive, which is no larger.
 
         Args:
             archives: The directory of the archive, which need not exist; None when there will be none.
@@ -124,15 +124,15 @@ class StateDir:
             kind = "a symbolic link" if self.path.is_symlink() else "a mount point"
             raise Refused(
                 f"replace the swarm state in {self.path}",
-                f"it is {kind}, so it cannot be put aside by a rename",
-                "Give the real directory as state_directory, or mount its parent instead",
+                f"it is {kind}, so it cannot be renamed",
+                "Set state_directory to the real directory, or mount its parent instead",
             )
 
     def copy_ahead(self, target: Path) -> None:
-        """Copy the raft snapshots while the engine runs, so that copy_to has less to do while it is stopped.
+        """Copy the raft snapshots while the engine runs, to shorten its downtime during copy_to.
 
-        An engine writes a snapshot, the largest file of a large swarm, once and never changes it. What it does with one
-        meanwhile, copy_to makes good: it copies those again that are no longer what they were here.
+        Snapshots are the largest files of a large swarm, and are written only once. copy_to copies any that changed
+        again.
         """
         for source in (self.path / SNAPSHOTS).glob("*.snap"):
             copy = target / source.relative_to(self.path)
@@ -171,7 +171,7 @@ class StateDir:
             raise BadArchive(
                 "copy the swarm state directory",
                 f"{source} is neither a file nor a directory",
-                "Docker never makes such an entry: find out who did, and remove it",
+                "Docker never creates such an entry: check where it came from, and remove it",
             )
         # Another number when the file was changed, or another one has taken its place.
         version = (facts.st_dev, facts.st_ino, facts.st_mode, facts.st_size, facts.st_mtime_ns, facts.st_ctime_ns)
@@ -205,7 +205,7 @@ class StateDir:
         return aside
 
     def put_back(self, new: Path, aside: Path) -> None:
-        """Undo replace_with, as far as it has come, and also what an earlier put_back had begun. The engine is stopped.
+        """Undo a complete or partial replace_with, or finish an interrupted put_back. The engine is stopped.
 
         The new state, which may hold an opened key, goes back into its work folder. The caller or the next run removes
         that.

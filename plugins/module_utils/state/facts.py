@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Describe a swarm state directory: whose it is, how its key is kept, how far its raft store has come.
+"""Read a swarm state directory: its identity, key protection and raft position.
 
-The directory is only read. No engine is needed, and no unlock key either, but with one more can be proven.
+Nothing is written and no engine is needed. An unlock key is optional and allows more checks.
 """
 
 from __future__ import annotations
@@ -32,14 +32,14 @@ _ANOTHER = "Use another backup"
 
 @dataclasses.dataclass(frozen=True)
 class StateFacts:
-    """What a state directory says. A field is None, or empty, when its file is missing or cannot be read.
+    """The content of a state directory. A field is None or empty if its file is missing or unreadable.
 
     Attributes:
         docker_state: Content of docker-state.json: the addresses and the network settings of the engine.
         known_managers: Node ID and raft address (C(IP:port)) of every manager this node knew.
         certificate: The node certificate.
         root_ca_sha256: Hexadecimal SHA-256 of the root CA certificate (DER).
-        root_ca_expires: When the root CA certificate ends, ISO 8601 in UTC.
+        root_ca_expires: When the root CA certificate expires, ISO 8601 in UTC.
         sealed: Whether the node key is sealed by autolock.
         kek_version: Version index at which the unlock key was adopted.
         raft: Position in the raft log; None for a worker, which has no raft store.
@@ -48,7 +48,7 @@ class StateFacts:
             asked. A key that opens the directory is an older one when the rotation had not arrived at this node.
         problems: Why an engine would not start from this directory, or not with what it should hold; the first one is
             the most basic.
-        warnings: What is no problem, but worth a word.
+        warnings: Findings that do not prevent a start.
     """
 
     docker_state: t.Mapping[str, t.Any] = dataclasses.field(default_factory=dict)
@@ -78,7 +78,7 @@ class StateFacts:
 
     @property
     def certificate_expires(self) -> str | None:
-        """When the node certificate ends. From then on no engine starts from this directory."""
+        """When the node certificate expires. After that, no engine starts from this directory."""
         return self.certificate.not_after if self.certificate else None
 
     @property
@@ -96,7 +96,7 @@ class StateFacts:
 
     @property
     def address(self) -> str | None:
-        """The raft address, C(IP:port), or what comes next to it.
+        """The raft address, C(IP:port), or the best available substitute.
 
         C(--advertise-addr) on a forced new cluster changes docker-state.json, but not the address of the raft member
         (docs/how_swarm_behaves.md, Address of a manager), so the list of known managers goes first.
@@ -108,7 +108,7 @@ class StateFacts:
 def check_state(
     directory: Path, *, unlock_key: bytes | None = None, now: float | None = None, decode: bool = False
 ) -> StateFacts:
-    """Read a state directory that no engine is running on, and raise the first problem, if an engine could not start from it.
+    """Read the state directory of a stopped engine, and raise the first problem that would prevent a start.
 
     The options are those of read_state().
     """
@@ -136,7 +136,7 @@ def read_state(
         live: An engine may be writing to it: what looks damaged is read again.
         decode: Open every record of the raft store as well, and see that its swarm is that of the certificate. A sealed
             node key needs its unlock key for that.
-        with_raft: Read the raft store, every byte of which is proven, which takes seconds where it is large.
+        with_raft: Read and verify the whole raft store, which takes seconds for a large one.
     """
     read = _Reader(directory)
     docker_state = read.file(DOCKER_STATE, _parse_docker_state)
@@ -176,7 +176,7 @@ def read_state(
 
 
 class _Reader:
-    """Reads and checks one part of a state directory after the other, and keeps what is wrong with each."""
+    """Reads and checks the parts of a state directory, and collects their problems."""
 
     def __init__(self, directory: Path) -> None:
         self._directory = directory
@@ -189,7 +189,7 @@ class _Reader:
         self.problems.append(kind(f"use {path}", cause, remedy, path=path, **details))
 
     def file(self, name: str, parse: t.Callable[[bytes], Found]) -> Found | None:
-        """Parse one small file; None, and a problem, when it is missing or makes no sense."""
+        """Parse a small file. Records a problem and returns None if it is missing or invalid."""
         try:
             with open(self._directory / name, "rb") as file:
                 return parse(file.read(_LARGEST))
@@ -197,7 +197,7 @@ class _Reader:
             if name in REQUIRED:
                 self._add(name, f"it is missing: {REQUIRED[name]}")
         except OSError as error:
-            self._add(name, error.strerror or str(error), "Check the permissions; state directories are root's")
+            self._add(name, error.strerror or str(error), "Check the permissions; state directories belong to root")
         except SwarmError as error:
             self._add(name, error.cause, error.remedy, type(error))
         return None
@@ -212,7 +212,7 @@ class _Reader:
         except MissingLibrary as error:
             self.problems.append(error)
         except SwarmError:
-            pass  # told by check_key()
+            pass  # reported by check_key()
         while True:
             attempts -= 1
             try:
@@ -226,8 +226,8 @@ class _Reader:
     def check_certificate(
         self, certificate: certificates.Certificate, root_ca_expires: str | None, moment: str
     ) -> None:
-        """See that it leads to the root CA, and that both are valid at this moment."""
-        with contextlib.suppress(SwarmError, OSError):  # told already, where each file was read
+        """Check that the certificate chains to the root CA, and that both are valid at this time."""
+        with contextlib.suppress(SwarmError, OSError):  # already reported when each file was read
             node, root = ((self._directory / name).read_bytes() for name in (NODE_CERTIFICATE, ROOT_CA))
             if not certificates.is_issued_by(node, root):
                 self._add(NODE_CERTIFICATE, f"it was not issued by {ROOT_CA}")
@@ -247,9 +247,9 @@ class _Reader:
         *,
         needed: bool,
     ) -> None:
-        """See that the node key opens, if there is an unlock key or one is needed, and is that of the certificate."""
+        """Check that the node key can be decrypted, if an unlock key is given or needed, and matches the certificate."""
         if certificate is not None and certificate.role == "manager" and not node_key.has_raft_dek:
-            self._add(NODE_KEY, "it has no raft-dek, so nothing opens the raft store")
+            self._add(NODE_KEY, "it has no raft-dek, so the raft store cannot be decrypted")
         elif node_key.sealed and unlock_key is None:
             if needed:
                 remedy = "Give the unlock key that was current on this manager when the backup was made"
@@ -269,7 +269,7 @@ class _Reader:
         position: raft_store.RaftPosition | None,
         contents: raft_store.RaftContents | None,
     ) -> None:
-        """See that the swarm in the raft store is that of the certificate, and has this manager."""
+        """Check that the raft store belongs to the certificate's swarm and lists this manager."""
         node_id = certificate.node_id
         if contents is not None:
             cluster = contents.cluster_object.id
@@ -312,7 +312,7 @@ def read_network_settings(directory: Path) -> NetworkSettings | None:
 
 
 def manifest_of(facts: StateFacts, *, unlock_key: bytes | None) -> dict[str, t.Any]:
-    """What a manifest says of a state directory that was decoded: all but how and when it was copied, and the files."""
+    """Return the manifest of a decoded state directory, without the backup method, time and file list."""
     contents = facts.contents
     if contents is None:
         raise ValueError("the raft store was not decoded")

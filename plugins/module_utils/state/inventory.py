@@ -25,15 +25,14 @@ _POSITION = {
 
 
 def position_facts(position: RaftPosition) -> dict[str, int]:
-    """How far a raft store has come, as it stands in a manifest."""
+    """Return a raft position in manifest format."""
     return {name: getattr(position, name) for name in _POSITION}
 
 
 def inventory_of_store(contents: RaftContents, *, sizes: bool = False) -> dict[str, list[dict[str, t.Any]]]:
-    """What the swarm in a raft store consists of, as an inventory of the Engine API tells it, each kind by ID.
+    """List the objects in a raft store in manifest format, each kind sorted by ID.
 
-    With C(sizes), the bytes of each secret and config are told as well. The kind C(volumes) is present only when the
-    swarm has cluster (CSI) volumes.
+    C(sizes) adds the size of each secret and config. C(volumes) is present only if the swarm has cluster (CSI) volumes.
     """
     addresses = {member.node_id: host_of(member.address) for member in contents.members}
     inventory: dict[str, list[dict[str, t.Any]]] = {kind: [] for kind in KINDS}
@@ -68,7 +67,7 @@ def uncommitted_facts(contents: RaftContents) -> list[dict[str, t.Any]]:
 
 
 def problems_of(contents: RaftContents, before: Told, after: Told | None) -> list[str]:
-    """Hold a raft store that was copied against the inventories of its swarm before and after that.
+    """Compare a copied raft store with the swarm's inventories from before and after the copy.
 
     What was there before and after has to be in the copy, in a version between the two. What came or went meanwhile may
     be in it or not. C(after) is None when the API could not be asked.
@@ -91,15 +90,15 @@ def problems_of(contents: RaftContents, before: Told, after: Told | None) -> lis
 
 
 def manifest_problems(manifest: t.Mapping[str, t.Any], contents: RaftContents) -> list[str]:
-    """Hold a raft store against the manifest that was written beside it.
+    """Compare a raft store with its manifest.
 
-    Only this finds a log whose tail was zeroed from a frame border on: to whoever reads it, it is a shorter log.
+    Only this check detects a log whose tail was zeroed from a frame boundary, because it parses as a shorter log.
     """
-    position, told, inventory = position_facts(contents.position), manifest["raft"], manifest["inventory"]
+    position, recorded, inventory = position_facts(contents.position), manifest["raft"], manifest["inventory"]
     problems = [
-        f"{text} is {position[name]}, and {told[name]} by the manifest"
+        f"{text} is {position[name]}, and {recorded[name]} by the manifest"
         for name, text in _POSITION.items()
-        if position[name] != told[name]
+        if position[name] != recorded[name]
     ]
     stored_volumes = {volume.id for volume in contents.of_kind("volumes")}
     problems += [
@@ -111,7 +110,7 @@ def manifest_problems(manifest: t.Mapping[str, t.Any], contents: RaftContents) -
 
 
 def require_manifest(manifest: t.Mapping[str, t.Any], contents: RaftContents, *, attempted: str) -> None:
-    """Insist that a raft store is the one that its manifest describes. Raises BadArchive with every difference."""
+    """Raise BadArchive, listing every difference, unless a raft store matches its manifest."""
     problems = manifest_problems(manifest, contents)
     if problems:
         cause = f"its raft store is not what its manifest says: {'; '.join(problems)}"

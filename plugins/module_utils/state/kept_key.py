@@ -1,11 +1,10 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The copy of its key file that a manager keeps during a rotation, and how it gives back a key.
+"""Keep a copy of a manager's key file during a rotation, so that a lost unlock key can be recovered.
 
-A rotation seals the key of the raft store anew, but does not change it (docs/raft_store.md, Keys), and the new unlock
-key is in the raft store. So whoever has the old unlock key and the key file from before opens the raft store, and finds
-the new one.
+A rotation re-encrypts the raft key but does not change it (docs/raft_store.md, Keys), and the raft store contains the
+new unlock key. The old unlock key and the old key file are therefore enough to read the new key.
 """
 
 from __future__ import annotations
@@ -36,14 +35,14 @@ def read_key_file(path: Path) -> bytes:
         raise PermissionDenied(f"read {path}", "this user may not read it", "Run the task with become") from None
     except OSError as error:
         raise Refused(
-            f"read {path}", error.strerror or str(error), "Give the state directory of this engine as state_directory"
+            f"read {path}", error.strerror or str(error), "Set state_directory to this engine's state directory"
         ) from None
 
 
 def keep(state_directory: Path) -> bool:
-    """Keep a copy of a sealed key file beside the state directory. One that is open is not copied: it needs no key.
+    """Copy an encrypted key file beside the state directory. An unencrypted one is not copied.
 
-    Returns: whether the copy is another one now.
+    Returns: whether the copy changed.
 
     Raises:
         SwarmError: The key file cannot be read, or the copy cannot be written.
@@ -69,13 +68,13 @@ def discard(state_directory: Path) -> bool:
 
 
 def lost_key(state_directory: Path, keys: t.Iterable[bytes]) -> bytes | None:
-    """Find the unlock key that a sealed key file needs, when a rotation was cut off before it got to anybody.
+    """Recover the unlock key of a rotation that was interrupted before the new key was stored.
 
     Args:
         state_directory: That of a locked manager; its engine does not touch the raft store then.
         keys: Older unlock keys.
 
-    Returns: the 32 bytes of the key, proven on the key file; None when there is no copy, no key opens it, or it is not
+    Returns: the 32 bytes of the key, verified against the key file; None when there is no copy, no key opens it, or it is not
         in the raft store.
     """
     try:
@@ -90,7 +89,7 @@ def lost_key(state_directory: Path, keys: t.Iterable[bytes]) -> bytes | None:
                 found = [each for cluster in clusters if cluster is not None for each in cluster.unlock_keys]
                 return next((each for each in reversed(found) if node_keys.opens(node_key, each)), None)
     except SwarmError:
-        pass  # a copy or a store that is damaged gives nothing back
+        pass  # nothing can be recovered from a damaged copy or store
     return None
 
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The file certificates/swarm-node.key: whether it is sealed, which unlock key opens it, and how.
+"""Parse and decrypt certificates/swarm-node.key.
 
 Pure: bytes in, bytes out; no file is touched. The format is SwarmKit's (moby/swarmkit ca/keyreadwriter.go,
 manager/deks.go, manager/encryption): a PEM block whose headers carry C(kek-version) and, on a manager, C(raft-dek), the
@@ -30,7 +30,7 @@ try:
     from cryptography.exceptions import UnsupportedAlgorithm
     from cryptography.hazmat.primitives import serialization
 except ImportError:
-    pass  # told by require_cryptography()
+    pass  # reported by require_cryptography()
 
 _OPEN = "open swarm-node.key"
 _DAMAGED = "The file is damaged; use another backup, or copy it again"
@@ -94,7 +94,7 @@ def unlock_key_text(key: bytes) -> str:
 
 
 def fingerprint(key: bytes) -> str:
-    """The public name of an unlock key, C(uk1:) and the first half of a SHA-256: the key cannot be guessed back."""
+    """Return the public identifier of an unlock key: C(uk1:) and the first half of a SHA-256 digest."""
     return "uk1:" + hashlib.sha256(b"quorate.swarm unlock key\0" + key).hexdigest()[:32]
 
 
@@ -103,7 +103,7 @@ def parse_node_key(pem: bytes) -> NodeKey:
     attempted = "read swarm-node.key"
     match = _PEM.fullmatch(pem.decode("latin-1"))
     if match is None:
-        raise BadArchive(attempted, "it is not a private key as an engine writes it", _DAMAGED)
+        raise BadArchive(attempted, "it is not a private key in Docker's format", _DAMAGED)
     headers = dict(line.split(": ", 1) for line in match["headers"].splitlines())
     sealed = bool(match["sealed"])
     try:
@@ -112,16 +112,16 @@ def parse_node_key(pem: bytes) -> NodeKey:
     except (ValueError, binascii.Error):
         raise BadArchive(attempted, "its headers or its base64 do not parse", _DAMAGED) from None
     if any(record.startswith(b"\x08\x02") for record in records):  # sealed with Fernet
-        cause = "it was written by a FIPS build of the engine, whose seal this collection does not open"
+        cause = "it was written by a FIPS build of the engine, whose encryption this collection does not support"
         raise BadArchive(attempted, cause, "Use the engine that wrote it")
     if not all((_SEALED if sealed else _CLEAR).fullmatch(record) for record in records):
-        cause = f"the key is {'sealed' if sealed else 'open'}, and its raft-dek is not so"
+        cause = f"the key is {'sealed' if sealed else 'open'}, but its raft-dek is not"
         raise BadArchive(attempted, cause, _DAMAGED)
     return node_key
 
 
 def opens(node_key: NodeKey, key: bytes) -> bool:
-    """Whether the unlock key opens this node key, proven by the authenticated seal of its raft-dek.
+    """Whether the unlock key decrypts this node key, verified by the authenticated encryption of its raft-dek.
 
     True as well when the node key is not sealed: it needs no unlock key.
     """
@@ -135,10 +135,10 @@ def opens(node_key: NodeKey, key: bytes) -> bool:
 def fitting_key(
     node_key: NodeKey, keys: t.Collection[bytes], *, attempted: str, wanted: str | None = None
 ) -> bytes | None:
-    """Return the unlock key that opens this node key; None when it is not sealed. Proven without an engine.
+    """Return the unlock key that decrypts this node key, or None if it is not encrypted. Needs no engine.
 
     Raises:
-        WrongKey: None fits. Fingerprints are told, also that of the key that is wanted where it is known, but never a key.
+        WrongKey: No key matches. The error lists fingerprints, including the required one if known, but never a key.
         BadArchive, MissingLibrary: As opens.
     """
     if not node_key.sealed:
@@ -153,7 +153,7 @@ def fitting_key(
         f"the swarm is autolocked, and {offered}; this manager needs the key of kek-version {node_key.kek_version}",
         f"Add the key with fingerprint {wanted} to unlock_keys"
         if wanted
-        else "Add the key that was current when it saw the swarm last, also one from before the last rotation",
+        else "Add the key that was current when this manager was last connected, which may predate the last rotation",
         fingerprints=tried,
         fingerprint=wanted,
         kek_version=node_key.kek_version,
@@ -161,7 +161,7 @@ def fitting_key(
 
 
 def open_node_key(node_key: NodeKey, key: bytes) -> bytes:
-    """Write a sealed node key as one that an engine starts from without unlock.
+    """Decrypt a node key, so that an engine starts from it without being unlocked.
 
     The kek-version becomes 0: with any number that the cluster object has reached, C(--force-new-cluster --autolock)
     ends in "candidate KEK has the same version as the current KEK, but a different KEK value"
@@ -184,7 +184,7 @@ def raft_keys(node_key: NodeKey, key: bytes | None = None) -> RaftKeys:
     """The keys of the raft store. The unlock key is needed for a sealed node key only."""
     deks = _open_deks(node_key, key or b"")
     if not deks:
-        raise BadArchive(_OPEN, "it has no raft-dek, so nothing opens the raft store", "Use another backup")
+        raise BadArchive(_OPEN, "it has no raft-dek, so the raft store cannot be decrypted", "Use another backup")
     return RaftKeys(deks.values())
 
 

@@ -54,7 +54,7 @@ def test_the_layout_of_managers() -> None:
     ],
 )
 def test_what_makes_no_sense_is_an_error_of_the_filter(name: str, arguments: tuple[Any, ...]) -> None:
-    with pytest.raises(AnsibleFilterError, match=f"quorate.swarm.{name}: the input is not what it has to be"):
+    with pytest.raises(AnsibleFilterError, match=f"quorate.swarm.{name}: invalid input"):
         FILTERS[name](*arguments)
 
 
@@ -68,7 +68,7 @@ def test_quorate() -> None:
     ((name, is_quorate),) = quorate.TestModule().tests().items()
     assert name == "quorate"
     assert is_quorate({"state": "manager", "quorum": {"leader": "m1", "reachable": 2, "majority": 2}}) is True
-    with pytest.raises(AnsibleFilterError, match="quorate.swarm.quorate: the input is not what it has to be"):
+    with pytest.raises(AnsibleFilterError, match="quorate.swarm.quorate: invalid input"):
         is_quorate("m1")
 
 

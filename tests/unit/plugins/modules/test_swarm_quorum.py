@@ -73,7 +73,7 @@ def test_every_reason_is_told(
     api.answers = recorded("20.10", "leader")
     failed = run_module(swarm_quorum.main, **options)
     assert (failed["failed"], failed["error"], codes(failed)) == (True, "refused", expected)
-    assert failed["msg"].startswith("Could not let the quorum pass: \n- ")
+    assert failed["msg"].startswith("Could not pass the quorum check: \n- ")
     assert len(failed["msg"].splitlines()) == 1 + len(expected)
     reported = run_module(swarm_quorum.main, report_only=True, **options)
     assert not reported.get("failed")

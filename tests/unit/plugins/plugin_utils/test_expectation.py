@@ -65,14 +65,14 @@ def test_types_of_a_template_engine_are_understood() -> None:
         ("nodes[?lower(hostname) == 'a' && upper(state) == 'B']", "there is no function lower, upper"),
         (
             "length(service)",
-            r"length\(\) takes string or array or object, and was given null. A field that is not there is null; the facts "
+            r"length\(\) takes string or array or object, and was given null. A missing field is null; the facts "
             "have nodes, quorum, services, state",
         ),
         ("sum(nodes)", r"sum\(\) takes array of number, and was given \w+"),
         ("nodes[?starts_with(@, 'a')]", r"starts_with\(\) takes string, and was given object"),
         ("length()", r"Expected 1 argument for function length\(\), received 0"),
-        ("", "it is not text but"),
-        (None, "it is not text but null"),
+        ("", "expected a non-empty string, got"),
+        (None, "expected a non-empty string, got null"),
     ],
 )
 def test_errors_say_where_and_why(query: Any, words: str) -> None:
@@ -148,13 +148,13 @@ def test_a_long_answer_is_cut() -> None:
         ({"query": "state"}, "not exactly one of is and at_least"),
         ({"is": 1}, "it has no query"),
         ({"query": "state", "is": 1, "at_least": 1}, "not exactly one"),
-        ({"query": "state", "is_": 1}, "is_ has no meaning"),
+        ({"query": "state", "is_": 1}, "is_ is not a supported key"),
         ({"query": "state", "at_least": "many"}, 'at_least is not a number but "many"'),
         ({"query": "state", "at_least": True}, "at_least is not a number but true"),
         ({"query": "state", "at_least": None}, "at_least is not a number but null"),
         ({"query": "nodes[", "is": 1}, "it ends too early"),
         ({"query": "len(nodes)", "is": 1}, "there is no function len"),
-        ({"query": "", "is": 1}, "it is not text"),
+        ({"query": "", "is": 1}, "expected a non-empty string"),
         ("state", "it is not a dictionary"),
     ],
 )

@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.address import host_of, split_address
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import (
     STATES,
     Cluster,
@@ -132,7 +133,7 @@ def test_node_without_anything_but_an_id() -> None:
     node = Node.from_api({"ID": "x"})
     assert (node.role, node.availability, node.state, node.manager) == ("worker", "active", "unknown", None)
     assert node.name == "x"
-    assert node.as_dict()["manager"] is None
+    assert encode(node)["manager"] is None
 
 
 def test_node_name_has_host_name_and_id() -> None:

@@ -8,6 +8,7 @@ from typing import Any, Iterable
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import (
     Reason,
@@ -52,7 +53,7 @@ def test_majority_and_fault_tolerance(count: int, needed: int, tolerated: int) -
 
 def test_healthy() -> None:
     health = quorum_health(nodes_of(*managers(3), api_node("w1")))
-    assert health.as_dict() == {
+    assert encode(health) == {
         "managers": 3,
         "reachable": 3,
         "majority": 2,
@@ -60,7 +61,7 @@ def test_healthy() -> None:
         "can_lose": 1,
         "leader": "id-m1",
         "healthy": True,
-        "reasons": (),
+        "reasons": [],
     }
 
 
@@ -299,8 +300,8 @@ def test_layout_takes_what_a_zone_has() -> None:
         (0, ["a"], "nothing to place"),
         (3, [], "no zone is named"),
         (3, {}, "no zone is named"),
-        (3, ["a", "b", "a"], "not the names of zones"),
-        (3, "abc", "not the names of zones"),
+        (3, ["a", "b", "a"], "list of unique zone names"),
+        (3, "abc", "list of unique zone names"),
         (3, {"a": ["m1", "m2"], "b": ["m1", "m3"]}, "named more than once: m1"),
         (3, {"a": ["m1"], "b": ["m2"]}, r"the zones have 2 host\(s\)"),
     ],
@@ -323,7 +324,7 @@ def test_layout_refused(count: int, zones: Any, words: str) -> None:
     ],
 )
 def test_quorate_is_a_leader_and_a_majority(api_nodes: list[dict[str, Any]], expected: bool) -> None:
-    quorum = quorum_health(nodes_of(*api_nodes)).as_dict()
+    quorum = encode(quorum_health(nodes_of(*api_nodes)))
     assert quorate(quorum) is quorate({"state": "manager", "quorum": quorum}) is expected
     assert quorate({**quorum, "leader": None}) is False
     assert quorate({"state": "quorum_lost", "quorum": quorum}) is False

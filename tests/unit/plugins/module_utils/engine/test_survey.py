@@ -165,7 +165,7 @@ def test_a_manager_that_is_demoted_between_two_reads_is_a_worker(api: FakeApi, c
         (api_info(state="active", node_id="n"), "it is a worker"),
         (api_info(state="error", error="manager stopped: no key"), r"state error \(manager stopped: no key\)"),
         (api_info(state="pending", error="connection refused"), r"still joining its swarm \(connection refused\)"),
-        (api_info(state="active", control=True, error=NO_DECISION), "did not decide in time"),
+        (api_info(state="active", control=True, error=NO_DECISION), "did not respond in time"),
     ],
 )
 def test_why_it_is_no_manager(api: FakeApi, clock: Clock, info: dict[str, object], words: str) -> None:

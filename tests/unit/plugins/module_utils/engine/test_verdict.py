@@ -8,6 +8,7 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import LocalState, Node
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import quorum_health
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.survey import Survey
@@ -77,7 +78,7 @@ def test_every_reason_is_given(found: Survey, checks: dict[str, Any], expected: 
 def test_an_engine_that_cannot_tell_does_not_pass() -> None:
     found = Survey("locked", error=Locked("use the engine of m1 as a manager", "it is locked", "Unlock it"))
     (reason,) = verdict(found, stopping=["m2"], require_odd=True)
-    assert reason.as_dict() == {
+    assert encode(reason) == {
         "code": "locked",
         "message": "could not use the engine of m1 as a manager: it is locked",
         "remedy": "Unlock it",

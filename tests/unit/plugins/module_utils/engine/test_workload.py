@@ -6,9 +6,12 @@ from __future__ import annotations
 
 import json
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import workload
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.client import Engine
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import unpinned
+from ansible_collections.quorate.swarm.plugins.module_utils.results.info import WorkloadInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_service
 from ansible_collections.quorate.swarm.tests.unit.workloads import database, running, volume, workloads
 
@@ -18,9 +21,10 @@ def test_facts_hold_no_password_and_give_the_same_answer():
     container = {"Mounts": mounts, "Env": ["A=hunter2"], "Args": ["hunter2"]}
     service = api_service("db", container=container, labels={"auth": "hunter2"})
     service["Spec"]["TaskTemplate"]["LogDriver"] = {"Options": {"token": "hunter2"}}
-    text = json.dumps(workloads([service], running("db", "w1")).as_facts())
+    text = json.dumps(encode(WorkloadInfo.of(workloads([service], running("db", "w1")))))
     assert "hunter2" not in text
-    (effect,) = unpinned(workload.Workloads.from_facts(json.loads(text)))
+    facts = decode(WorkloadInfo, json.loads(text))
+    (effect,) = unpinned(workload.Workloads(facts.services, facts.tasks, facts.nodes))
     assert effect.where == "service db has volume own on w1"
 
 

@@ -108,5 +108,5 @@ def test_a_symbolic_link_in_the_way_is_not_followed(state: Path) -> None:
 
 
 def test_a_file_that_is_not_there_is_told(tmp_path: Path) -> None:
-    with pytest.raises(Refused, match="Give the state directory of this engine"):
+    with pytest.raises(Refused, match="Set state_directory"):
         kept_key.keep(tmp_path)

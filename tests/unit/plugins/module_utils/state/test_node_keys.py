@@ -232,7 +232,7 @@ RAFT_DEK_TEXT = base64.b64encode(sealed_record(DEK)).decode()
 
 
 FIPS_RECORD = base64.b64encode(b"\x08\x02\x12\x05gAAAA").decode()
-OTHER_FORM, UNREADABLE, CONTRADICTION = "as an engine writes it", "do not parse", "its raft-dek is not so"
+OTHER_FORM, UNREADABLE, CONTRADICTION = "in Docker's format", "do not parse", "but its raft-dek is not"
 
 
 @pytest.mark.parametrize(

@@ -224,7 +224,7 @@ def test_room_is_what_is_free_but_for_the_margin(
 
 
 def test_room_of_a_place_that_does_not_exist_is_refused(tmp_path: Path) -> None:
-    with pytest.raises(Refused, match="No such file or directory.*Give the state directory of this engine"):
+    with pytest.raises(Refused, match="No such file or directory.*Set state_directory"):
         StateDir(tmp_path / "missing/swarm").room()
 
 
@@ -235,7 +235,7 @@ def test_plain_directory_can_be_renamed(state: StateDir, tmp_path: Path) -> None
 
 def test_symbolic_link_is_refused(state: StateDir, tmp_path: Path) -> None:
     (tmp_path / "link").symlink_to(state.path)
-    with pytest.raises(Refused, match="it is a symbolic link.*Give the real directory as state_directory"):
+    with pytest.raises(Refused, match="it is a symbolic link.*Set state_directory to the real directory"):
         StateDir(tmp_path / "link").require_renamable()
 
 

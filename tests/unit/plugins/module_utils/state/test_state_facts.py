@@ -178,7 +178,7 @@ def test_sealed_key(state: State) -> None:
         ("certificates/swarm-node.crt", certificate(ca_key=NODE_KEY), "not issued by certificates/swarm-root-ca.crt"),
         ("certificates/swarm-node.crt", certificate(end=datetime.datetime(2026, 11, 22)), "expired at 2026-11-22T00"),
         ("certificates/swarm-node.key", None, "could not open the raft store"),
-        ("certificates/swarm-node.key", b"x", "not a private key as an engine writes it"),
+        ("certificates/swarm-node.key", b"x", "not a private key in Docker's format"),
         ("certificates/swarm-node.key", node_key(raft_dek=False), "has no raft-dek"),
         ("certificates/swarm-node.key", node_key(key=CA_KEY), "not the key of certificates/swarm-node.crt"),
         ("certificates/swarm-root-ca.crt", None, "would crash at its start"),

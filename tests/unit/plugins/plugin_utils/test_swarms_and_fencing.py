@@ -9,10 +9,13 @@ from typing import Any, Callable
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import store as raft_store
 from ansible_collections.quorate.swarm.plugins.modules import swarm_info
-from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet as module
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer
+from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import BadResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.fencing import KnownNode, fence_plan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import strays, swarms_of
 from ansible_collections.quorate.swarm.tests.unit.conftest import RunModule
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import FakeApi
 from ansible_collections.quorate.swarm.tests.unit.fake_host import FakeHost, raft_contents, raft_position
@@ -63,12 +66,9 @@ def ill(state: str, *, of: str = "", host: str = "") -> dict[str, Any]:
     return {"state": state, "cluster": None, "node": None, "state_directory": disk}
 
 
-def answers(infos: dict[str, Any], words: dict[str, list[str]] | None = None) -> dict[str, Answer]:
-    """What the hosts have said, with the names and addresses by which a swarm may know them."""
-    said = {host: Answer(info) for host, info in infos.items()}
-    for host, answer in said.items():
-        answer.words = frozenset([host, *(words or {}).get(host, ())])
-    return said
+def answers(infos: dict[str, Any], aliases: dict[str, list[str]] | None = None) -> dict[str, HostInfo]:
+    """The hosts' results, with the names and addresses by which a swarm may know them."""
+    return {host: HostInfo(info, [host, *(aliases or {}).get(host, ())], partial=True) for host, info in infos.items()}
 
 
 BLUE = {"m1": manager("m1", leader=True), "m2": manager("m2"), "m3": manager("m3")}
@@ -89,7 +89,7 @@ BLUE = {"m1": manager("m1", leader=True), "m2": manager("m2"), "m3": manager("m3
     ],
 )
 def test_a_host_is_known_by_its_engine_and_else_by_its_disk(info: dict[str, Any], cluster: str, own: str) -> None:
-    assert (Answer(info).cluster_id, Answer(info).node_id) == (cluster, own)
+    assert (HostInfo(info, partial=True).cluster_id, HostInfo(info, partial=True).node_id) == (cluster, own)
 
 
 @pytest.mark.parametrize(
@@ -104,7 +104,7 @@ def test_a_host_is_known_by_its_engine_and_else_by_its_disk(info: dict[str, Any]
     ],
 )
 def test_a_host_without_an_answer_is_not_one_without_a_swarm(info: dict[str, Any], state: str) -> None:
-    assert Answer(info).state == state
+    assert HostInfo(info, partial=True).state == state
 
 
 # Fencing: is every other manager of the archive stopped?
@@ -121,12 +121,13 @@ def fence(infos: dict[str, Any], **more: Any) -> dict[str, Any]:
         "cluster_id": "blue",
         "node_id": "id-m1",
         "managers": ARCHIVED,
-        "peers": [{"address": address, "state": state} for address, state in states.items()],
+        "peers": states,
         "lost": [],
         "variable": "restore_lost_managers",
         **more,
     }
-    return module.fence_plan(answers(infos, addresses), **facts)
+    facts["managers"] = [KnownNode(**entry) for entry in facts["managers"]]
+    return encode(fence_plan(answers(infos, addresses), **facts))
 
 
 HERE = {"m1": ill("inactive")}
@@ -206,8 +207,8 @@ def test_a_host_that_is_not_in_the_archive_is_judged_too() -> None:
 def test_a_silent_manager_that_is_no_host_of_the_inventory_has_to_be_named() -> None:
     plan = fence({**HERE, "m3": ill("inactive")})
     assert plan["reasons"] == [
-        "manager m2 (192.0.2.2) of the swarm does not answer and is not a host of this inventory, so nobody can see "
-        "whether it is stopped; if it is switched off for good or wiped, name its address in restore_lost_managers"
+        "manager m2 (192.0.2.2) of the swarm does not answer and is not a host of this inventory, so it may still "
+        "be running; if it is switched off for good or wiped, name its address in restore_lost_managers"
     ]
 
 
@@ -218,7 +219,7 @@ def test_a_silent_manager_outside_the_inventory_is_named_by_any_of_its_names(wor
 
 
 def test_a_manager_that_nobody_probed_counts_as_silent() -> None:
-    assert len(fence(HERE, peers=[])["reasons"]) == 2
+    assert len(fence(HERE, peers={})["reasons"]) == 2
 
 
 def test_a_manager_of_another_swarm_by_its_certificate_is_no_danger() -> None:
@@ -292,8 +293,22 @@ def info_of(
     return info
 
 
+@pytest.mark.parametrize("attributes", [{}, {"running": False}, {"peers_alive": False}])
+def test_strict_parsing_keeps_all_that_swarm_info_returns(info_of, attributes) -> None:
+    result = info_of(**attributes)
+    facts = encode(HostInfo(result).facts)
+    assert facts == {key: value for key, value in result.items() if key not in ("invocation", "warnings", "failed")}
+
+
+def test_a_missing_field_is_named(info_of) -> None:
+    result = info_of()
+    del result["quorum"]["can_lose"]
+    with pytest.raises(BadResult, match=r"m2\.info\.quorum\.can_lose: the field is missing"):
+        swarms_of({"m2": HostInfo(result, path="m2.info")})
+
+
 def test_a_swarm_is_known_by_what_swarm_info_returns(info_of: Callable[..., dict[str, Any]]) -> None:
-    (swarm,) = module.swarms_of(answers({"second": info_of(), "m3": UNREACHABLE}))
+    (swarm,) = swarms_of(answers({"second": info_of(), "m3": UNREACHABLE}))
     assert (swarm.cluster_id, swarm.host, swarm.problem) == ("blue", "second", "")
 
 
@@ -307,7 +322,7 @@ def test_a_swarm_is_known_by_what_swarm_info_returns(info_of: Callable[..., dict
 def test_an_ill_manager_is_known_by_what_swarm_info_finds_on_its_disk(
     info_of: Callable[..., dict[str, Any]], attributes: dict[str, Any], problem: str
 ) -> None:
-    (swarm,) = module.swarms_of(answers({"second": info_of(**attributes)}))
+    (swarm,) = swarms_of(answers({"second": info_of(**attributes)}))
     assert (swarm.cluster_id, swarm.host, swarm.problem) == ("blue", None, problem)
 
 
@@ -325,13 +340,13 @@ def test_a_restore_is_fenced_by_what_swarm_info_returns(info_of: Callable[..., d
 
 
 def test_two_swarms_of_one_cluster_id_are_a_problem() -> None:
-    (swarm,) = module.swarms_of(answers({**BLUE, "n1": manager("n1", leader=True, managers=1)}))
+    (swarm,) = swarms_of(answers({**BLUE, "n1": manager("n1", leader=True, managers=1)}))
     assert swarm.problem.startswith("there are two swarms of this cluster ID, one was restored: m1 does not know n1")
 
 
 def test_hosts_of_the_same_name_in_two_swarms_are_not_mixed_up() -> None:
     twin = manager("m2", of="green", leader=True, managers=1, nodes=[node("m2")])
-    swarms = module.swarms_of(answers({**BLUE, "other-m2": twin}))
+    swarms = swarms_of(answers({**BLUE, "other-m2": twin}))
     assert {swarm.cluster_id: list(swarm.infos) for swarm in swarms} == {"blue": list(BLUE), "green": ["other-m2"]}
 
 
@@ -347,10 +362,10 @@ def test_hosts_of_the_same_name_in_two_swarms_are_not_mixed_up() -> None:
 def test_a_host_that_says_nothing_is_known_by_its_addresses(entry: Any, addresses: list[str], known: bool) -> None:
     """One that no swarm knows may be a swarm of its own."""
     infos = answers({"m1": manager("m1", leader=True, managers=1, nodes=[node("m1"), entry]), "m4": UNREACHABLE})
-    infos["m4"].words = frozenset(addresses)
-    swarms = module.swarms_of(infos)
+    infos["m4"].aliases = frozenset(addresses)
+    swarms = swarms_of(infos)
     assert ("m4" in swarms[0].infos) == known
-    assert bool(module.strays(infos, swarms)) != known
+    assert bool(strays(infos, swarms)) != known
 
 
 @pytest.mark.parametrize(

@@ -12,11 +12,11 @@ version_added: 0.1.0
 description:
   - Makes this surviving manager the only one of its swarm, by a forced new cluster. Services, networks, secrets, configs, the
     cluster ID, certificate authority, join tokens and the unlock key stay as they are.
-  - It does nothing when the swarm has a quorum, also when that returns while an election is waited for.
-  - If anything fails, the old state is put back and the engine started (see O(dead_man_timeout)).
+  - It does nothing if the swarm has a quorum, or regains it within O(settle_timeout).
+  - If anything fails, the module rolls back and restarts the engine (see O(dead_man_timeout)).
   - Autolocked swarms are recovered as well, which Docker's own procedure cannot do. They keep their unlock key.
-  - Workers get three minutes to find this manager, where Docker gives them half a minute before it starts their tasks anew.
-  - What a run has left whose host lost its power, the next one removes or puts back.
+  - Workers get three minutes to find this manager, instead of the 30 seconds after which Docker reschedules their tasks.
+  - It cleans up after an earlier run that was interrupted by a power failure.
 extends_documentation_fragment:
   - quorate.swarm.docker
   - quorate.swarm.daemon
@@ -35,9 +35,9 @@ requirements:
 options:
   down_managers:
     description:
-      - The other managers that are known to be down and not to come up during the recovery, as node IDs or addresses.
-      - Every other manager must be here, unless its host is in another swarm by now. One that does not answer from here may be
-        cut off and alive. One that answers is refused all the same.
+      - The other managers that are known to be down and to stay down during the recovery, as node IDs or addresses.
+      - Every other manager must be listed, unless its host has joined another swarm. An unreachable manager may only be
+        partitioned. The module refuses if a listed manager answers.
     type: list
     elements: str
     default: []
@@ -49,13 +49,13 @@ options:
   settle_timeout:
     default: 45
 notes:
-  - The engine is stopped and started twice, and with it the containers of this host. Those on workers run on.
+  - The engine is stopped and started twice, and with it the containers of this host. Those on workers keep running.
     Standalone containers are started again. The module refuses if the daemon configuration would keep the engine from starting.
   - Entries that this manager does not know to be committed are dropped, see RV(dropped). Where several managers have survived,
-    take the most advanced one. The role P(quorate.swarm.recover_quorum#role) does, and it proves on the hosts themselves that
+    use the one with the most recent raft log. The role P(quorate.swarm.recover_quorum#role) does, and verifies on each host that
     the other engines are stopped.
-  - The other managers stay in the node list, without a part in the quorum. Those that come back with their state join again by
-    themselves; remove the others with M(quorate.swarm.swarm_node).
+  - The other managers stay in the node list, but leave the quorum. Those that return with their state rejoin
+    automatically; remove the others with M(quorate.swarm.swarm_node).
 seealso:
   - module: quorate.swarm.swarm_restore
   - module: quorate.swarm.swarm_quorum
@@ -65,7 +65,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: See whether the swarm could be recovered here
+- name: Check whether the swarm could be recovered here
   quorate.swarm.swarm_recover:
     down_managers: [10.0.0.12, 10.0.0.13]
   check_mode: true
@@ -87,7 +87,7 @@ outcome:
   type: str
 cluster_id: {description: ID of the swarm., returned: success, type: str}
 node_id: {description: Node ID of this manager., returned: when the state directory could be read, type: str}
-address: {description: Address by which the swarm knows this manager., returned: when the state directory could be read, type: str}
+address: {description: Raft address of this manager., returned: when the state directory could be read, type: str}
 autolock: {description: Whether the swarm is autolocked., returned: when the state directory could be read, type: bool}
 managers:
   description: The managers that this one knew before the recovery, itself included.
@@ -98,30 +98,30 @@ managers:
     id: {description: Node ID., type: str}
     address: {description: IP address in the raft store., type: str}
 peers:
-  description: What answered at the addresses of the other managers before anything was changed.
+  description: Results of probing the addresses of the other managers before anything was changed.
   returned: when the quorum was lost, except with O(preview)
   type: list
   elements: dict
   contains:
     address: {description: The address and port., type: str}
     state: {description: "V(closed), V(silent), V(alive), V(other) or V(unclear).", type: str}
-    detail: {description: The cause in words., type: str}
+    detail: {description: Explanation of the state., type: str}
 impact:
   description: What the recovery does to services and standalone containers, as sentences.
   returned: when the quorum was lost
   type: list
   elements: str
 inventory:
-  description: What the swarm consists of, by kind (nodes, services, networks, secrets, configs), as names and IDs.
+  description: The objects of the swarm, by kind (nodes, services, networks, secrets, configs), as names and IDs.
   returned: when RV(outcome) is V(recovered)
   type: dict
 difference:
-  description: What RV(inventory) has and the old state had not, by kind. Something missing makes the recovery fail.
+  description: Objects in RV(inventory) that were not in the old state, by kind. A missing object fails the recovery.
   returned: when RV(outcome) is V(recovered)
   type: dict
 dropped:
   description:
-    - Changes that this manager does not know to be committed. The engine drops them, because nobody can tell whether the lost
+    - Changes that this manager does not know to be committed. The engine drops them, because it is unknown whether the lost
       managers had them.
   returned: when RV(outcome) is V(recovered)
   type: list
@@ -146,7 +146,7 @@ steps:
     seconds: {description: How long it took., type: float}
 error: {description: "Kind of the error, such as V(refused) or V(timed_out).", returned: failure, type: str}
 error_details:
-  description: Facts about the error. C(rolled_back) is V(true) when the old state was put back.
+  description: Details of the error. C(rolled_back) is V(true) if the previous state was restored.
   returned: failure
   type: dict
 """

@@ -11,13 +11,12 @@ short_description: Restore a Docker Swarm from an archive on this host
 version_added: 0.1.0
 description:
   - Makes this host the only manager of the archived swarm, with its services, networks, secrets and configs, its cluster
-    ID, certificate authority, join tokens and unlock key. Other managers and the workers join it, or come back to it.
-  - Verifies the archive completely, checks this host, and asks the other archived managers whether they live, before
-    anything is touched.
-  - If anything fails, the old state is put back and the engine started (see O(dead_man_timeout)).
+    ID, certificate authority, join tokens and unlock key. Other nodes can then join or reconnect.
+  - Verifies the archive completely, checks this host, and probes the other archived managers before it changes anything.
+  - If anything fails, the module rolls back and restarts the engine (see O(dead_man_timeout)).
   - Autolocked swarms are restored as well, which Docker's own procedure cannot do. They keep their unlock key.
-  - A node certificate that has expired, from which no engine would start, is issued again with the key of the swarm's certificate
-    authority, which is in the archive. An external authority has to do that itself.
+  - An expired node certificate would keep the engine from starting, so it is reissued with the CA key in the archive.
+    This is not possible with an external CA.
 extends_documentation_fragment:
   - quorate.swarm.docker
   - quorate.swarm.daemon
@@ -47,28 +46,27 @@ options:
     required: true
   at:
     description:
-      - Restore the swarm as it was then, and not as it was when the archive was made. A time with its zone, such as
-        V(2026-01-31 03:03 +01:00), V(before secret/db-password), which is right before that was removed, or the index of an entry of the
-        raft log, as M(quorate.swarm.swarm_history) returns it.
+      - Restore to a point in time before the backup. Give a time with its zone, such as V(2026-01-31 03:03 +01:00), a raft log index
+        from M(quorate.swarm.swarm_history), or V(before secret/db-password) for the state just before that object was removed.
       - Swarm does not date removals. An object is kept unless it was certainly removed before that second, and RV(point) names
         the objects in doubt.
-      - An archive reaches back to its oldest raft snapshot. A moment out of reach is refused, with the range.
-      - With autolock, the unlock key is afterwards the one that the swarm had then.
+      - An archive reaches back to its oldest raft snapshot. An earlier point is refused, with the available range.
+      - With autolock, the restored swarm uses the unlock key of that point in time.
     type: str
   replace_state:
     description:
-      - Allow to put the swarm state of this host aside, and so take this host out of the swarm that it is in.
+      - Allow quarantining the swarm state of this host, which takes the host out of its current swarm.
       - The old state is kept in RV(quarantine).
     type: bool
     default: false
   allow_other_cluster:
-    description: Allow O(replace_state) on a host whose state is that of another swarm than the archive's.
+    description: Allow O(replace_state) on a host whose state belongs to a different swarm.
     type: bool
     default: false
   allow_missing_manifest:
     description:
-      - Allow an archive without manifest, such as a tar file, zip file or copied directory. Whether its files are those that were copied, and
-        whether the last changes are missing, cannot be known then.
+      - Allow an archive without manifest, such as a tar file, zip file or copied directory. Altered files and
+        missing recent changes cannot be detected in such an archive.
     type: bool
     default: false
   allow_engine_downgrade:
@@ -84,9 +82,9 @@ options:
     default: auto
   lend_address:
     description:
-      - Allow a host without the archived address. It is lent the address as M(quorate.swarm.swarm_address) does, unless
+      - Allow a host without the archived address. The address is added temporarily, as by M(quorate.swarm.swarm_address), unless
         another host answers at it.
-      - The restored manager needs it until it has left and joined again, for which another manager has to be there. The
+      - The restored manager needs the address until it has rejoined, which requires a second manager. The
         role P(quorate.swarm.restore#role) does that.
     type: bool
     default: false
@@ -97,9 +95,9 @@ options:
     description: With O(lend_address), length of the prefix, by default that of the subnet.
     type: int
 notes:
-  - Only the managers whose addresses are in the archive are asked whether they live, and a host that does not answer at
-    all is not proven dead. The role P(quorate.swarm.restore#role) also proves on the hosts themselves that their engines
-    are stopped, and demands the name of every one that cannot be reached.
+  - Only the manager addresses in the archive are probed, and an unreachable manager may still be running. The role
+    P(quorate.swarm.restore#role) also verifies on each host that the engine is stopped, and requires unreachable managers
+    to be declared lost.
 seealso:
   - module: quorate.swarm.swarm_backup
   - name: Restore from a backup
@@ -108,13 +106,13 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: See whether the archive could be restored here
+- name: Check whether the archive could be restored here
   quorate.swarm.swarm_restore:
     archive: /root/swarm_2jt0p6gmnx0cgpq3gm1vl9vvt_x1n8lbvdvhs6zbzmrs7sbk1gh_20260131T020304Z.tar.gz
     unlock_keys: ["{{ vault_swarm_unlock_key }}"]
   check_mode: true
 
-- name: Restore a tar file of /var/lib/docker/swarm that somebody made by hand, over the state that is there
+- name: Restore a hand-made tar file of /var/lib/docker/swarm over the existing state
   quorate.swarm.swarm_restore:
     archive: /root/swarm-backup.tar.gz
     allow_missing_manifest: true
@@ -124,16 +122,16 @@ EXAMPLES = r"""
 RETURN = r"""
 cluster_id: {description: ID of the restored swarm., returned: success, type: str}
 node_id: {description: Node ID of the restored manager., returned: success, type: str}
-address: {description: Address by which the swarm knows the restored manager., returned: success, type: str}
-lent: {description: "Whether the host is lent that address for a while, or would be.", returned: success, type: bool}
+address: {description: Raft address of the restored manager., returned: success, type: str}
+lent: {description: "Whether that address was, or would be, added to the host temporarily.", returned: success, type: bool}
 autolock: {description: Whether the swarm is autolocked., returned: success, type: bool}
 certificate_reissued:
-  description: What became of a node certificate that had expired, or null when it had not.
+  description: The replacement of an expired node certificate, or null if it had not expired.
   returned: success
   type: dict
   contains:
-    expired: {description: When the archived certificate ended., type: str}
-    expires: {description: When the new one ends., type: str}
+    expired: {description: When the archived certificate expired., type: str}
+    expires: {description: When the new certificate expires., type: str}
 point:
   description: The point in time that O(at) reaches, or null without O(at).
   returned: success
@@ -162,11 +160,11 @@ impact:
   type: list
   elements: str
 inventory:
-  description: What came back, by kind (nodes, services, networks, secrets, configs), as names and IDs.
+  description: The restored objects, by kind (nodes, services, networks, secrets, configs), as names and IDs.
   returned: success, outside check mode
   type: dict
 difference:
-  description: What came back beyond the archived inventory, by kind. Something missing or older makes the restore fail.
+  description: Restored objects that are not in the archived inventory, by kind. A missing or older object fails the restore.
   returned: success, outside check mode
   type: dict
 quarantine:
@@ -174,22 +172,22 @@ quarantine:
   returned: success, outside check mode
   type: str
 peers:
-  description: What answered at the addresses of the other archived managers.
+  description: Results of probing the addresses of the other archived managers.
   returned: success
   type: list
   elements: dict
   contains:
     address: {description: The address and port., type: str}
     state: {description: "V(closed), V(silent), V(alive), V(other) or V(unclear).", type: str}
-    detail: {description: The cause in words., type: str}
+    detail: {description: Explanation of the state., type: str}
 managers:
-  description: The managers that the archive knows, this one included.
+  description: The managers in the archive, this one included.
   returned: success
   type: list
   elements: dict
   contains:
     id: {description: Node ID., type: str}
-    hostname: {description: "Host name, or an empty text when the archive has no manifest.", type: str}
+    hostname: {description: "Host name, or an empty string when the archive has no manifest.", type: str}
     address: {description: IP address in the raft store., type: str}
 manifest:
   description: The manifest of the archive without its list of files; empty when it has none.
@@ -205,7 +203,7 @@ steps:
     seconds: {description: How long it took., type: float}
 error: {description: "Kind of the error, such as V(refused) or V(timed_out).", returned: failure, type: str}
 error_details:
-  description: Facts about the error. C(rolled_back) is V(true) when the old state was put back.
+  description: Details of the error. C(rolled_back) is V(true) if the previous state was restored.
   returned: failure
   type: dict
 """

@@ -43,7 +43,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 storage:
-  description: What this host has.
+  description: The volumes, paths and containers of this host.
   returned: success
   type: dict
   contains:

@@ -13,7 +13,7 @@ description:
   - M(quorate.swarm.swarm_restore) and M(quorate.swarm.swarm_recover) park services with local data, so that Swarm cannot start
     their tasks on empty volumes. This module starts each stopped task on the node with its data and restores the spec of the
     service. Running tasks are not restarted.
-  - A service stays parked while the data of one of its tasks is missing. That is no failure; see RV(waiting).
+  - A service stays parked while the data of one of its tasks is missing. The module does not fail then; see RV(waiting).
   - It also releases the holds that an archive or an interrupted run has left.
   - It runs on a manager.
 extends_documentation_fragment:

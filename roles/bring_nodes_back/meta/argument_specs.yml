@@ -3,9 +3,9 @@ argument_specs:
   main:
     short_description: Bring the managers and workers of an inventory back into their swarm
     description:
-      - Starts and unlocks what only needs that, joins the managers that are missing one at a time, lets those workers
-        join again that do not find the managers, and removes the entries of managers that are gone.
-      - Run it on all managers and workers in one play. A second run does only what is still missing.
+      - Starts stopped engines, unlocks locked managers, joins missing managers one at a time, rejoins workers that do
+        not reconnect, and removes the node entries of lost managers.
+      - Run it on all managers and workers in one play. A second run only completes the remaining steps.
     options:
       # Deprecated names, written from settings/old_names.py by make generate
       bring_nodes_back_managers_group:
@@ -22,7 +22,7 @@ argument_specs:
         type: raw
       # End of the deprecated names
       bring_nodes_back_host:
-        description: A manager of the swarm that is meant, where the inventory has several.
+        description: A manager of the target swarm, if the inventory has several swarms.
         type: str
         default: ""
       bring_nodes_back_join:
@@ -34,13 +34,13 @@ argument_specs:
         default: true
       bring_nodes_back_worker_timeout:
         description:
-          - Seconds to wait for workers to reconnect before they are made to join again. C(swarm_wait_timeout), if set,
+          - Seconds to wait for workers to reconnect before they are rejoined. C(swarm_wait_timeout), if set,
             replaces the default of 90.
         type: int
         default: 90
       bring_nodes_back_return_timeout:
         description:
-          - Seconds to wait for surviving managers to reconnect before they are made to join again.
+          - Seconds to wait for surviving managers to reconnect before they are rejoined.
         type: int
         default: 120
       bring_nodes_back_skip_start:

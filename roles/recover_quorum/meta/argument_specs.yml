@@ -3,12 +3,12 @@ argument_specs:
   main:
     short_description: Recover a swarm that has lost its quorum, and bring its managers back
     description:
-      - First starts and unlocks the managers that only need that. If there is no quorum then, it makes the most
-        advanced of the surviving managers the only one, after every other manager was proven stopped or was named as
-        lost, and brings the managers and workers of the inventory back.
+      - Starts stopped managers and unlocks locked ones. If the quorum does not return, it verifies that all other
+        managers are stopped or declared lost, and forces a new cluster on the survivor with the most recent raft log.
+        Then it rejoins the managers and workers of the inventory.
       - Run it on all managers and workers of one swarm in one play.
-      - Does not force a new cluster until O(recover_quorum_confirmed=true), but says what it would do. A second run
-        does only what is still missing.
+      - Without O(recover_quorum_confirmed=true), it prints the plan instead of forcing a new cluster. A second run only
+        completes the remaining steps.
     options:
       # Deprecated names, written from settings/old_names.py by make generate
       recover_quorum_dead_man_timeout:
@@ -33,15 +33,15 @@ argument_specs:
       # End of the deprecated names
       recover_quorum_lost_managers:
         description:
-          - Managers that cannot be reached and are lost for good.
+          - Unreachable managers that are permanently lost.
           - Name them as inventory hosts, host names, addresses or node IDs.
-          - Be sure that they are switched off, or wiped. Those that live on, behind a cut network for instance, are a
-            second swarm beside the recovered one, and the changes of one of both are lost.
+          - Make sure they are powered off or wiped. Managers that still run, for example behind a network partition,
+            form a second swarm, and the changes of one swarm will be lost.
         type: list
         elements: str
         default: []
       recover_quorum_confirmed:
-        description: Say yes to a forced new cluster. Without it the run only starts and unlocks managers.
+        description: Confirm forcing a new cluster. Without it the run only starts and unlocks managers.
         type: bool
         default: false
       recover_quorum_join:
@@ -53,13 +53,13 @@ argument_specs:
         default: true
       recover_quorum_worker_timeout:
         description:
-          - Seconds to wait for workers to reconnect before they are made to join again. C(swarm_wait_timeout), if set,
+          - Seconds to wait for workers to reconnect before they are rejoined. C(swarm_wait_timeout), if set,
             replaces the default of 90.
         type: int
         default: 90
       recover_quorum_bring_back:
         description:
-          - First start the managers that are stopped, and unlock those that are locked.
+          - First start stopped managers and unlock locked ones.
           - With V(false), a stopped manager counts as down. After a forced new cluster it joins with fresh state,
             unless O(recover_quorum_join=false).
         type: bool
@@ -71,6 +71,6 @@ argument_specs:
         default: 60
       recover_quorum_return_timeout:
         description:
-          - Seconds to wait for surviving managers to reconnect before they are made to join again.
+          - Seconds to wait for surviving managers to reconnect before they are rejoined.
         type: int
         default: 120

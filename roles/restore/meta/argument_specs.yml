@@ -3,11 +3,11 @@ argument_specs:
   main:
     short_description: Restore a lost swarm from an archive and bring its managers back
     description:
-      - Makes one host the first manager of the archived swarm, after every other manager of it was proven stopped or
-        was named as lost, and then brings the managers and workers of the inventory back.
+      - Verifies that all other managers are stopped or declared lost, restores the archived manager on one host, and
+        rejoins the managers and workers of the inventory.
       - Run it on all managers and workers in one play, and name the archive in C(swarm_archive).
-      - Does nothing until O(restore_confirmed=true), but verifies everything and says what it would do. A second run
-        does only what is still missing.
+      - Without O(restore_confirmed=true), it only runs the checks and prints the plan. A second run only completes the
+        remaining steps.
     options:
       # Deprecated names, written from settings/old_names.py by make generate
       restore_age_identity:
@@ -57,40 +57,39 @@ argument_specs:
         default: ""
       restore_at:
         description:
-          - Restore the swarm as it was then, and not as it was when the archive was made. A time with its zone, such as
-            V(2026-01-31 03:03 +01:00), V(before secret/db-password), which is right before that was removed, or the
-            index of an entry of the raft log.
+          - Restore to a point in time before the backup. Give a time with its zone, such as V(2026-01-31 03:03 +01:00),
+            a raft log index, or V(before secret/db-password) for the state just before that object was removed.
           - The run prints the point that it reaches. An object whose removal may have come before or after the time is
             kept, and reported as ambiguous.
-          - An archive reaches back to its oldest raft snapshot. A moment out of reach is refused, with the range.
+          - An archive reaches back to its oldest raft snapshot. An earlier point is refused, with the available range.
         type: str
         default: ""
       restore_rotate_unlock_key:
         description:
           - Rotate the unlock key of an autolocked swarm at the end, as Docker advises. It needs an escrow, see
-            P(quorate.swarm.swarm#role); without one it is not done.
+            P(quorate.swarm.swarm#role); without one the rotation is skipped.
         type: bool
         default: true
       restore_confirmed:
-        description: Say yes to the restore. Without it everything is verified and nothing is changed.
+        description: Confirm the restore. Without it everything is verified and nothing is changed.
         type: bool
         default: false
       restore_lost_managers:
         description:
-          - Managers that cannot be reached and are lost for good. They may stay in the inventory, and are not missed.
+          - Unreachable managers that are permanently lost. They may stay in the inventory without failing the run.
           - Name them as inventory hosts, host names, addresses or node IDs.
-          - One that lives on and comes back splits the swarm. Be sure that it is off, or wiped.
+          - Make sure they are powered off or wiped. A listed manager that returns causes a split brain.
         type: list
         elements: str
         default: []
       restore_replace_state:
         description:
-          - Allow to put the swarm state of the host aside, and so take it out of the swarm that it is in, or to restore
-            the archive over the swarm that came from it.
+          - Allow quarantining the host's swarm state. This takes the host out of its current swarm, or overwrites an
+            earlier restore.
         type: bool
         default: false
       restore_allow_other_cluster:
-        description: Allow O(restore_replace_state) on a host whose state is that of another swarm than the archive's.
+        description: Allow O(restore_replace_state) on a host whose state belongs to a different swarm.
         type: bool
         default: false
       restore_allow_missing_manifest:
@@ -103,8 +102,8 @@ argument_specs:
         default: false
       restore_move_address:
         description:
-          - Restore on a host that does not have the address of the archived manager. It is lent that address until
-            another manager has joined, and the restored one has left and joined again at an address of its own.
+          - Restore on a host that does not have the address of the archived manager. That address is added temporarily,
+            until a second manager has joined and the restored manager has rejoined at the host's own address.
           - Needs a second host among the managers of the inventory, and the address must be unused and lie in a subnet
             of the host.
         type: bool
@@ -119,7 +118,7 @@ argument_specs:
         default: true
       restore_worker_timeout:
         description:
-          - Seconds to wait for workers to reconnect before they are made to join again. C(swarm_wait_timeout), if set,
+          - Seconds to wait for workers to reconnect before they are rejoined. C(swarm_wait_timeout), if set,
             replaces the default of 90.
         type: int
         default: 90

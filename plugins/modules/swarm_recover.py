@@ -157,6 +157,7 @@ from ..module_utils.argspec import DAEMON, DEAD_MAN, DOCKER, ESCROW, UNLOCK_KEYS
 from ..module_utils.module import Host, run
 from ..module_utils.operations.recovery.force_new_cluster import WORKLOAD_OPTIONS
 from ..module_utils.operations.recovery.recover import Recover
+from ..module_utils.results.recover import RecoverResult
 
 ARGUMENTS: dict[str, t.Any] = {
     "down_managers": {"type": "list", "elements": "str", "default": []},
@@ -165,18 +166,17 @@ ARGUMENTS: dict[str, t.Any] = {
 }
 
 
-def recover(host: Host) -> dict[str, t.Any]:
+def recover(host: Host) -> RecoverResult:
     preview = host.params["preview"]
     host.check = host.check or preview
     host.daemon.claim()
     operation = Recover(host)
     try:
         if not operation.prepare(fence=not preview):
-            return {"changed": not host.check and operation.tidy(), "outcome": "has_quorum"}
+            return operation.result("has_quorum", changed=not host.check and operation.tidy())
         if host.check:
-            return {"changed": not preview, "outcome": "recoverable"}
-        found = operation.run()
-        return {"changed": True, "outcome": "quorum_returned" if operation.came_back else "recovered", **found}
+            return operation.result("recoverable", changed=not preview)
+        return operation.run()
     finally:
         operation.cleanup()
 

@@ -215,6 +215,7 @@ from ..module_utils.host.temporary_address import HOLD, Loan
 from ..module_utils.module import Host, run
 from ..module_utils.operations.recovery.force_new_cluster import WORKLOAD_OPTIONS
 from ..module_utils.operations.recovery.restore import Restore
+from ..module_utils.results.restore import RestoreResult
 
 ARGUMENTS: dict[str, t.Any] = {
     "archive": {"type": "path", "required": True},
@@ -230,7 +231,7 @@ ARGUMENTS: dict[str, t.Any] = {
 }
 
 
-def restore(host: Host) -> dict[str, t.Any]:
+def restore(host: Host) -> RestoreResult:
     host.daemon.claim()
     loan = Loan(
         host.run,
@@ -242,8 +243,8 @@ def restore(host: Host) -> dict[str, t.Any]:
     )
     operation = Restore(host, loan if host.params["lend_address"] else None)
     try:
-        result = {"changed": True, **operation.prepare()}
-        return result if host.check else {**result, **operation.run()}
+        checked = operation.prepare()
+        return checked if host.check else operation.run()
     finally:
         operation.cleanup()
 

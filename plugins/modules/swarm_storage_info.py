@@ -65,9 +65,11 @@ import dataclasses
 import typing as t
 
 from ..module_utils.argspec import DAEMON, DOCKER, WAIT
-from ..module_utils.engine.host_storage import TaskContainer, read_storage, task_containers
+from ..module_utils.engine.host_storage import TaskContainer
 from ..module_utils.errors import Refused
 from ..module_utils.module import Host, run
+from ..module_utils.operations.recovery.read_storage import read_storage, task_containers
+from ..module_utils.results.storage_info import StorageInfo
 from ..module_utils.wait import watch
 
 ARGUMENTS: dict[str, t.Any] = {
@@ -76,7 +78,7 @@ ARGUMENTS: dict[str, t.Any] = {
 }
 
 
-def inspect(host: Host) -> dict[str, t.Any]:
+def inspect(host: Host) -> StorageInfo:
     wanted = host.params["wanted_tasks"]
     if not all(isinstance(tasks, list) for tasks in wanted.values()):
         raise Refused("read wanted_tasks", "a value is not a list", "Give a list of task IDs for each service ID")
@@ -89,7 +91,7 @@ def inspect(host: Host) -> dict[str, t.Any]:
         timeout = host.params["wait_timeout"]
         tasks = watch(lambda: task_containers(host.engine), only_wanted_run, first=storage.tasks, timeout=timeout)
         storage = dataclasses.replace(storage, tasks=tasks)
-    return {"changed": False, "storage": dataclasses.asdict(storage)}
+    return StorageInfo(storage)
 
 
 def main() -> None:

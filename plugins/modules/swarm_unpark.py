@@ -71,17 +71,16 @@ wanted_tasks:
   type: dict
 """
 
-import typing as t
-
 from ..module_utils.argspec import DAEMON, DOCKER, VOLUMES, WAIT
 from ..module_utils.engine.host_storage import HOST_STORAGE, HostStorage
 from ..module_utils.engine.storage import Policy
 from ..module_utils.engine.survey import survey
 from ..module_utils.module import Host, run
 from ..module_utils.operations.recovery.unpark import Unpark
+from ..module_utils.results.unpark import UnparkResult
 
 
-def unpark(host: Host) -> dict[str, t.Any]:
+def unpark(host: Host) -> UnparkResult:
     hosts = [HostStorage.from_facts(facts) for facts in host.params["host_storage"]]
     survey(host.engine).require_manager()
     return Unpark(host, Policy.from_options(host.params), hosts).run()

@@ -5,26 +5,15 @@
 
 from __future__ import annotations
 
-import contextlib
 import dataclasses
-import json
-import os
-import socket
 import typing as t
-from pathlib import Path
 
-from ..errors import Refused, Unreachable, Unsettled
-from ..module import Host
-from ..moment import moment
-from .client import PATIENT, Engine
+from ..errors import Refused
 from .model import Json
 from .storage import LocalData
-from .workload import shared_storage, volumes_of
 
 #: The option by which a module learns what other hosts have.
 HOST_STORAGE: dict[str, t.Any] = {"host_storage": {"type": "list", "elements": "dict", "default": []}}
-
-_LABEL = "com.docker.swarm."
 
 
 @dataclasses.dataclass(frozen=True)
@@ -64,62 +53,3 @@ class HostStorage:
 
     def has(self, data: t.Iterable[LocalData]) -> bool:
         return all(each.source in (self.volumes if each.kind == "volume" else self.paths) for each in data)
-
-
-def read_storage(host: Host, paths: t.Iterable[str] = ()) -> HostStorage:
-    """Ask the engine of this host, or read its data root if it does not answer."""
-    engine, filled = host.engine, [path for path in paths if _has_content(Path(path))]
-    try:
-        local = engine.local_state(timeout=PATIENT)
-    except (Unreachable, Unsettled):
-        root = host.state.path.parent
-        volumes = sorted(path.parent.name for path in root.glob("volumes/*/_data"))
-        return HostStorage(socket.gethostname(), volumes=volumes, paths=filled, tasks=list(_stored_containers(root)))
-    listed = volumes_of(engine)
-    return HostStorage(
-        hostname=local.hostname,
-        node_id=local.node_id,
-        volumes=sorted(volume["Name"] for volume in listed),
-        paths=filled,
-        shared=shared_storage(engine),
-        tasks=task_containers(engine),
-        containers=engine.plain_containers(),
-    )
-
-
-def task_containers(engine: Engine) -> list[TaskContainer]:
-    found = (
-        _container(each.get("Labels") or {}, each["Created"], running=each["State"] in ("running", "paused"))
-        for each in engine.containers()
-        if each["State"] != "created"
-    )
-    return [each for each in found if each is not None]
-
-
-def _stored_containers(root: Path) -> t.Iterator[TaskContainer]:
-    """The task containers of a stopped engine (moby container/container.go)."""
-    for path in sorted(root.glob("containers/*/config.v2.json")):
-        with contextlib.suppress(OSError, ValueError, KeyError):  # the engine skips a damaged container too
-            config = json.loads(path.read_bytes())
-            created = int(moment(f"{config['Created'][:19]}Z"))
-            found = _container(config["Config"]["Labels"] or {}, created, running=False)
-            if found is not None and config["HasBeenStartedBefore"]:
-                yield found
-
-
-def _container(labels: t.Mapping[str, str], created: int, *, running: bool) -> TaskContainer | None:
-    """None for anything but a replicated task, whose name is SERVICE.SLOT.ID."""
-    name, service, task, node = (
-        labels.get(_LABEL + key, "") for key in ("task.name", "service.id", "task.id", "node.id")
-    )
-    slot = name.rpartition(".")[0].rpartition(".")[2]
-    return TaskContainer(service, int(slot), task, node, created, running) if slot.isdecimal() else None
-
-
-def _has_content(path: Path) -> bool:
-    """An empty directory does not count: provisioning creates those on a fresh host."""
-    try:
-        with os.scandir(path) as entries:
-            return any(entry.name != "lost+found" for entry in entries)
-    except OSError:
-        return os.path.isfile(path)

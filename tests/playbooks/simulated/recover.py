@@ -5,8 +5,18 @@
 
 from __future__ import annotations
 
+import dataclasses
+
 from simulated_swarm import Json
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage
+from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import RaftMember
+from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest import Inventory
+from ansible_collections.quorate.swarm.plugins.module_utils.results.recover import CompletedRecovery, RecoverResult
+from ansible_collections.quorate.swarm.plugins.module_utils.results.steps import Step
+from ansible_collections.quorate.swarm.plugins.module_utils.results.storage_info import StorageInfo
+from ansible_collections.quorate.swarm.plugins.module_utils.results.unpark import Replica, UnparkResult
 from simulated.call import STEPS, Call, Failed
 from simulated.facts import inventory_of
 
@@ -17,19 +27,23 @@ def swarm_recover(call: Call) -> Json:
         raise Failed("Could not recover: there is no state of a swarm.")
     cluster, swarm, state = host["cluster"], world.swarm(call.name), world.state(call.name)
     members = {node: swarm["nodes"][node]["address"] for node in world.members(cluster)}
-    answer = {
-        "changed": state != "manager",
-        "outcome": "has_quorum" if state == "manager" else "recovered",
-        "cluster_id": cluster,
-        "steps": STEPS,
-    }
+    result = RecoverResult(
+        changed=state != "manager",
+        outcome="has_quorum" if state == "manager" else "recovered",
+        cluster_id=cluster,
+        node_id=host["node"],
+        address=host["address"],
+        autolock=bool(swarm["key"]),
+        managers=[RaftMember(node, address) for node, address in members.items()],
+        steps=[Step(**step) for step in STEPS],
+    )
     if state == "manager":
-        return answer
+        return encode(result)
     if swarm["key"] not in ("", *options["unlock_keys"]):
         raise Failed("Could not recover: none of the unlock keys fits.", "wrong_key")
-    answer["impact"] = [f"{name}.1 will stay with its data" for name in swarm.get("databases", ())]
+    impact = [f"{name}.1 will stay with its data" for name in swarm.get("databases", ())]
     if options["preview"]:
-        return answer | {"changed": False, "outcome": "recoverable"}
+        return encode(dataclasses.replace(result, changed=False, outcome="recoverable", impact=impact))
     if not set(members) - {host["node"]} <= set(options["down_managers"]):
         raise Failed("Could not recover: another manager may be alive.")
     if options["keep_parked"] and swarm.get("databases"):
@@ -37,13 +51,15 @@ def swarm_recover(call: Call) -> Json:
     host.update(engine=True, locked=False)
     for node, entry in swarm["nodes"].items():
         entry["member"] = node == host["node"]
-    answer |= {"inventory": inventory_of(world, cluster), "difference": {}, "dropped": []}
-    return answer if call.check else answer | {"quarantine": "/var/lib/docker/swarm.before"}
+    result = dataclasses.replace(result, impact=impact, dropped=[])
+    if call.check:
+        return encode(result)
+    inventory, quarantine = Inventory.from_json(inventory_of(world, cluster)), "/var/lib/docker/swarm.before"
+    return encode(CompletedRecovery(**vars(result), inventory=inventory, difference={}, quarantine=quarantine))
 
 
 def swarm_storage_info(call: Call) -> Json:
-    lists = {name: [] for name in ("volumes", "paths", "shared", "containers", "tasks")}
-    return {"changed": False, "storage": {"hostname": call.name, "node_id": call.host["node"] or "", **lists}}
+    return encode(StorageInfo(HostStorage(hostname=call.name, node_id=call.host["node"] or "")))
 
 
 def swarm_unpark(call: Call) -> Json:
@@ -51,16 +67,17 @@ def swarm_unpark(call: Call) -> Json:
     swarm = call.world.swarm(call.name)
     parked, seen = swarm.get("parked", []), {each["node_id"] for each in call.options["host_storage"]}
     lost = [name for name in parked if swarm["databases"][name] not in seen]
-    slots = [{"service": name, "slot": 1, "node": "", "data": [], "message": f"{name}.1 has no data"} for name in lost]
+    slots = [Replica(service=name, slot=1, node="", data=[], message=f"{name}.1 has no data") for name in lost]
     remaining = [] if call.options["allow_empty_volumes"] else lost
     if parked and not call.check:
         swarm["parked"] = remaining
-    return {
-        "changed": remaining != parked,
-        "found": bool(parked),
-        "released": sorted(set(parked) - set(remaining)),
-        "waiting": slots if remaining else [],
-        "started_empty": [] if remaining else slots,
-        "paths": [],
-        "wanted_tasks": {},
-    }
+    result = UnparkResult(
+        changed=remaining != parked,
+        found=bool(parked),
+        released=sorted(set(parked) - set(remaining)),
+        waiting=slots if remaining else [],
+        started_empty=[] if remaining else slots,
+        paths=[],
+        wanted_tasks={},
+    )
+    return encode(result)

@@ -7,6 +7,15 @@ from __future__ import annotations
 
 from simulated_swarm import Json
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.results.forced_cluster import Peer
+from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest import Inventory, Manifest
+from ansible_collections.quorate.swarm.plugins.module_utils.results.restore import (
+    ArchivedManager,
+    CompletedRestore,
+    RestoreResult,
+)
+from ansible_collections.quorate.swarm.plugins.module_utils.results.steps import Step
 from simulated.backup import read_archive
 from simulated.call import STEPS, Call, Failed
 from simulated.facts import inventory_of
@@ -30,35 +39,31 @@ def swarm_restore(call: Call) -> Json:
     if lent and not options["lend_address"]:
         raise Failed(f"Could not restore: this host does not have the address {manifest['node']['address']}.")
     members = {member: entry for member, entry in swarm["nodes"].items() if entry["member"]}
-    answer = {
-        "changed": True,
-        "impact": [],
-        "cluster_id": cluster,
-        "node_id": node,
-        "address": manifest["node"]["address"],
-        "lent": lent,
-        "autolock": bool(swarm["key"]),
-        "certificate_reissued": None,
-        "point": None,
-        "revoked_join_tokens": [],
-        "peers": [
-            {"address": f"{entry['address']}:2377", "state": "closed", "detail": "refused"}
-            for member, entry in members.items()
-            if member != node
+    result = RestoreResult(
+        changed=True,
+        impact=[],
+        cluster_id=cluster,
+        node_id=node,
+        address=manifest["node"]["address"],
+        lent=lent,
+        autolock=bool(swarm["key"]),
+        certificate_reissued=None,
+        point=None,
+        revoked_join_tokens=[],
+        peers=[
+            Peer(f"{entry['address']}:2377", "closed", "refused") for member, entry in members.items() if member != node
         ],
-        "managers": [
-            {"id": member, "hostname": entry["hostname"], "address": entry["address"]}
-            for member, entry in members.items()
-        ],
-        "manifest": manifest,
-        "steps": STEPS,
-    }
+        managers=[ArchivedManager(member, entry["hostname"], entry["address"]) for member, entry in members.items()],
+        manifest=Manifest.from_json(manifest),
+        steps=[Step(**step) for step in STEPS],
+    )
     if call.check:
-        return answer
+        return encode(result)
     quarantine = "/var/lib/docker/swarm.replaced" if host["cluster"] else None
     world.swarms[cluster] = swarm
     for member, entry in swarm["nodes"].items():
         entry["member"] = member == node
     swarm["nodes"][node]["host"] = call.name
     host.update(engine=True, cluster=cluster, node=node, locked=False, lent=manifest["node"]["address"] if lent else "")
-    return answer | {"inventory": inventory_of(world, cluster), "difference": {}, "quarantine": quarantine}
+    inventory = Inventory.from_json(inventory_of(world, cluster))
+    return encode(CompletedRestore(**vars(result), inventory=inventory, difference={}, quarantine=quarantine))

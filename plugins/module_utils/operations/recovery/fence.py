@@ -10,31 +10,14 @@ Certificates). So a connection tells a live manager of this swarm from a host th
 from __future__ import annotations
 
 import concurrent.futures
-import dataclasses
 import socket
 import ssl
 import typing as t
 
 from ...address import split_address
 from ...errors import BadArchive
+from ...results.forced_cluster import Peer
 from ...state import certificates
-
-
-@dataclasses.dataclass(frozen=True)
-class Peer:
-    """What answered, or did not, at the address of a manager.
-
-    Attributes:
-        address: ip:port.
-        state: C(closed) (the host refuses the connection: no engine of a swarm listens), C(silent) (no answer at all:
-            the host is down or cut off, nobody can tell), C(alive) (a manager of the swarm in question), C(other)
-            (a manager of another swarm), C(unclear) (something listens and does not say what it is).
-        detail: The cause in words.
-    """
-
-    address: str
-    state: str
-    detail: str
 
 
 def probe(address: str, *, cluster_id: str, timeout: float = 3.0) -> Peer:

@@ -23,7 +23,7 @@ import typing as t
 from pathlib import Path
 
 from ...argspec import VOLUMES
-from ...engine.host_storage import HOST_STORAGE, HostStorage, read_storage
+from ...engine.host_storage import HOST_STORAGE, HostStorage
 from ...engine.model import version_tuple
 from ...engine.storage import Policy
 from ...engine.survey import DECISIVE
@@ -36,6 +36,7 @@ from ...raft.cut import append
 from ...raft.seal import RaftKeys
 from ...raft.snapshot import newest_snapshot_index
 from ...raft.workloads import api_service, stored_workloads
+from ...results.forced_cluster import Findings, Peer, ReplacedState, TakenOver
 from ...state.directory import utc_stamp
 from ...state.facts import StateFacts
 from ...state.kept_key import read_key_file
@@ -47,9 +48,10 @@ from ..hosts.startable import CONFIGURATION, require_startable
 from ..workloads.hold import hold
 from . import settings_file
 from .changed_settings import changed_settings, put_back
-from .fence import Peer, probe_all
+from .fence import probe_all
 from .lone_manager import LoneManager, other_managers
 from .park import ParkingPlan, bind_paths
+from .read_storage import read_storage
 from .unpark import Unpark
 
 #: The options that concern the applications.
@@ -114,6 +116,7 @@ class ForceNewCluster:
         self.aside = host.state.path.with_name(f"{host.state.path.name}.quarantine-{utc_stamp()}")
         self.keeps_old, self.old_key, self.came_back = True, "", False
         self.parking: ParkingPlan | None = None
+        self.findings = Findings()
         self._here: HostStorage | None = None
         addresses = {known.address for known in host.addresses}
         self.lone = LoneManager(host.engine, host.state.path, addresses, self.wait_timeout, host.steps)
@@ -153,7 +156,8 @@ class ForceNewCluster:
                 self._here = read_storage(self.host, bind_paths(map(api_service, stored.services.values())))
             policy = Policy.from_options(self.params)
             self.parking = ParkingPlan(stored, policy, node_id=facts.node_id or "", here=self._here, hosts=hosts)
-        self.host.known["impact"] = self.parking.lines() if self.parking else []
+        self.findings.impact = self.parking.lines() if self.parking else []
+        self.host.report(self.findings)
 
     def _raft_keys(self, directory: Path) -> RaftKeys:
         return raft_keys(parse_node_key(read_key_file(directory / NODE_KEY)), self.lone.key)
@@ -162,11 +166,10 @@ class ForceNewCluster:
         """Ask the other managers that a state directory knows whether they are alive."""
         return probe_all(other_managers(facts), cluster_id=facts.cluster_id or "")
 
-    def run(self) -> dict[str, t.Any]:
+    def replace_state(self) -> tuple[TakenOver | None, ReplacedState]:
         """Swap the copy in, start, force a new cluster, compare; or put everything back and raise why.
 
-        Returns: what LoneManager.take_over() does, and C(quarantine), where the old state is kept, or None when there
-            was none.
+        Returns: the swarm, or None if its quorum returned by itself; and where the old state is kept.
 
         Raises:
             SwarmError: It failed. The old state is back and the engine started, or the text says what is not.
@@ -205,16 +208,18 @@ class ForceNewCluster:
         keep = had_state and self.keeps_old and not self.came_back
         if not keep:
             shutil.rmtree(self.aside)
-        result["quarantine"] = str(self.aside) if keep else None
+        replaced = ReplacedState(quarantine=str(self.aside) if keep else None)
         self._finish_settings_file()
         try:
             with self.steps.step("start the applications"):
                 self._start_applications()
         except SwarmError as error:
-            self.host.known.update(result, changed=True)
+            self.host.report(replaced)
+            if result is not None:
+                self.host.report(result)
             error.attempted += f" after the {self.what}, which succeeded"
             raise
-        return result
+        return result, replaced
 
     def _finish_settings_file(self) -> None:
         """Undo a change that release 0.1.0 noted in a file, once no rollback can need the note. An archive has its own settings."""
@@ -243,8 +248,8 @@ class ForceNewCluster:
                 )
         elif not self.params["keep_parked"]:
             outcome = Unpark(self.host, policy).run()
-            for slot in (*outcome["started_empty"], *outcome["waiting"]):
-                self.host.warn(slot["message"])
+            for slot in (*outcome.started_empty, *outcome.waiting):
+                self.host.warn(slot.message)
         elif self.copies_own_state:
             Unpark(self.host, dataclasses.replace(policy, allow_empty=False)).start_ready_tasks()
 
@@ -261,7 +266,7 @@ class ForceNewCluster:
         if is_loaded:
             self._start_inside()
 
-    def _bring_up(self, facts: StateFacts) -> dict[str, t.Any]:
+    def _bring_up(self, facts: StateFacts) -> TakenOver | None:
         has_peers = bool(other_managers(facts))
         if not has_peers:  # it leads as soon as it starts
             self._park()
@@ -280,7 +285,7 @@ class ForceNewCluster:
                 self.came_back = True
                 for problem in self.lone.key_problems() if facts.autolock else ():
                     self.host.warn(problem)
-                return {"cluster_id": facts.cluster_id, "node_id": facts.node_id}
+                return None
             fence_decision(peers)
         if has_peers:
             self._park(is_loaded=not is_outside)

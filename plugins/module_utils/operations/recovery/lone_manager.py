@@ -18,6 +18,8 @@ from ...errors import EngineError, Locked, NotAManager, QuorumLost, Refused, Tim
 from ...file_names import NODE_KEY
 from ...host.critical import Steps
 from ...raft.store import RaftContents
+from ...results.forced_cluster import Difference, TakenOver
+from ...results.manifest import Inventory, InventoryItem
 from ...state import certificates, node_keys
 from ...state.facts import StateFacts
 from ...state.inventory import inventory_of_store
@@ -26,7 +28,7 @@ from ...wait import wait_for
 #: What a manager may answer while its engine loads the state, or before it leads.
 _TRANSIENT = (Unsettled, QuorumLost, Unreachable, NotAManager, Locked)
 
-Inventory = t.Mapping[str, t.Sequence[t.Mapping[str, t.Any]]]
+RawInventory = t.Mapping[str, t.Sequence[t.Mapping[str, t.Any]]]
 Seen = t.TypeVar("Seen")
 
 
@@ -35,7 +37,7 @@ def other_managers(facts: StateFacts) -> list[str]:
     return [address for node_id, address in facts.known_managers if node_id != facts.node_id]
 
 
-def losses(before: Inventory, now: Inventory) -> tuple[list[str], dict[str, t.Any]]:
+def losses(before: RawInventory, now: RawInventory) -> tuple[list[str], dict[str, t.Any]]:
     """Say what a swarm has lost since an inventory, and return the difference as well.
 
     What is there beyond what was is no loss: it was created while the backup was made.
@@ -48,6 +50,13 @@ def losses(before: Inventory, now: Inventory) -> tuple[list[str], dict[str, t.An
                 names = ", ".join(str(entry.get("name") or entry.get("hostname")) for entry in change[found])
                 problems.append(f"{len(change[found])} {kind} {text}: {names}")
     return problems, difference
+
+
+def _typed_difference(difference: t.Mapping[str, RawInventory]) -> Difference:
+    return {
+        kind: {change: [InventoryItem.from_json(item) for item in items] for change, items in changes.items()}
+        for kind, changes in difference.items()
+    }
 
 
 @dataclasses.dataclass
@@ -78,10 +87,10 @@ class LoneManager:
             path.chmod(0o600)
             path.write_bytes(opened)
 
-    def _see(
+    def _poll(
         self, attempted: str, look: t.Callable[[], Seen], *, timeout: float | None = None, remedy: str = ""
     ) -> Seen:
-        """Look at the engine until there is something to see."""
+        """Poll the engine until the answer is truthy."""
 
         def probe() -> Seen:
             self.alive()
@@ -93,13 +102,13 @@ class LoneManager:
     def wait_until_up(self) -> bool:
         """Wait until the engine, which was just started, answers. Returns whether it is in no swarm, and only waits to
         be told to force a new cluster."""
-        state = self._see("reach the engine after its start", lambda: self.engine.local_state().state)
+        state = self._poll("reach the engine after its start", lambda: self.engine.local_state().state)
         return state == "inactive"
 
     def wait_until_loaded(self, *, remedy: str = "") -> None:
         """Wait until the engine, which was just started, has loaded the state."""
         attempted = "see the state loaded by the engine"
-        self._see(attempted, lambda: self.engine.local_state().control_available, remedy=remedy)
+        self._poll(attempted, lambda: self.engine.local_state().control_available, remedy=remedy)
 
     def wait_until_leading(self, node_id: str | None) -> None:
         """Wait until it leads and has registered as a node. One that is listed as down is left to heal_down_node()."""
@@ -108,22 +117,20 @@ class LoneManager:
             me = next((node for node in self.engine.nodes() if node.id == node_id), None)
             return me is not None and me.state in ("ready", "down") and me.manager is not None and me.manager.leader
 
-        self._see("see this manager lead its swarm", leads)
+        self._poll("see this manager lead its swarm", leads)
 
     def members(self, *, timeout: float) -> list[Node]:
         """The managers of its swarm, if it has a leader within so many seconds; else none."""
         attempted = "see whether there is a leader already"
         try:
-            return self._see(attempted, lambda: managers_of(self.engine.nodes()), timeout=timeout)
+            return self._poll(attempted, lambda: managers_of(self.engine.nodes()), timeout=timeout)
         except TimedOut:
             return []
 
-    def take_over(self, facts: StateFacts) -> dict[str, t.Any]:
+    def take_over(self, facts: StateFacts) -> TakenOver:
         """Force a new cluster, wait for the leader, and compare with what the state directory had before.
 
         The engine has loaded the state, or is in no swarm. Its raft store was decoded.
-
-        Returns: C(cluster_id), C(node_id), C(address), C(autolock), C(inventory) and C(difference).
 
         Raises:
             SwarmError: It does not lead, or its swarm is not the one that it was.
@@ -162,7 +169,7 @@ class LoneManager:
             )
         return bool(managers)
 
-    def _compare(self, facts: StateFacts) -> dict[str, t.Any]:
+    def _compare(self, facts: StateFacts) -> TakenOver:
         cluster, inventory = self.engine.cluster(), self.engine.inventory()
         manager = next((node for node in self.engine.nodes() if node.id == facts.node_id), None)
         address = host_of(manager.manager.address) if manager and manager.manager else ""
@@ -187,14 +194,14 @@ class LoneManager:
             problems.extend(self.key_problems())
         if problems:
             raise EngineError("find the swarm as it was", "; ".join(problems), "", difference=difference)
-        return {
-            "cluster_id": cluster.id,
-            "node_id": facts.node_id,
-            "address": address,
-            "autolock": cluster.autolock,
-            "inventory": inventory,
-            "difference": difference,
-        }
+        return TakenOver(
+            cluster_id=cluster.id,
+            node_id=facts.node_id or "",
+            address=address,
+            autolock=cluster.autolock,
+            inventory=Inventory.from_json(inventory),
+            difference=_typed_difference(difference),
+        )
 
     def key_problems(self) -> list[str]:
         """See that the engine sealed the key again, and that the same unlock key still opens it."""

@@ -18,13 +18,17 @@ from ...file_names import NODE_KEY
 from ...module import Host
 from ...raft import store as raft_store
 from ...raft import wal
+from ...results.backup_info import RaftMember, UncommittedChange
+from ...results.forced_cluster import Peer
+from ...results.recover import CompletedRecovery, ManagerIdentity, RecoverResult, RecoveryOutcome
+from ...results.steps import steps_taken
 from ...state import kept_key, node_keys
 from ...state.facts import StateFacts, check_state, read_state
 from ...state.inventory import uncommitted_facts
 from ...wait import watch
 from . import settings_file
 from .changed_settings import put_back
-from .fence import Peer, probe_all
+from .fence import probe_all
 from .force_new_cluster import ForceNewCluster, fence_decision
 
 _ATTEMPTED = "recover the swarm on this manager"
@@ -129,7 +133,8 @@ class Recover(ForceNewCluster):
             lost = is_lost(found)
         with self.steps.step("check the state directory"):
             facts = read_state(self.state.path, live=True, with_raft=False)
-            self.host.known.update(_identity(facts))
+            self._identity = _identity(facts)
+            self.host.report(self._identity)
             if not lost:
                 return False
             node_key = node_keys.parse_node_key(kept_key.read_key_file(self.state.path / NODE_KEY))
@@ -146,7 +151,8 @@ class Recover(ForceNewCluster):
         if fence:
             with self.steps.step("fence the other managers"):
                 peers = self.peers_of(facts)
-                self.host.known["peers"] = [dataclasses.asdict(peer) for peer in peers]
+                self.findings.peers = peers
+                self.host.report(self.findings)
                 require_down(facts, peers, down=self.params["down_managers"])
         return True
 
@@ -162,11 +168,31 @@ class Recover(ForceNewCluster):
         found = look()
         return found if _is_certain(found) else watch(look, _is_certain, first=found, timeout=DECISIVE)
 
-    def run(self) -> dict[str, t.Any]:
+    def run(self) -> CompletedRecovery:
         """Let this manager lead its swarm alone; or put everything back and raise why."""
         with self.steps.step("see that it has written what is committed"):
             watch(self._has_written, bool, first=False, timeout=DECISIVE, tolerate=(BadArchive,))
-        return super().run()
+        swarm, replaced = self.replace_state()
+        if swarm is None:
+            return CompletedRecovery(**vars(self.result("quorum_returned", changed=True)))
+        common = dataclasses.replace(
+            self.result("recovered", changed=True), address=swarm.address, autolock=swarm.autolock
+        )
+        return CompletedRecovery(
+            **vars(common), inventory=swarm.inventory, difference=swarm.difference, quarantine=replaced.quarantine
+        )
+
+    def result(self, outcome: RecoveryOutcome, *, changed: bool) -> RecoverResult:
+        """Return the module's result. Call prepare() first."""
+        return RecoverResult(
+            **vars(self._identity),
+            changed=changed,
+            outcome=outcome,
+            steps=steps_taken(self.steps),
+            impact=self.findings.impact,
+            peers=self.findings.peers,
+            dropped=self.findings.dropped,
+        )
 
     def _has_written(self) -> bool:
         """Whether the commit index of this manager is on its disk. It is written when an election begins.
@@ -183,7 +209,8 @@ class Recover(ForceNewCluster):
         facts = check_state(self.copy, unlock_key=self._key, decode=True)
         if facts.contents is None:
             raise BadArchive(_ATTEMPTED, "its state directory is that of a worker")
-        self.host.known["dropped"] = uncommitted_facts(facts.contents)
+        self.findings.dropped = [UncommittedChange(**change) for change in uncommitted_facts(facts.contents)]
+        self.host.report(self.findings)
         self.plan_workloads(self.copy, facts)  # the commit index may have advanced
         return facts
 
@@ -197,15 +224,14 @@ class Recover(ForceNewCluster):
         return had_label or had_file or bool(removed)
 
 
-def _identity(facts: StateFacts) -> dict[str, t.Any]:
-    """The return values that describe this manager and its swarm."""
-    return {
-        "cluster_id": facts.cluster_id,
-        "node_id": facts.node_id,
-        "address": host_of(facts.address or ""),
-        "autolock": bool(facts.autolock),
-        "managers": [{"id": node_id, "address": host_of(address)} for node_id, address in facts.known_managers],
-    }
+def _identity(facts: StateFacts) -> ManagerIdentity:
+    return ManagerIdentity(
+        cluster_id=facts.cluster_id,
+        node_id=facts.node_id,
+        address=host_of(facts.address or ""),
+        autolock=bool(facts.autolock),
+        managers=[RaftMember(node_id, host_of(address)) for node_id, address in facts.known_managers],
+    )
 
 
 def _is_certain(found: Survey) -> bool:

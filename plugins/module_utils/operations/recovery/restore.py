@@ -8,6 +8,7 @@ Nothing is touched before the archive is extracted beside the state directory an
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import typing as t
 from pathlib import Path
@@ -20,6 +21,11 @@ from ...engine.survey import Survey, survey
 from ...errors import BadArchive, Refused
 from ...host.temporary_address import Loan
 from ...module import Host
+from ...results.backup_info import ReachedPoint, ReissuedCertificate
+from ...results.forced_cluster import TakenOver
+from ...results.manifest import Manifest
+from ...results.restore import ArchivedManager, CompletedRestore, RestoreResult
+from ...results.steps import steps_taken
 from ...state import facts as state_facts
 from ...state import node_keys
 from .force_new_cluster import ForceNewCluster, fence_decision
@@ -99,12 +105,12 @@ class Restore(ForceNewCluster):
         super().__init__(host)
         self.loan = loan
 
-    def prepare(self) -> dict[str, t.Any]:
+    def prepare(self) -> RestoreResult:
         """Verify the archive, check this host, fence, and extract a copy that is ready to start beside the state.
 
         Nothing of the host is changed but for the folder of the copy, which cleanup() removes.
 
-        Returns: what swarm_restore tells in check mode.
+        Returns: what swarm_restore returns in check mode.
 
         Raises:
             BadArchive, WrongKey, Refused: With the reason.
@@ -160,22 +166,26 @@ class Restore(ForceNewCluster):
             with self.steps.step("see that no other host has the address"):
                 self.loan.prepare(address)
         names = {node.id: node.name for node in opened.contents.of_kind("nodes")}
-        return {
-            "cluster_id": facts.cluster_id,
-            "node_id": facts.node_id,
-            "address": address,
-            "lent": self.loan is not None and self.loan.place is not None,
-            "autolock": bool(facts.autolock),
-            "certificate_reissued": opened.reissued,
-            "point": opened.point.as_dict() if opened.point else None,
-            "revoked_join_tokens": self._revoked_join_tokens(opened, found),
-            "peers": [dataclasses.asdict(peer) for peer in peers],
-            "managers": [
-                {"id": node_id, "hostname": names.get(node_id, ""), "address": host_of(raft_address)}
+        self._checked = RestoreResult(
+            changed=True,
+            cluster_id=facts.cluster_id or "",
+            node_id=facts.node_id or "",
+            address=address,
+            lent=self.loan is not None and self.loan.place is not None,
+            autolock=bool(facts.autolock),
+            certificate_reissued=ReissuedCertificate(**opened.reissued) if opened.reissued else None,
+            point=ReachedPoint.of(opened.point) if opened.point else None,
+            revoked_join_tokens=self._revoked_join_tokens(opened, found),
+            impact=self.findings.impact or [],
+            peers=peers,
+            managers=[
+                ArchivedManager(id=node_id, hostname=names.get(node_id, ""), address=host_of(raft_address))
                 for node_id, raft_address in facts.known_managers
             ],
-            "manifest": {name: value for name, value in (archive.manifest or {}).items() if name != "files"},
-        }
+            manifest=Manifest.without_files(archive.manifest or {}),
+            steps=steps_taken(self.steps),
+        )
+        return self._checked
 
     def _revoked_join_tokens(self, opened: Opened, found: Survey) -> list[str]:
         """The roles whose restored token was replaced later in the archive's log, or in the swarm that still runs here."""
@@ -204,10 +214,15 @@ class Restore(ForceNewCluster):
     def complete(self) -> state_facts.StateFacts:
         return self.facts
 
-    def run(self) -> dict[str, t.Any]:
-        """Let this host lead the archived swarm; or put everything back and raise why. prepare() has come before."""
-        if self.loan is None:
-            return super().run()
-        self.lone.addresses = {*self.lone.addresses, host_of(self.facts.address or "")}
-        with self.loan.given():
-            return super().run()
+    def run(self) -> CompletedRestore:
+        """Make this host the leader of the archived swarm, or roll back and raise. Call prepare() first."""
+        with contextlib.ExitStack() as stack:
+            if self.loan is not None:
+                self.lone.addresses = {*self.lone.addresses, host_of(self.facts.address or "")}
+                stack.enter_context(self.loan.given())
+            taken_over, replaced = self.replace_state()
+        swarm = t.cast(TakenOver, taken_over)  # only a recovery can find that its quorum has returned
+        common = dataclasses.replace(self._checked, address=swarm.address, steps=steps_taken(self.steps))
+        return CompletedRestore(
+            **vars(common), inventory=swarm.inventory, difference=swarm.difference, quarantine=replaced.quarantine
+        )

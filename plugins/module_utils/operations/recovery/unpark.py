@@ -14,7 +14,7 @@ import time
 import typing as t
 
 from ...engine.hold_label import HOLD, Hold, with_hold, without_hold
-from ...engine.host_storage import HostStorage, read_storage
+from ...engine.host_storage import HostStorage
 from ...engine.model import Json, Node
 from ...engine.parked_service import ParkedService, State, Verdict
 from ...engine.parking import GATE, Parking, without_parking
@@ -25,13 +25,15 @@ from ...engine.workload import read_workloads
 from ...errors import QuorumLost, Unsettled
 from ...module import Host
 from ...moment import moment_text
+from ...results.unpark import Replica, UnparkResult
 from ...wait import wait_for, watch
 from ..workloads.hold import REPORTED, release_leftovers
 from .park import bind_paths
+from .read_storage import read_storage
 
 #: Seconds for a worker to find the managers. It took up to 25.
 _RECONNECT = 40
-_PASSING = (Unsettled, QuorumLost)
+_TRANSIENT = (Unsettled, QuorumLost)
 
 
 class Unpark:
@@ -44,15 +46,15 @@ class Unpark:
         self._began = time.monotonic()
         self._ready_since: dict[str, float] = {}
         self._released: list[str] = []
-        self._empty: dict[tuple[str, int], Json] = {}
+        self._empty: dict[tuple[str, int], Replica] = {}
         self._changed = False
 
-    def run(self) -> dict[str, t.Any]:
+    def run(self) -> UnparkResult:
         """Release what can be released, and return the result of swarm_unpark."""
-        first = parked = self._read_patiently()
+        first = parked = self._read_with_retries()
         if not self._host.check:
-            watch(self._advance, bool, first=False, timeout=self._timeout, tolerate=_PASSING)
-            parked = self._read_patiently()
+            watch(self._advance, bool, first=False, timeout=self._timeout, tolerate=_TRANSIENT)
+            parked = self._read_with_retries()
         remaining = [service for service in parked if not self._release(service, is_last_chance=True)]
         has_labels = any(name.startswith((GATE, HOLD)) for node in self._engine.nodes() for name in node.labels)
         messages = []
@@ -62,23 +64,23 @@ class Unpark:
         still_held = {each["Spec"]["Name"] for each in self._engine.services() if Hold.of(each["Spec"].get("Labels"))}
         for message in messages if still_held else ():
             self._host.warn(message)
-        return {
-            "changed": self._changed or bool(messages),
-            "found": bool(first or has_labels or still_held),
-            "released": sorted(set(self._released) - still_held),
-            "started_empty": list(self._empty.values()),
-            "waiting": [_waiting(service, verdict) for service in remaining for verdict in service.unsettled],
-            "paths": bind_paths(service.service for service in first),
-            "wanted_tasks": {
+        return UnparkResult(
+            changed=self._changed or bool(messages),
+            found=bool(first or has_labels or still_held),
+            released=sorted(set(self._released) - still_held),
+            started_empty=list(self._empty.values()),
+            waiting=[_waiting(service, verdict) for service in remaining for verdict in service.unsettled],
+            paths=bind_paths(service.service for service in first),
+            wanted_tasks={
                 service.service["ID"]: [task.id for task in service.tasks if task.desired not in REPLACED]
                 for service in first
                 if service.parking.blocked
             },
-        }
+        )
 
     def start_ready_tasks(self) -> None:
         """Start the tasks that need no further node, without waiting for them or releasing anything."""
-        self._open_gates(self._read_patiently())
+        self._open_gates(self._read_with_retries())
 
     @functools.cached_property
     def _here(self) -> HostStorage:
@@ -93,9 +95,9 @@ class Unpark:
         found = ((service, Parking.of(service["Spec"])) for service in workloads.services)
         return [ParkedService(service, parking, workloads, hosts, awaited) for service, parking in found if parking]
 
-    def _read_patiently(self) -> list[ParkedService]:
+    def _read_with_retries(self) -> list[ParkedService]:
         attempted = "read the parked services"
-        return wait_for(self._read, lambda dummy: True, attempted=attempted, timeout=self._timeout, tolerate=_PASSING)
+        return wait_for(self._read, lambda dummy: True, attempted=attempted, timeout=self._timeout, tolerate=_TRANSIENT)
 
     def _is_awaited(self, node: Node) -> bool:
         """Whether it is too early to believe what the swarm says of a node that nobody has inspected."""
@@ -154,10 +156,9 @@ class Unpark:
         return verdict.state is State.NO_STANDBY and self._policy.allow_empty
 
     def _note_empty(self, service: ParkedService, verdict: Verdict) -> None:
-        facts = _slot_facts(service, verdict)
         verb = "will be" if self._host.check else "was"
-        message = f"{service.name}.{facts['slot']} {verb} released WITHOUT its data ({_where(facts)})"
-        self._empty[service.name, verdict.slot.number] = {**facts, "message": message}
+        message = f"{service.name}.{verdict.slot.number} {verb} released WITHOUT its data ({_where(service, verdict)})"
+        self._empty[service.name, verdict.slot.number] = _replica(service, verdict, message)
 
     def _open_gates(self, parked: t.Sequence[ParkedService]) -> None:
         missing: dict[str, dict[str, str]] = {}
@@ -191,24 +192,20 @@ class Unpark:
         self._changed = True
 
 
-def _slot_facts(service: ParkedService, verdict: Verdict) -> dict[str, t.Any]:
+def _replica(service: ParkedService, verdict: Verdict, message: str) -> Replica:
     slot = verdict.slot
-    return {
-        "service": service.name,
-        "slot": slot.number,
-        "node": slot.hostname,
-        "data": list(map(str, service.data(slot))),
-    }
+    data = list(map(str, service.data(slot)))
+    return Replica(service=service.name, slot=slot.number, node=slot.hostname, data=data, message=message)
 
 
-def _where(facts: Json) -> str:
-    return f"{', '.join(facts['data']) or 'last'} on {facts['node']}"
+def _where(service: ParkedService, verdict: Verdict) -> str:
+    return f"{', '.join(map(str, service.data(verdict.slot))) or 'last'} on {verdict.slot.hostname}"
 
 
-def _waiting(service: ParkedService, verdict: Verdict) -> dict[str, t.Any]:
-    facts, slot = _slot_facts(service, verdict), verdict.slot
-    message = f"{service.name}.{slot.number} ({_where(facts)}) stays parked: {verdict.reason}."
-    if facts["data"] and verdict.state is State.WAITING and not slot.outdated:
+def _waiting(service: ParkedService, verdict: Verdict) -> Replica:
+    slot = verdict.slot
+    message = f"{service.name}.{slot.number} ({_where(service, verdict)}) stays parked: {verdict.reason}."
+    if service.data(slot) and verdict.state is State.WAITING and not slot.outdated:
         command = f"docker node update --label-add {slot.gate(service.service)}={slot.standby} NODE"
         message += f" To start it on a node to which you have restored the data: {command}"
-    return {**facts, "message": message}
+    return _replica(service, verdict, message)

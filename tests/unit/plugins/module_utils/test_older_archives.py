@@ -73,7 +73,7 @@ def test_it_is_ready_to_be_restored(
             dead_man_timeout=0,
         ),
     )
-    assert len(restore.prepare()["managers"]) == 3
+    assert len(restore.prepare().managers) == 3
     assert restore.facts.problems == ()
     assert sorted(path.name for path in restore.copy.iterdir()) == [
         "certificates",

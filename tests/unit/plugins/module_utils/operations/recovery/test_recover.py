@@ -12,6 +12,7 @@ from unittest.mock import Mock
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.client import Engine
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import (
     BadArchive,
@@ -63,6 +64,12 @@ class Killed(BaseException):
     """The process was killed with a signal that nobody can ignore."""
 
 
+def assert_quorum_returned(result):
+    assert (result["cluster_id"], result["node_id"], result["quarantine"]) == ("blue", "id-m2", None)
+    assert result["outcome"] == "quorum_returned"
+    assert not {"inventory", "difference"} & result.keys()
+
+
 class World:
     """The manager m2 of a swarm of three, whose other two managers are gone."""
 
@@ -97,7 +104,7 @@ class World:
         recovery = self.recovery(**more)
         killed = False
         try:
-            result = recovery.run() if recovery.prepare() else None
+            result = encode(recovery.run()) if recovery.prepare() else None
             self.came_back = recovery.came_back
             return result
         except Killed:
@@ -433,7 +440,7 @@ def test_a_quorum_that_comes_back_is_left_alone(world: World, mounts: bool) -> N
     world.host.mounts = mounts
     come_back(world)
     result = world.make()
-    assert result == {"cluster_id": "blue", "node_id": "id-m2", "quarantine": None}
+    assert_quorum_returned(result)
     assert world.came_back
     assert world.effects == [*STOPPED, *([*OUTSIDE, "stop"] if mounts else []), "start", "disarm"]
     assert world.host.condition == "manager"
@@ -450,7 +457,7 @@ def test_a_quorum_that_comes_back_seals_the_key_again(autolocked: World) -> None
 def test_a_quorum_that_the_fence_does_not_see_is_left_alone_where_the_engine_sees_it(world: World) -> None:
     world.host.mounts = False
     come_back(world, alive="silent")
-    assert world.make() == {"cluster_id": "blue", "node_id": "id-m2", "quarantine": None}
+    assert_quorum_returned(world.make())
 
 
 def test_a_manager_that_comes_up_without_a_quorum_is_refused(world: World) -> None:

@@ -18,6 +18,7 @@ import pytest
 import requests.exceptions
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive import opened, verification
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import LocalState
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.survey import Survey
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import (
@@ -222,7 +223,7 @@ class World:
         backup = Backup(seen)
         engine.close = lambda: setattr(source.api, "closed", source.api.closed + 1)  # type: ignore[method-assign]
         backup.prepare()
-        self.archive = Path(backup.run()["archive"])
+        self.archive = Path(encode(backup.run())["archive"])
         return self.archive
 
     def restore(self, **more: Any) -> module.Restore:
@@ -233,7 +234,8 @@ class World:
         self.prepared = restore = self.restore(**more)
         killed = False
         try:
-            return {**restore.prepare(), **restore.run()}
+            restore.prepare()
+            return encode(restore.run())
         except Killed:
             killed = True
             raise
@@ -331,7 +333,7 @@ def test_files_are_root_only_and_preallocated_files_are_gone(world: World) -> No
 def test_nothing_is_changed_while_it_is_prepared(world: World) -> None:
     before = world.host.tree()
     restore = world.restore()
-    found = restore.prepare()
+    found = encode(restore.prepare())
     assert world.effects == []
     assert world.names() == [".quorate-swarm-restore-" + restore.copy.parent.name.rpartition("-")[2], "swarm"]
     restore.cleanup()
@@ -648,7 +650,7 @@ def test_a_raft_store_that_is_not_that_of_the_manifest_is_refused(
 def test_an_archive_without_manifest_knows_its_managers_by_its_raft_store(world: World) -> None:
     repack(world, lambda contents: None, manifest=False)
     restore = world.restore(allow_missing_manifest=True)
-    managers = restore.prepare()["managers"]
+    managers = encode(restore.prepare())["managers"]
     restore.cleanup()
     assert managers[0] == {"id": "id-m1", "hostname": "m1", "address": "192.0.2.1"}
 

@@ -1,0 +1,56 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The parts that the results of swarm_restore and swarm_recover share."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ..encoding import OMIT_NONE
+from .backup_info import UncommittedChange
+from .manifest import Inventory, InventoryItem
+
+#: Objects by kind, then by C(missing), C(added) or C(older).
+Difference = t.Dict[str, t.Dict[str, t.List[InventoryItem]]]
+
+
+@dataclasses.dataclass(frozen=True)
+class Peer:
+    """The result of probing a manager's raft address."""
+
+    address: str  #: ip:port
+    #: C(closed) (connection refused), C(silent) (host down or partitioned), C(alive) (a manager of this swarm),
+    #: C(other) (a manager of another swarm) or C(unclear) (an unidentified listener)
+    state: str
+    detail: str
+
+
+@dataclasses.dataclass
+class Findings:
+    """What the checks have found so far. A failure returns it too."""
+
+    impact: list[str] | None = dataclasses.field(default=None, metadata=OMIT_NONE)
+    peers: list[Peer] | None = dataclasses.field(default=None, metadata=OMIT_NONE)
+    dropped: list[UncommittedChange] | None = dataclasses.field(default=None, metadata=OMIT_NONE)
+
+
+@dataclasses.dataclass(frozen=True)
+class TakenOver:
+    """A swarm that one manager now leads alone, compared with its state directory."""
+
+    cluster_id: str
+    node_id: str
+    address: str
+    autolock: bool
+    inventory: Inventory
+    difference: Difference
+
+
+@dataclasses.dataclass(frozen=True)
+class ReplacedState:
+    """The state directory was replaced. A later failure returns this too."""
+
+    quarantine: str | None  #: where the old state is kept
+    changed: bool = True

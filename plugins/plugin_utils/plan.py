@@ -219,6 +219,10 @@ class Play:
         outcome = self.outcome(name, kind)
         return outcome.value or outcome.read_as(kind)
 
+    def with_infos(self, raw: t.Mapping[str, t.Any]) -> Play:
+        """Return a copy of the play in which these hosts have another first result of swarm_info."""
+        return dataclasses.replace(self, said={**self.said, "info": {**self.said["info"], **raw}})
+
     def host_infos(self, name: str) -> Answers:
         """Return a registered result of swarm_info for each host that did not skip the task."""
         return self.said.get(name, {})

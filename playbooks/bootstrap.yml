@@ -1,5 +1,5 @@
 ---
-- name: Make the hosts of an inventory one swarm (quorate.swarm.bootstrap)
+- name: Create a swarm from the inventory (quorate.swarm.bootstrap)
   hosts: "{{ lookup('quorate.swarm.play_hosts', 'bootstrap', workers=true) }}"
   gather_facts: false
   become: true

@@ -1,5 +1,5 @@
 ---
-- name: Create again what was removed from a swarm (quorate.swarm.bring_back)
+- name: Recreate removed objects (quorate.swarm.bring_back)
   hosts: "{{ lookup('quorate.swarm.play_hosts', 'bring_back', workers=true) }}"
   gather_facts: false
   become: true

@@ -1,5 +1,5 @@
 ---
-- name: Bring the managers and workers of the inventory back into their swarm (quorate.swarm.bring_nodes_back)
+- name: Rejoin managers and workers to their swarm (quorate.swarm.bring_nodes_back)
   hosts: "{{ lookup('quorate.swarm.play_hosts', 'bring_nodes_back', workers=true) }}"
   gather_facts: false
   become: true

@@ -1,5 +1,5 @@
 ---
-- name: Copy the newest archive of a host to other places (quorate.swarm.copy_archive)
+- name: Copy a host's newest archive to all destinations (quorate.swarm.copy_archive)
   hosts: "{{ lookup('quorate.swarm.play_hosts', 'copy_archive', named_by='copy_archive_host') }}"
   gather_facts: false
   become: true

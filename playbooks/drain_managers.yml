@@ -1,5 +1,5 @@
 ---
-- name: Drain the managers of swarms, so that they only manage (quorate.swarm.drain_managers)
+- name: Drain the managers (quorate.swarm.drain_managers)
   hosts: "{{ lookup('quorate.swarm.play_hosts', 'drain_managers') }}"
   gather_facts: false
   become: true

@@ -1,5 +1,5 @@
 ---
-- name: Judge the health of every swarm (quorate.swarm.health)
+- name: Check the health of every swarm (quorate.swarm.health)
   hosts: "{{ lookup('quorate.swarm.play_hosts', 'health', workers=true) }}"
   gather_facts: false
   become: true

@@ -1,5 +1,5 @@
 ---
-- name: Tell what was created, changed and removed in every swarm (quorate.swarm.history)
+- name: List the changes in every swarm (quorate.swarm.history)
   hosts: "{{ lookup('quorate.swarm.play_hosts', 'history') }}"
   gather_facts: false
   become: true

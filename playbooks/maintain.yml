@@ -1,5 +1,5 @@
 ---
-- name: Take all nodes of every swarm through maintenance (quorate.swarm.maintain)
+- name: Run rolling maintenance on every swarm (quorate.swarm.maintain)
   hosts: "{{ lookup('quorate.swarm.play_hosts', 'maintain', workers=true) }}"
   gather_facts: false
   become: true

@@ -1,5 +1,5 @@
 ---
-- name: Spread the tasks of uneven services of every swarm anew (quorate.swarm.rebalance)
+- name: Rebalance unevenly spread services (quorate.swarm.rebalance)
   hosts: "{{ lookup('quorate.swarm.play_hosts', 'rebalance') }}"
   gather_facts: false
   become: true

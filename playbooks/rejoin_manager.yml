@@ -1,5 +1,5 @@
 ---
-- name: Make a broken manager a manager again, with fresh state (quorate.swarm.rejoin_manager)
+- name: Rejoin a manager with fresh state (quorate.swarm.rejoin_manager)
   hosts: "{{ lookup('quorate.swarm.play_hosts', 'rejoin_manager') }}"
   gather_facts: false
   become: true

@@ -1,5 +1,5 @@
 ---
-- name: Remove a node from its swarm, whether its host is there or gone (quorate.swarm.remove_node)
+- name: Remove a node from its swarm (quorate.swarm.remove_node)
   hosts: "{{ lookup('quorate.swarm.play_hosts', 'remove_node', workers=true) }}"
   gather_facts: false
   become: true

@@ -1,5 +1,5 @@
 ---
-- name: Create all that an archive has in another swarm (quorate.swarm.replay)
+- name: Recreate an archive's objects in another swarm (quorate.swarm.replay)
   hosts: "{{ lookup('quorate.swarm.play_hosts', 'replay', workers=true) }}"
   gather_facts: false
   become: true

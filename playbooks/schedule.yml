@@ -1,5 +1,5 @@
 ---
-- name: Run the backup playbook by a timer of a control host (quorate.swarm.schedule)
+- name: Schedule a playbook on a control host (quorate.swarm.schedule)
   hosts: "{{ lookup('quorate.swarm.play_hosts', 'schedule', named_by='schedule_host', default='localhost') }}"
   gather_facts: false
   become: true

@@ -2,10 +2,10 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keeps the escrow of unlock keys in HashiCorp Vault, in one secret of a key/value engine of version 2.
+"""Keeps the escrow of unlock keys in HashiCorp Vault, in one secret of a KV version 2 engine.
 
-Set swarm_escrow_program to the path of your copy. The environment of ansible-playbook has VAULT_ADDR and VAULT_TOKEN, perhaps
-VAULT_NAMESPACE, and SSL_CERT_FILE with the certificates of an authority of your own. The token needs read, create and update
+Set swarm_escrow_program to the path of your copy. Run ansible-playbook with VAULT_ADDR and VAULT_TOKEN, and if needed
+VAULT_NAMESPACE, and SSL_CERT_FILE for a private CA. The token needs read, create and update
 on secret/data/quorate/*, and list on secret/metadata/quorate/.
 
 Secrets that the task file escrow_hashi_vault.yml has written, one for each swarm, are read too and never changed.
@@ -26,7 +26,7 @@ SECRET = f"{MOUNT}/data/{FOLDER}/unlock_keys"
 
 
 def request(path, body=None):
-    """Ask Vault for a secret, or write it. Returns its answer."""
+    """Read or write a secret, and return Vault's response."""
     headers = {"X-Vault-Token": os.environ["VAULT_TOKEN"], "X-Vault-Namespace": os.environ.get("VAULT_NAMESPACE", "")}
     data = None if body is None else json.dumps(body).encode()
     url = f"{os.environ['VAULT_ADDR'].rstrip('/')}/v1/{path}"

@@ -25,9 +25,9 @@ attributes:
     platforms: posix
     support: full
 notes:
-  - What a module refuses in a real run, it refuses in check mode too.
-  - A module that fails returns C(error) and C(error_details), facts about it. C(error) is one of V(refused), because a guard
-    said no; V(not_a_manager), V(locked), V(quorum_lost), V(unsettled), V(unreachable) or V(permission_denied), for the state of the
-    engine; V(engine_error), V(daemon_failed), V(timed_out) or V(update_failed), for what was attempted; V(wrong_key),
-    V(bad_archive), V(bad_escrow) or V(copy_failed), for what it was given; V(missing_library) or V(swarm_error).
+  - Check mode applies the same safety checks as a real run.
+  - On failure, C(error) is the kind of error and C(error_details) has related facts. The kinds are V(refused) for a safety check;
+    V(not_a_manager), V(locked), V(quorum_lost), V(unsettled), V(unreachable) and V(permission_denied) for the engine's state;
+    V(engine_error), V(daemon_failed), V(timed_out) and V(update_failed) for a failed action; V(wrong_key), V(bad_archive),
+    V(bad_escrow) and V(copy_failed) for keys and files; and V(missing_library) and V(swarm_error).
 """

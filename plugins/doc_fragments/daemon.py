@@ -10,17 +10,15 @@ class ModuleDocFragment:
     DOCUMENTATION = r"""
 options:
   service_name:
-    description:
-      - Name of the engine's service. With systemd, the socket unit of the same name is stopped and started with it.
+    description: Name of the Docker service. With systemd, the socket unit of the same name is stopped and started too.
     type: str
     default: docker
   state_directory:
     description:
-      - The swarm state directory of the engine.
-      - By default it is found by asking the engine for its data root.
-      - When the engine is down, it is found by C(--data-root) among the arguments with which systemd starts the engine
-        (also in a drop-in, or in a variable of an environment file), and else by C(data-root) of the configuration
-        file, C(/etc/docker/daemon.json) unless C(--config-file) is among them.
-      - Without any of these it is C(/var/lib/docker/swarm).
+      - The engine's swarm state directory. By default it is derived from the data root that the engine reports.
+      - If the engine is down, the data root is read from C(--data-root) in its systemd unit, including drop-ins and
+        environment files, or else from C(data-root) in C(/etc/docker/daemon.json) or the file named by
+        C(--config-file).
+      - The fallback is C(/var/lib/docker/swarm).
     type: path
 """

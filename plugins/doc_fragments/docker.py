@@ -24,32 +24,32 @@ options:
     default: false
     aliases: [tls_verify]
   ca_path:
-    description: File with the certificates of the authorities that may have signed the engine's certificate.
+    description: CA certificate file for verifying the engine's certificate.
     type: path
     aliases: [ca_cert, tls_ca_cert, cacert_path]
   client_cert:
-    description: File with the client certificate.
+    description: Client certificate file.
     type: path
     aliases: [tls_client_cert, cert_path]
   client_key:
-    description: File with the key of the client certificate.
+    description: Private key file for the client certificate.
     type: path
     aliases: [tls_client_key, key_path]
   api_version:
-    description: Version of the Engine API to use, or V(auto) to agree on one.
+    description: Engine API version, or V(auto) to negotiate it.
     type: str
     default: auto
     aliases: [docker_api_version]
   timeout:
     description:
-      - Seconds to wait for the engine's answer to one request.
-      - Requests that need another limit have their own, such as state probes, joining a swarm and forcing a new cluster.
+      - Timeout for each API request, in seconds.
+      - State probes, joins, forced new clusters and similar requests have their own timeouts.
     type: int
     default: 60
 notes:
-  - Connection options that are not given are taken from the environment variables that the C(docker) command uses, which are
+  - Connection options default to the environment variables that the C(docker) command uses, which are
     E(DOCKER_HOST), E(DOCKER_TLS), E(DOCKER_TLS_VERIFY), E(DOCKER_API_VERSION), E(DOCKER_TIMEOUT) and E(DOCKER_CERT_PATH),
-    the folder of C(ca.pem), C(cert.pem) and C(key.pem).
+    the directory with C(ca.pem), C(cert.pem) and C(key.pem).
 attributes:
   action_group:
     description: Use C(group/quorate.swarm.swarm) in C(module_defaults) to set these options once for all modules.

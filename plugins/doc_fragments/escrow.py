@@ -11,9 +11,9 @@ class ModuleDocFragment:
 options:
   escrow_cluster_id:
     description:
-      - ID of the swarm whose unlock keys this module gets from the escrow of the site. V(any) stands for all swarms.
-      - The role P(quorate.swarm.swarm#role) has the variables that set the escrow, such as C(swarm_escrow_file). Without an
-        escrow, this option does nothing.
+      - Cluster ID whose unlock keys are read from the escrow, or V(any) for all swarms.
+      - Has no effect unless an escrow is configured, for example with C(swarm_escrow_file). See
+        P(quorate.swarm.swarm#role).
     type: str
 """
 
@@ -21,9 +21,8 @@ options:
 options:
   unlock_keys:
     description:
-      - Unlock keys, newest first, each as C(docker swarm unlock-key) prints it. The first one that fits is taken.
-      - They are needed for a swarm with autolock, unless O(escrow_cluster_id) brings them. They never appear in any output;
-        fingerprints do.
+      - Unlock keys as printed by C(docker swarm unlock-key), newest first. The first matching key is used.
+      - Required with autolock, unless O(escrow_cluster_id) supplies the keys. Output shows only their fingerprints.
     type: list
     elements: str
     default: []

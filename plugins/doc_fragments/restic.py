@@ -11,27 +11,26 @@ class ModuleDocFragment:
 options:
   repository:
     description:
-      - The repository, on any backend that restic knows. An address with a password in it is refused, because it would be
-        logged; give it in O(repository_file) or in O(environment).
+      - A restic repository on any supported backend. A URL that contains a password is refused, because it would be
+        logged. Put such a URL in O(repository_file) or O(environment).
     type: str
   repository_file:
-    description: A file on this host with the address of the repository.
+    description: File on this host that contains the repository location.
     type: path
   password:
-    description: The password of the repository. Only the environment of restic has it.
+    description: Repository password. It is passed to restic only through the environment.
     type: str
   password_file:
-    description: A file on this host with the password of the repository.
+    description: File on this host that contains the repository password.
     type: path
   environment:
     description:
       - Environment variables of restic, such as C(AWS_ACCESS_KEY_ID) and C(AWS_SECRET_ACCESS_KEY), or C(RESTIC_REPOSITORY)
-        and C(RESTIC_PASSWORD) instead of the options. All of them are taken for secrets.
+        and C(RESTIC_PASSWORD) instead of the options. All values are treated as secrets.
     type: dict
   timeout:
     description:
-      - Seconds that each command of restic may take. While another one holds the lock of the repository, it waits for five
-        minutes at most.
+      - Timeout for each restic command, in seconds. The wait for a locked repository is limited to five minutes.
     type: int
     default: 3600
 requirements:

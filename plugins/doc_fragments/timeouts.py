@@ -10,7 +10,8 @@ class ModuleDocFragment:
     WAIT = r"""
 options:
   wait_timeout:
-    description: Seconds to wait until a change has come true, such as a node that is ready, or a manager that others reach.
+    description:
+      - Seconds to wait for a change to take effect, such as a node becoming ready or a manager becoming reachable.
     type: int
     default: 120
 """
@@ -19,8 +20,8 @@ options:
 options:
   settle_timeout:
     description:
-      - Seconds to wait for a state that lasts. An election takes up to 30 seconds, in which the quorum looks lost.
-      - V(0) looks once.
+      - Seconds to wait for a stable state. During an election, which takes up to 30 seconds, the quorum appears lost.
+      - V(0) checks once.
     type: int
     default: 30
 """
@@ -29,10 +30,10 @@ options:
 options:
   dead_man_timeout:
     description:
-      - Seconds that the engine may take to stop or to start before everything is put back.
-      - If this module is killed meanwhile, or the connection or the controller is lost, the host puts everything back and
-        starts the engine by itself. If the module is frozen, the host waits three times as long before.
-      - This needs systemd. V(0) goes without it.
+      - Seconds that the engine may take to stop or start before the operation is rolled back.
+      - If the module is killed, or the connection or the controller is lost, the host rolls back and starts the
+        engine by itself. If the module hangs, the host does so after three times this timeout.
+      - This dead man's switch needs systemd. V(0) disables it.
     type: int
     default: 300
 """

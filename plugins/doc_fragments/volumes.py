@@ -26,7 +26,7 @@ options:
     default: []
   allow_empty_volumes:
     description:
-      - Go on although a task with local data cannot be kept on its node. It may then start on an empty volume elsewhere. The data
+      - Continue even if a task with local data cannot be kept on its node. It may then start on an empty volume elsewhere. The data
         stays on the old node.
     type: bool
     default: false

@@ -10,14 +10,13 @@ DOCUMENTATION:
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - Looks at the interfaces of the hosts, at what they know of themselves and of their
-      managers, and at the node list.
+    - Searches the hosts' interfaces, their own and their managers' recorded addresses, and the node list.
   positional: _input
   options:
     _input:
       description:
-        - For each inventory host, the result of M(quorate.swarm.swarm_info) with C(nodes),
-          C(identity) and C(addresses). A host that could not be reached is passed over.
+        - The result of M(quorate.swarm.swarm_info) with C(nodes), C(identity) and C(addresses), by inventory host.
+          Unreachable hosts are skipped.
       type: dict
       required: true
     address:
@@ -35,6 +34,6 @@ EXAMPLES: |
 
 RETURN:
   _value:
-    description: Each place in words; none when the list is empty.
+    description: A description of each use. Empty if the address is unused.
     type: list
     elements: str

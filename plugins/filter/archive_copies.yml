@@ -5,13 +5,12 @@
 
 DOCUMENTATION:
   name: archive_copies
-  short_description: Pick the archives among paths
+  short_description: Select the archives from a list of paths
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - Those that have the name of an archive, encrypted with age or not. Nothing is
-      read.
+    - Selects by file name, including archives encrypted with age. No file is read.
   positional: _input
   options:
     _input:
@@ -27,6 +26,6 @@ EXAMPLES: |
 
 RETURN:
   _value:
-    description: Those paths, newest first.
+    description: The matching paths, newest first.
     type: list
     elements: str

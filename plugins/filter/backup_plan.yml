@@ -10,24 +10,23 @@ DOCUMENTATION:
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - Takes what M(quorate.swarm.swarm_info) returned on the hosts of an inventory,
-      groups the hosts by cluster ID, and chooses a manager of each swarm, a follower
-      before the leader, a drained one before one with tasks.
+    - Groups hosts by cluster ID and chooses one manager per swarm. Prefers followers to the leader, and drained
+      managers to those with tasks.
   positional: _input
   options:
     _input:
       description:
-        - For each inventory host the result of M(quorate.swarm.swarm_info).
-        - A host that cannot be reached has C(unreachable) in its place, which is V(true).
+        - The result of M(quorate.swarm.swarm_info), by inventory host.
+        - The entry of an unreachable host has C(unreachable) set to V(true).
       type: dict
       required: true
     named:
-      description: Inventory hosts to take in their swarms.
+      description: Inventory hosts to choose in their swarms.
       type: list
       elements: str
       default: []
     leader:
-      description: What may be done to a leader where there is no follower to take.
+      description: How to handle the leader if no follower is available.
       type: str
       choices:
         - refuse

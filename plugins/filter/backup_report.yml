@@ -5,13 +5,12 @@
 
 DOCUMENTATION:
   name: backup_report
-  short_description: Say what became of the backup of each swarm
+  short_description: Format the backup report
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - Turns the plan of P(quorate.swarm.backup_plan#filter) and the outcomes on the
-      hosts into a line a swarm.
+    - Formats the plan of P(quorate.swarm.backup_plan#filter) and the hosts' outcomes as one line per swarm.
   positional: _input, outcomes
   options:
     _input:
@@ -19,9 +18,9 @@ DOCUMENTATION:
       type: dict
       required: true
     outcomes:
-      description: For each host that was taken, C(result) of M(quorate.swarm.swarm_backup)
-        or C(problem), and C(copies), what the role P(quorate.swarm.copy_archive#role)
-        set as C(copy_archive_result).
+      description:
+        - For each chosen host, the C(result) of M(quorate.swarm.swarm_backup) or a C(problem), and C(copies), the
+          C(copy_archive_result) of P(quorate.swarm.copy_archive#role).
       type: dict
       required: true
   notes:
@@ -35,6 +34,5 @@ EXAMPLES: |
 
 RETURN:
   _value:
-    description: C(lines) for people, and C(failures), those of them that mean that
-      something was not backed up.
+    description: C(lines), the report, and C(failures), the lines about failed backups.
     type: dict

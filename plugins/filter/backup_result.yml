@@ -5,7 +5,7 @@
 
 DOCUMENTATION:
   name: backup_result
-  short_description: Tell what became of the backup of each swarm, as values
+  short_description: Summarise the backups as structured data
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
@@ -19,8 +19,9 @@ DOCUMENTATION:
       type: dict
       required: true
     outcomes:
-      description: For each host that was taken, C(result) of M(quorate.swarm.swarm_backup)
-        or C(problem), and C(collected) and C(copies).
+      description:
+        - For each chosen host, the C(result) of M(quorate.swarm.swarm_backup) or a C(problem), and C(collected) and
+          C(copies).
       type: dict
       required: true
   notes:
@@ -36,8 +37,7 @@ RETURN:
   _value:
     description:
       - C(good), whether nothing failed.
-      - C(swarms), each with C(cluster_id), C(host), C(good), C(problem), C(archive),
-        C(checksum), C(size), C(downtime) and C(collected).
-      - C(retry), the hosts that another run may be limited to, which does again what
-        failed.
+      - C(swarms), each with C(cluster_id), C(host), C(good), C(problem), C(archive), C(checksum), C(size),
+        C(downtime) and C(collected).
+      - C(retry), the hosts to pass to C(--limit) to retry the failures.
     type: dict

@@ -10,8 +10,7 @@ DOCUMENTATION:
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - Turns a result of P(quorate.swarm.backup_result#filter) into a table for people,
-      those that failed last.
+    - Formats a result of P(quorate.swarm.backup_result#filter) as a table, with failures last.
   positional: _input
   options:
     _input:
@@ -29,6 +28,6 @@ EXAMPLES: |
 
 RETURN:
   _value:
-    description: A line with headings, and a line a swarm.
+    description: A header line, and one line per swarm.
     type: list
     elements: str

@@ -5,35 +5,33 @@
 
 DOCUMENTATION:
   name: bootstrap_plan
-  short_description: Decide what makes the hosts of an inventory one swarm
+  short_description: Plan the creation of a swarm from an inventory
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - Finds out who creates the swarm, who joins it as what, and which workers become
-      managers, so that the managers are spread over the zones.
+    - Decides which host creates the swarm, which hosts join in which role, and which workers are promoted to spread
+      the managers over zones.
   positional: _input
   options:
     _input:
       description:
-        - For each host of the inventory, the result of M(quorate.swarm.swarm_info).
-        - A host that cannot be reached has C(unreachable) in its place, which is V(true).
+        - The result of M(quorate.swarm.swarm_info), by inventory host.
+        - The entry of an unreachable host has C(unreachable) set to V(true).
       type: dict
       required: true
     managers:
-      description: The hosts that shall be managers, the one that creates the swarm
-        first.
+      description: The intended managers. The first one creates the swarm.
       type: list
       elements: str
       required: true
     workers:
-      description: The hosts that shall be workers, or managers where O(count) needs
-        more.
+      description: The intended workers. Some become managers if O(count) requires it.
       type: list
       elements: str
       required: true
     count:
-      description: How many managers there shall be; 0 for as many as O(managers) are.
+      description: Number of managers, or 0 for the length of O(managers).
       type: int
       required: true
     addresses:
@@ -42,8 +40,7 @@ DOCUMENTATION:
       type: dict
       required: true
     advertise:
-      description: For each inventory host, the address under which it shall join, or
-        an empty string.
+      description: Advertise address or an empty string, by inventory host.
       type: dict
       required: true
     zones:
@@ -51,7 +48,7 @@ DOCUMENTATION:
       type: dict
       required: true
     allow_leased:
-      description: Whether a manager may have an address that is leased.
+      description: Whether a manager may have a DHCP address.
       type: bool
       required: true
   notes:
@@ -67,9 +64,8 @@ EXAMPLES: |
 RETURN:
   _value:
     description:
-      - C(problem), why it may not be done, or null; C(init) (the host that creates
-        the swarm, or null); C(actor) (the manager that does the rest); C(join) (C(host),
-        C(role) and C(address) of each host that joins); C(promote) (C(host) and C(node_id)
-        of each worker that becomes a manager); C(managers) and their C(addresses);
-        and C(steps), all that in words.
+      - C(problem), the reason for a refusal, or null; C(init) (the host that creates the swarm, or null); C(actor)
+        (the manager that does the rest); C(join) (C(host), C(role) and C(address) of each host that joins);
+        C(promote) (C(host) and C(node_id) of each worker that becomes a manager); C(managers) and their C(addresses);
+        and C(steps), a readable plan.
     type: dict

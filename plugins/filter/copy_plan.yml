@@ -5,13 +5,12 @@
 
 DOCUMENTATION:
   name: copy_plan
-  short_description: Say what is to be done for each copy of an archive
+  short_description: Plan the copies of an archive
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - Holds what was asked for against what makes sense, and says what is to be done,
-      without any secret.
+    - Validates the destinations and returns a plan that contains no secrets.
   positional: _input
   options:
     _input:
@@ -35,7 +34,8 @@ EXAMPLES: |
 
 RETURN:
   _value:
-    description: For each copy C(index), C(to), C(host), C(become), C(directory), C(recipients),
-      C(keep), and C(target), its place in words.
+    description:
+      - For each copy C(index), C(to), C(host), C(become), C(directory), C(recipients), C(keep), and C(target), a
+        description of the destination.
     type: list
     elements: dict

@@ -5,12 +5,12 @@
 
 DOCUMENTATION:
   name: cron_fields
-  short_description: Take the five fields of a crontab apart
+  short_description: Split a cron schedule into its five fields
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - Takes the time of a cron job apart, as M(ansible.builtin.cron) wants it.
+    - Returns the fields as M(ansible.builtin.cron) expects them.
   positional: _input
   options:
     _input:

@@ -5,18 +5,18 @@
 
 DOCUMENTATION:
   name: drain_plan
-  short_description: Decide which managers are drained, and who does it
+  short_description: Plan the draining of managers
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - Takes all managers of all swarms, or those that are named.
+    - Selects the named managers, or all managers of all swarms.
   positional: _input
   options:
     _input:
       description:
-        - For each host of the inventory that is a manager, the result of M(quorate.swarm.swarm_info).
-        - A host that cannot be reached has C(unreachable) in its place, which is V(true).
+        - The result of M(quorate.swarm.swarm_info), by manager host.
+        - The entry of an unreachable host has C(unreachable) set to V(true).
       type: dict
       required: true
     named:
@@ -38,7 +38,6 @@ EXAMPLES: |
 RETURN:
   _value:
     description:
-      - C(problem), why it may not be done, or null; C(swarms), each with C(cluster_id),
-        C(actor) (the host that does it) and C(targets), which have C(id), C(name),
-        C(availability) and C(containers).
+      - C(problem), the reason for a refusal, or null; C(swarms), each with C(cluster_id), C(actor) (the acting host)
+        and C(targets), which have C(id), C(name), C(availability) and C(containers).
     type: dict

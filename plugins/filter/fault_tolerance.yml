@@ -5,13 +5,12 @@
 
 DOCUMENTATION:
   name: fault_tolerance
-  short_description: How many managers of a swarm may fail
+  short_description: Calculate how many managers may fail
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - How many of so many managers may fail at the same time, so that those that stay
-      are the majority.
+    - Returns how many managers may fail at the same time without a loss of quorum.
   options:
     _input:
       description: Number of managers.

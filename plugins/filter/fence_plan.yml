@@ -5,21 +5,19 @@
 
 DOCUMENTATION:
   name: fence_plan
-  short_description: Decide whether the other managers of a swarm are proven stopped
+  short_description: Check that the other managers of a swarm are fenced
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - Two old managers that live on beside one that was made the only one are a second
-      swarm with the same cluster ID, which takes the first one over or is taken over
-      by it, and writes are lost.
+    - Managers that keep running beside a forced new cluster form a second swarm with the same cluster ID. One swarm
+      then takes over the other, and writes are lost.
   positional: _input
   options:
     _input:
       description:
-        - For each inventory host that is, was or shall be a manager, the result of
-          M(quorate.swarm.swarm_info).
-        - A host that cannot be reached has C(unreachable) in its place, which is V(true).
+        - The result of M(quorate.swarm.swarm_info) for each current, former or intended manager.
+        - The entry of an unreachable host has C(unreachable) set to V(true).
       type: dict
       required: true
     target:
@@ -46,8 +44,7 @@ DOCUMENTATION:
       elements: dict
       required: true
     lost:
-      description: What the operator says is lost for good, as inventory hosts, host
-        names, addresses or node IDs.
+      description: Managers declared permanently lost, as inventory hosts, host names, addresses or node IDs.
       type: list
       elements: str
       required: true
@@ -57,12 +54,11 @@ DOCUMENTATION:
       type: dict
       required: true
     may_stop:
-      description: Whether hosts that run as members are going to be stopped, and so
-        are no reason against it.
+      description: Whether running members will be stopped, and therefore cause no refusal.
       type: bool
       default: false
     variable:
-      description: The variable that holds O(lost), for the reasons.
+      description: Name of the variable that holds O(lost), for use in messages.
       type: str
       default: restore_lost_managers
   notes:
@@ -77,8 +73,7 @@ EXAMPLES: |
 RETURN:
   _value:
     description:
-      - C(reasons) against it (empty when it may begin), C(stopped) (hosts that are
-        proven stopped, or are elsewhere), C(stale) (those of them that still have this
-        swarm's state on disk), C(running) (hosts to be stopped, with O(may_stop)) and
-        C(lost) (what was accepted as lost).
+      - C(reasons) for a refusal (empty if there are none), C(stopped) (hosts that are stopped or in another swarm),
+        C(stale) (those that still have this swarm's state on disk), C(running) (hosts to stop, with O(may_stop)) and
+        C(lost) (managers accepted as lost).
     type: dict

@@ -5,21 +5,20 @@
 
 DOCUMENTATION:
   name: health_verdict
-  short_description: Judge the health of every swarm of an inventory
+  short_description: Check the health of every swarm in an inventory
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - Turns the facts of all managers into one verdict a swarm, with everything that
-      is wrong, how bad it is, and what to do.
+    - Evaluates the facts of all managers, and returns the findings of each swarm with severity and remedy.
   requirements:
     - jmespath, on the controller, for O(expect)
   positional: _input
   options:
     _input:
       description:
-        - For each host of the inventory, the result of M(quorate.swarm.swarm_info).
-        - A host that cannot be reached has C(unreachable) in its place, which is V(true).
+        - The result of M(quorate.swarm.swarm_info), by inventory host.
+        - The entry of an unreachable host has C(unreachable) set to V(true).
       type: dict
       required: true
     addresses:
@@ -33,15 +32,13 @@ DOCUMENTATION:
       type: dict
     wanted:
       description:
-        - How a swarm should be. C(fault_tolerance) is how many managers must be able
-          to fail, C(zone_label) the node label that names a zone, C(managers_drained)
-          whether managers shall run no tasks, C(certificate_days) and C(root_ca_days)
-          how long certificates must be valid, C(free_space) and C(snapshot_size) bytes,
-          and C(backup_hours) how old the newest good archive may be.
+        - The thresholds. C(fault_tolerance) is the required fault tolerance, C(zone_label) the node label for zones,
+          C(managers_drained) whether managers must be drained, C(certificate_days) and C(root_ca_days) the minimum
+          remaining validity, C(free_space) and C(snapshot_size) limits in bytes, and C(backup_hours) the maximum age
+          of the newest valid archive.
       type: dict
     archives:
-      description: What M(quorate.swarm.swarm_backup_info) returned of all archives
-        that were found.
+      description: The archives that M(quorate.swarm.swarm_backup_info) returned.
       type: list
       elements: dict
     escrow:
@@ -50,13 +47,12 @@ DOCUMENTATION:
           those in the escrow; or C(problem).
       type: dict
     expect:
-      description: What the facts must say, as P(quorate.swarm.unmet_expectations#filter)
-        takes it.
+      description: Expectations in the format of P(quorate.swarm.unmet_expectations#filter).
       type: list
       elements: dict
       default: []
     fail_on:
-      description: The least severity for which a run fails.
+      description: The lowest severity that fails the run.
       type: str
       choices:
         - error
@@ -64,7 +60,7 @@ DOCUMENTATION:
         - never
       default: error
     now:
-      description: The time, in seconds since 1970; by default the current one.
+      description: Unix time of the check. Defaults to now.
       type: float
   notes:
     - Deprecated, but it will keep working. Use the role P(quorate.swarm.health#role)
@@ -84,7 +80,7 @@ RETURN:
     type: dict
     contains:
       unsettled:
-        description: Why the managers should be asked again; empty when they agree.
+        description: The reason to query the managers again. Empty if they agree.
         type: list
         elements: str
       swarms:
@@ -103,10 +99,10 @@ RETURN:
         description: The worst severity of all; null when nothing was found.
         type: str
       lines:
-        description: The verdict for people.
+        description: The verdict as readable lines.
         type: list
         elements: str
       failures:
-        description: What makes the run fail.
+        description: The reasons for which the run fails.
         type: list
         elements: str

@@ -5,12 +5,12 @@
 
 DOCUMENTATION:
   name: host_addresses
-  short_description: Names and addresses by which a swarm may know an inventory host
+  short_description: List the names and addresses of an inventory host
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - Looks at C(inventory_hostname), C(ansible_host) and C(swarm_advertise_address).
+    - Reads C(inventory_hostname), C(ansible_host) and C(swarm_advertise_address).
   options:
     _input:
       description: The variables of the host.
@@ -24,6 +24,6 @@ EXAMPLES: |
 
 RETURN:
   _value:
-    description: The names and addresses, each once.
+    description: The names and addresses, without duplicates.
     type: list
     elements: str

@@ -5,13 +5,12 @@
 
 DOCUMENTATION:
   name: majority
-  short_description: The least number of managers that a swarm needs
+  short_description: Calculate the number of managers needed for a quorum
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - How many of so many managers must reach one another, so that the swarm has a leader
-      and can be changed.
+    - Returns how many managers must reach each other to elect a leader and accept changes.
   options:
     _input:
       description: Number of managers.

@@ -5,23 +5,22 @@
 
 DOCUMENTATION:
   name: manager_layout
-  short_description: Place the managers of a swarm in zones
+  short_description: Distribute managers over zones
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - Spreads so many managers over zones as evenly as their hosts allow, so that the loss of a zone costs as few of
-      them as can be. With three zones these are the layouts of Docker's documentation, such as 2-2-1 for five managers.
-    - Each manager goes to the zone that has the fewest and a host left; of several such zones, to the one named first.
+    - Distributes managers as evenly as the available hosts allow, to minimise the effect of losing a zone. With three
+      zones, this gives the layouts in Docker's documentation, such as 2-2-1 for five managers.
+    - Each manager goes to the zone with the fewest managers that still has a free host. Ties go to the zone listed
+      first.
   options:
     _input:
       description: Number of managers.
       type: int
       required: true
     zones:
-      description:
-        - Names of the zones, as a list.
-        - Or a dictionary of the hosts in each zone, the preferred ones first.
+      description: A list of zone names, or a dictionary with each zone's hosts in order of preference.
       type: raw
       required: true
   seealso:
@@ -43,7 +42,7 @@ EXAMPLES: |
 
 RETURN:
   _value:
-    description: The layout. An error when the zones have too few hosts, or a host is in two of them.
+    description: The layout. The filter fails if there are too few hosts, or if a host is in two zones.
     type: dict
     contains:
       managers:
@@ -51,12 +50,12 @@ RETURN:
         type: dict
       hosts:
         description:
-          - Hosts that should be managers, in an order in which they are spread at every moment when they join one after
-            the other. Empty when only the names of the zones are given.
+          - The chosen hosts, in a join order that keeps the zones balanced at every step. Empty if only zone names
+            were given.
         type: list
         elements: str
       spread:
-        description: The numbers, largest first.
+        description: Managers per zone, largest first.
         type: list
         elements: int
       fault_tolerance:

@@ -5,21 +5,20 @@
 
 DOCUMENTATION:
   name: move_plan
-  short_description: Decide how a manager gets a raft address of its own host
+  short_description: Plan the change of a manager's raft address
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - A manager keeps the address in the raft store with which it joined. Where that
-      is no address of its host any more, the manager leaves and joins again, from another
-      manager.
+    - A manager keeps the raft address that it joined with. If its host no longer has that address, it must leave and
+      rejoin through another manager.
   positional: _input
   options:
     _input:
       description:
-        - For each inventory host that is or shall be a manager, the result of M(quorate.swarm.swarm_info)
-          with C(nodes), C(identity) and C(addresses).
-        - A host that cannot be reached has C(unreachable) in its place, which is V(true).
+        - The result of M(quorate.swarm.swarm_info) with C(nodes), C(identity) and C(addresses), for each current or
+          intended manager.
+        - The entry of an unreachable host has C(unreachable) set to V(true).
       type: dict
       required: true
     target:
@@ -27,12 +26,11 @@ DOCUMENTATION:
       type: str
       required: true
     addresses:
-      description: For each inventory host the address under which it shall be known,
-        or an empty string.
+      description: Advertise address or an empty string, by inventory host.
       type: dict
       required: true
     lost:
-      description: Inventory hosts that do not take part.
+      description: Inventory hosts to exclude.
       type: list
       elements: str
       default: []
@@ -49,10 +47,8 @@ EXAMPLES: |
 RETURN:
   _value:
     description:
-      - C(reasons) against it (empty when it can go on), C(needed), C(old) and C(own)
-        (the addresses), C(lent) (whether the host has the old one for a while), C(lend)
-        (hosts to be lent their old addresses first), C(second) (the host that joins
-        first), C(through) and C(through_address) (the manager by which the target leaves
-        and joins), C(leave), C(cluster_id) and C(former) (the target's entries in the
-        node list).
+      - C(reasons) for a refusal (empty if there are none), C(needed), C(old) and C(own) (the addresses), C(lent)
+        (whether the host has the old one temporarily), C(lend) (hosts that first need their old addresses added),
+        C(second) (the host that joins first), C(through) and C(through_address) (the manager by which the target
+        leaves and joins), C(leave), C(cluster_id) and C(former) (the target's entries in the node list).
     type: dict

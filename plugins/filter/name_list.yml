@@ -5,14 +5,12 @@
 
 DOCUMENTATION:
   name: name_list
-  short_description: Take names as a list, also when the command line made a string
-    of them
+  short_description: Convert a comma-separated string to a list
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - Splits a string at its commas, as Ansible does for the list of a module. A list
-      stays as it is.
+    - Splits a string at commas, as Ansible does for list options. A list is returned unchanged.
   positional: _input
   options:
     _input:

@@ -5,16 +5,14 @@
 
 DOCUMENTATION:
   name: needs_become
-  short_description: Decide whether a task that is delegated to a host has to become
-    root there
+  short_description: Decide whether a delegated task needs privilege escalation
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - Never on the controller, which is C(localhost) and where a job runner need not
-      be root. Elsewhere, unless the variable C(ansible_become) of the host is false.
-    - A delegated task has the privilege escalation of the host that it was written
-      for, which may be another one.
+    - False for the controller (C(localhost)), where the job may not be able to become root. True for other hosts,
+      unless their C(ansible_become) is false.
+    - Without this, a delegated task uses the setting of its original host.
   options:
     _input:
       description: The variables of the host.
@@ -33,5 +31,5 @@ EXAMPLES: |
 
 RETURN:
   _value:
-    description: Whether it has to.
+    description: Whether privilege escalation is needed.
     type: bool

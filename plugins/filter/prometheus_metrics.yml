@@ -5,24 +5,23 @@
 
 DOCUMENTATION:
   name: prometheus_metrics
-  short_description: Say what a run found as metrics for Prometheus
+  short_description: Format results as Prometheus metrics
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - Makes the files that the textfile collector of node_exporter reads, one for each
-      swarm and kind of run.
+    - Returns files for the textfile collector of node_exporter, one per swarm and operation.
   positional: _input, kind
   options:
     _input:
       description:
-        - What the run returned. For O(kind=health) the verdict of P(quorate.swarm.health_verdict#filter),
-          for O(kind=backup) the result of M(quorate.swarm.swarm_backup), for O(kind=verify)
-          the fact of the role P(quorate.swarm.verify_backup#role).
+        - The result of the run. For O(kind=health) the verdict of P(quorate.swarm.health_verdict#filter), for
+          O(kind=backup) the result of M(quorate.swarm.swarm_backup), for O(kind=verify) the fact of the role
+          P(quorate.swarm.verify_backup#role).
       type: dict
       required: true
     kind:
-      description: What the run was.
+      description: The operation that produced the result.
       type: str
       choices:
         - health
@@ -30,7 +29,7 @@ DOCUMENTATION:
         - verify
       required: true
     now:
-      description: The time, in seconds since 1970; by default the current one.
+      description: Unix time of the check. Defaults to now.
       type: float
 
 EXAMPLES: |
@@ -40,6 +39,6 @@ EXAMPLES: |
 
 RETURN:
   _value:
-    description: The files, each with C(file), its name, and C(text), what is in it.
+    description: The files, each with its name in C(file) and its content in C(text).
     type: list
     elements: dict

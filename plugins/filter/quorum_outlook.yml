@@ -5,30 +5,25 @@
 
 DOCUMENTATION:
   name: quorum_outlook
-  short_description: Decide whether, and for how long, it makes sense to wait for a
-    quorum
+  short_description: Decide how long to wait for a quorum
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - Compares the managers that the survivors know with those that can still exist.
-      A manager is gone when it is named as lost, or when the host that has its address
-      is in no swarm, or another node.
-    - A manager that was removed long ago may still be known. So where too few are left,
-      an election has to be ruled out, for 10 seconds. It is ruled out at once where
-      only one manager is left, because nobody else could vote.
+    - Compares the managers known to the survivors with those that can still exist. A manager is gone if it is
+      declared lost, or if the host at its address is in no swarm or has another node ID.
+    - The known managers may include one that was removed long ago. If too few remain, the wait is therefore still 10
+      seconds, to rule out an election. A single survivor needs no wait, because no other manager could vote.
   positional: _input
   options:
     _input:
       description:
-        - For each inventory host that is or shall be a manager, the result of M(quorate.swarm.swarm_info)
-          with C(identity).
-        - A host that cannot be reached has C(unreachable) in its place, which is V(true).
+        - The result of M(quorate.swarm.swarm_info) with C(identity), for each current or intended manager.
+        - The entry of an unreachable host has C(unreachable) set to V(true).
       type: dict
       required: true
     lost:
-      description: What the operator says is lost for good, as inventory hosts, host
-        names, addresses or node IDs.
+      description: Managers declared permanently lost, as inventory hosts, host names, addresses or node IDs.
       type: list
       elements: str
       required: true
@@ -38,7 +33,7 @@ DOCUMENTATION:
       type: dict
       required: true
     settle_timeout:
-      description: Seconds to wait where a quorum may come back by itself.
+      description: Seconds to wait if the quorum could return by itself.
       type: int
       required: true
   notes:
@@ -56,9 +51,8 @@ RETURN:
     type: dict
     contains:
       beyond_reach:
-        description: Whether fewer managers than the majority can still exist. False
-          where that cannot be told.
+        description: Whether too few managers remain for a majority. False if unknown.
         type: bool
       settle_timeout:
-        description: Seconds to wait before the quorum is taken for lost.
+        description: Seconds to wait before the quorum is considered lost.
         type: int

@@ -5,12 +5,12 @@
 
 DOCUMENTATION:
   name: rebalance_report
-  short_description: Say what became of the services of each swarm in a rebalance
+  short_description: Format the rebalance report
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - Turns a plan and the outcomes on the managers that were asked into a line a swarm.
+    - Formats a plan and the managers' outcomes as one line per swarm.
   positional: _input, outcomes
   options:
     _input:
@@ -18,8 +18,7 @@ DOCUMENTATION:
       type: dict
       required: true
     outcomes:
-      description: For each host that was asked, what M(quorate.swarm.swarm_rebalance)
-        returned.
+      description: The result of M(quorate.swarm.swarm_rebalance), by host.
       type: dict
       required: true
   notes:
@@ -33,6 +32,5 @@ EXAMPLES: |
 
 RETURN:
   _value:
-    description: C(lines) for people, and C(failures), those of them that mean that
-      something went wrong.
+    description: C(lines), the report, and C(failures), the lines about errors.
     type: dict

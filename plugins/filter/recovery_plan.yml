@@ -5,25 +5,22 @@
 
 DOCUMENTATION:
   name: recovery_plan
-  short_description: Decide on which manager a swarm is recovered that has lost its
-    quorum
+  short_description: Choose the manager on which to recover a lost quorum
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - Ranks the managers that have survived, and says what speaks against a recovery.
+    - Ranks the surviving managers, and lists any reasons to refuse the recovery.
   positional: _input
   options:
     _input:
       description:
-        - For each inventory host that is or shall be a manager, the result of M(quorate.swarm.swarm_info)
-          with C(disk).
-        - A host that cannot be reached has C(unreachable) in its place, which is V(true).
+        - The result of M(quorate.swarm.swarm_info) with C(disk), for each current or intended manager.
+        - The entry of an unreachable host has C(unreachable) set to V(true).
       type: dict
       required: true
     lost:
-      description: What the operator says is lost for good, as inventory hosts, host
-        names, addresses or node IDs.
+      description: Managers declared permanently lost, as inventory hosts, host names, addresses or node IDs.
       type: list
       elements: str
       required: true
@@ -45,9 +42,8 @@ EXAMPLES: |
 RETURN:
   _value:
     description:
-      - C(reasons) against a recovery (empty when it may begin), C(healthy) (a host
-        that sees a quorum, so that there is nothing to recover), C(host) (the survivor
-        that is the most advanced), C(ranking) (all survivors), C(managers) (those that
-        it knows), C(stop) (hosts whose engines have to be stopped before), C(lost)
-        (what was accepted as lost), C(cluster_id).
+      - C(reasons) for a refusal (empty if there are none), C(healthy) (a host that sees a quorum, so that there is
+        nothing to recover), C(host) (the most up-to-date survivor), C(ranking) (all survivors), C(managers) (those
+        that it knows), C(stop) (hosts whose engines have to be stopped before), C(lost) (managers accepted as lost),
+        C(cluster_id).
     type: dict

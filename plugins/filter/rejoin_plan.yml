@@ -5,23 +5,22 @@
 
 DOCUMENTATION:
   name: rejoin_plan
-  short_description: Decide how a host becomes a manager with fresh state
+  short_description: Plan the rejoin of a manager with fresh state
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - Finds the manager that does it, the nodes that were this host, and the reasons
-      against it.
+    - Finds the manager that makes the changes, the host's previous nodes, and any reasons to refuse.
   positional: _input
   options:
     _input:
       description:
-        - For each host of the inventory that is or was a manager, the result of M(quorate.swarm.swarm_info).
-        - A host that cannot be reached has C(unreachable) in its place, which is V(true).
+        - The result of M(quorate.swarm.swarm_info) for each current or former manager.
+        - The entry of an unreachable host has C(unreachable) set to V(true).
       type: dict
       required: true
     target:
-      description: The inventory host that is to be a manager again.
+      description: The inventory host to rejoin.
       type: str
       required: true
     addresses:
@@ -30,7 +29,7 @@ DOCUMENTATION:
       type: dict
       required: true
     even_if_healthy:
-      description: Whether a host that is a reachable manager is to be rejoined too.
+      description: Whether to rejoin a manager that is reachable.
       type: bool
       default: false
   notes:
@@ -46,10 +45,8 @@ EXAMPLES: |
 RETURN:
   _value:
     description:
-      - C(problem), why it may not be done, or null; C(needed); C(actor) (the host that
-        does it), with its address C(remote); C(cluster_id); C(why) (what the host is
-        now); C(node_id); C(leave) and C(join) (whether it has to); the nodes to C(demote)
-        and to C(remove) before it joins; C(former) (the node that is removed when the
-        new one has its labels and its availability); and C(address), the one that the
-        host had.
+      - C(problem), the reason for a refusal, or null; C(needed); C(actor) (the acting host), with its address
+        C(remote); C(cluster_id); C(why) (the host's current state); C(node_id); C(leave) and C(join) (whether it has
+        to); the nodes to C(demote) and to C(remove) before it joins; C(former) (the node that is removed when the new
+        one has its labels and its availability); and C(address), the one that the host had.
     type: dict

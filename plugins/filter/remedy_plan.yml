@@ -5,13 +5,12 @@
 
 DOCUMENTATION:
   name: remedy_plan
-  short_description: Decide what is done about managers that their swarms do not reach
+  short_description: Plan remedies for unreachable managers
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - Finds the managers that their swarms do not reach, who acts, and the reasons against
-      it.
+    - Finds the unreachable managers, the host that applies the remedy, and any reasons to refuse.
   positional: _input, infos, remedy
   options:
     _input:
@@ -19,11 +18,11 @@ DOCUMENTATION:
       type: dict
       required: true
     infos:
-      description: What that filter was given.
+      description: The input of that filter.
       type: dict
       required: true
     remedy:
-      description: What is to be done.
+      description: The remedy to apply.
       type: str
       choices:
         - restart
@@ -42,8 +41,8 @@ EXAMPLES: |
 RETURN:
   _value:
     description:
-      - For each such manager C(cluster_id), C(actor) (the host that acts), C(node_id),
-        C(host), C(name), C(replacement) (node ID of the worker that is promoted in
-        its place), and C(problem), why nothing may be done, or null.
+      - For each such manager C(cluster_id), C(actor) (the host that acts), C(node_id), C(host), C(name),
+        C(replacement) (node ID of the worker that is promoted in its place), and C(problem), the reason for a
+        refusal, or null.
     type: list
     elements: dict

@@ -5,19 +5,18 @@
 
 DOCUMENTATION:
   name: remove_plan
-  short_description: Decide which node is meant, and who removes it
+  short_description: Plan the removal of a node
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - A node is found by its inventory host, its ID or its host name. Another manager
-      than its own host removes it.
+    - Finds the node by inventory host, ID or host name, and chooses another manager to remove it.
   positional: _input
   options:
     _input:
       description:
-        - For each host of the inventory, the result of M(quorate.swarm.swarm_info).
-        - A host that cannot be reached has C(unreachable) in its place, which is V(true).
+        - The result of M(quorate.swarm.swarm_info), by inventory host.
+        - The entry of an unreachable host has C(unreachable) set to V(true).
       type: dict
       required: true
     node:
@@ -42,8 +41,7 @@ EXAMPLES: |
 RETURN:
   _value:
     description:
-      - C(problem), why it may not be done, or null; C(needed); C(actor) (the host that
-        does it); C(cluster_id); C(node) (its entry in the node list, or null) and C(name);
-        C(host) (the inventory host that has to leave, or empty) and C(why) (what that
-        is now).
+      - C(problem), the reason for a refusal, or null; C(needed); C(actor) (the acting host); C(cluster_id); C(node)
+        (its entry in the node list, or null) and C(name); C(host) (the inventory host that has to leave, or empty)
+        and C(why) (that host's current state).
     type: dict

@@ -5,14 +5,12 @@
 
 DOCUMENTATION:
   name: rotation_plan
-  short_description: Say which managers take part in the rotation of an unlock key
+  short_description: List the managers that take part in an unlock key rotation
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - Takes what M(quorate.swarm.swarm_info) returned on the hosts of an inventory,
-      groups the hosts by cluster ID, and says which managers of each swarm there are,
-      and which are away.
+    - Groups hosts by cluster ID, and lists the available and missing managers of each swarm.
   positional: _input
   options:
     _input:
@@ -20,8 +18,7 @@ DOCUMENTATION:
       type: dict
       required: true
     missing:
-      description: Managers that are known to be away, as inventory hosts, host names,
-        addresses or node IDs.
+      description: Managers known to be unavailable, as inventory hosts, host names, addresses or node IDs.
       type: list
       elements: str
       default: []

@@ -5,13 +5,12 @@
 
 DOCUMENTATION:
   name: rotation_report
-  short_description: Say what became of the unlock key of each swarm
+  short_description: Format the report of an unlock key rotation
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - Turns the plan of P(quorate.swarm.rotation_plan#filter) and the outcomes on the
-      hosts into two lines a swarm.
+    - Formats the plan of P(quorate.swarm.rotation_plan#filter) and the hosts' outcomes as two lines per swarm.
   positional: _input, outcomes
   options:
     _input:
@@ -19,8 +18,7 @@ DOCUMENTATION:
       type: dict
       required: true
     outcomes:
-      description: For each host that spoke for a swarm, what the role P(quorate.swarm.rotate_unlock_key#role)
-        notes.
+      description: The outcome that P(quorate.swarm.rotate_unlock_key#role) recorded for the acting host of each swarm.
       type: dict
       required: true
   notes:
@@ -34,6 +32,5 @@ EXAMPLES: |
 
 RETURN:
   _value:
-    description: C(lines) for people, and C(failures), those of them that make the run
-      fail.
+    description: C(lines), the report, and C(failures), the lines that fail the run.
     type: dict

@@ -5,13 +5,13 @@
 
 DOCUMENTATION:
   name: rotation_result
-  short_description: Tell what became of the unlock key of each swarm, as values
+  short_description: Summarise an unlock key rotation as structured data
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - Turns the plan of P(quorate.swarm.rotation_plan#filter) and the outcomes on the
-      hosts into one result. No key is in it.
+    - Turns the plan of P(quorate.swarm.rotation_plan#filter) and the outcomes on the hosts into one result. It
+      contains no key.
   positional: _input, outcomes
   options:
     _input:
@@ -19,7 +19,7 @@ DOCUMENTATION:
       type: dict
       required: true
     outcomes:
-      description: For each host that spoke for a swarm, what became of its key.
+      description: The outcome of the rotation for the acting host of each swarm.
       type: dict
       required: true
   notes:

@@ -5,13 +5,12 @@
 
 DOCUMENTATION:
   name: rotation_step
-  short_description: Decide what is to be done to the unlock key of a swarm
+  short_description: Decide the next step of an unlock key rotation
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - Takes what the escrow knows of a swarm, and says whether its key is to be rotated
-      now, or an earlier rotation has to be finished.
+    - Decides from a swarm's escrow entries whether to rotate its key or finish an interrupted rotation.
   positional: _input
   options:
     _input:
@@ -25,12 +24,12 @@ DOCUMENTATION:
       type: str
       required: true
     missing:
-      description: Names of the managers that are away.
+      description: Names of the unavailable managers.
       type: list
       elements: str
       default: []
     autolock:
-      description: What is asked for.
+      description: The requested autolock setting.
       type: str
       choices:
         - unchanged
@@ -38,7 +37,7 @@ DOCUMENTATION:
         - disabled
       default: unchanged
     policy:
-      description: When a key is rotated.
+      description: The rotation policy.
       type: str
       choices:
         - always
@@ -46,7 +45,7 @@ DOCUMENTATION:
         - never
       default: always
     anew:
-      description: Nothing was interrupted, because the swarm was restored.
+      description: Whether the swarm was restored, in which case no rotation counts as interrupted.
       type: bool
       default: false
   notes:

@@ -5,14 +5,13 @@
 
 DOCUMENTATION:
   name: rotation_unproven
-  short_description: Say which managers have not proven that they have the current unlock
-    key
+  short_description: List the managers whose unlock key is unverified
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - Takes what M(quorate.swarm.swarm_unlock_key) returned on each manager, and gives
-      a reason for each that has not proven on its disk that it has the current key.
+    - Takes each manager's result of M(quorate.swarm.swarm_unlock_key), and returns a reason for each manager whose
+      key file was not verified with the current key.
   positional: _input
   options:
     _input:

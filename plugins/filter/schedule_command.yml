@@ -5,13 +5,12 @@
 
 DOCUMENTATION:
   name: schedule_command
-  short_description: Write a command for a unit of systemd or for a crontab
+  short_description: Quote a command for a systemd unit or a crontab
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - Writes words so that they reach the program as they are. Words with line breaks
-      are refused.
+    - Quotes arguments so that the program receives them unchanged. Refuses arguments with line breaks.
   positional: _input, style
   options:
     _input:

@@ -5,14 +5,13 @@
 
 DOCUMENTATION:
   name: succession
-  short_description: Decide what a node gets of the nodes that its host was before
+  short_description: Decide what a rejoined node inherits from its previous nodes
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - A host that leaves a swarm and joins again is a new node, without labels, and
-      active. The former node keeps them until the new one has them, and is removed
-      then.
+    - A host that rejoins becomes a new, active node without labels. The previous node is removed only after its
+      labels and availability have been copied.
   positional: _input
   options:
     _input:
@@ -21,16 +20,15 @@ DOCUMENTATION:
       elements: dict
       required: true
     node_id:
-      description: The node that the host is now.
+      description: The host's current node ID.
       type: str
       required: true
     former:
       description:
-        - Nodes that are gone, as M(quorate.swarm.swarm_info) lists or listed them,
-          the one that has the say first. Those of another host name than that of the
-          node are passed over.
-        - Nodes that are down, out of the quorum, and of the same host name and address
-          are former ones without being named.
+        - Previous nodes as M(quorate.swarm.swarm_info) lists them, in order of precedence. Nodes with another host
+          name are ignored.
+        - Nodes that are down, are outside the quorum, and have the same host name and address are included
+          automatically.
       type: list
       elements: dict
       required: true
@@ -46,7 +44,6 @@ EXAMPLES: |
 RETURN:
   _value:
     description:
-      - C(give), with C(labels) and C(availability), or empty when the node has some
-        of its own or there is nothing to give; and C(remove), the former nodes that
-        are listed still, each with C(id) and C(name).
+      - C(give), with C(labels) and C(availability), or empty if the node has its own or there is nothing to inherit;
+        and C(remove), the previous nodes that are still listed, each with C(id) and C(name).
     type: dict

@@ -10,26 +10,25 @@ DOCUMENTATION:
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - What no rule keeps, as C(restic forget) would choose it. Each rule goes from the
-      newest to the oldest, and keeps the newest of each hour, day, week or month (UTC;
-      weeks begin on Monday) until it has kept as many as it says.
+    - Selects the copies that no rule keeps, like C(restic forget). Each rule keeps the newest copy of the given
+      number of most recent hours, days, weeks or months that have one (UTC; weeks begin on Monday).
   positional: _input, like
   options:
     _input:
-      description: Paths of the copies in a place. Their names say of which swarm they
-        are, and when they were made.
+      description: Paths of the copies at one destination. Swarm and creation time are read from the file names.
       type: list
       elements: str
       required: true
     like:
       description:
-        - The name of the new copy, which is never chosen. Nor are copies of other swarms,
-          or plain ones when this one is encrypted, and the other way round.
+        - Name of the new copy, which is always kept. Only copies of the same swarm and the same form, plain or
+          encrypted, are considered.
       type: str
       required: true
     keep:
-      description: C(keep_last), C(keep_hourly), C(keep_daily), C(keep_weekly), C(keep_monthly).
-        Without any nothing is chosen.
+      description:
+        - C(keep_last), C(keep_hourly), C(keep_daily), C(keep_weekly), C(keep_monthly). Without a rule, all copies are
+          kept.
       type: dict
       required: true
 

@@ -5,26 +5,25 @@
 
 DOCUMENTATION:
   name: swarm_query
-  short_description: Ask the facts of a swarm a question in JMESPath
+  short_description: Query the facts of a swarm with JMESPath
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - Evaluates a JMESPath expression, such as the nodes that are down, or the services below their replicas.
-    - An expression that is wrong, or a function that is given what it does not take, is an error that says where and
-      why.
+    - Evaluates a JMESPath expression, for example to find nodes that are down or services with missing replicas.
+    - Invalid syntax or function arguments cause an error with the position and the reason.
   requirements:
     - jmespath, on the controller
   positional: _input, query
   options:
     _input:
-      description: What M(quorate.swarm.swarm_info) returned, or anything else of dictionaries and lists.
+      description: The result of M(quorate.swarm.swarm_info), or any other dictionaries and lists.
       type: raw
       required: true
     query:
       description:
-        - The expression. Put strings in single quotes, numbers and booleans in backquotes.
-        - A field that is not there is null.
+        - The expression. Put strings in single quotes, and numbers and booleans in backquotes.
+        - A missing field is null.
       type: str
       required: true
   seealso:
@@ -51,5 +50,5 @@ EXAMPLES: |
 
 RETURN:
   _value:
-    description: The answer. Null when there is none.
+    description: The result, or null if nothing matches.
     type: raw

@@ -5,21 +5,20 @@
 
 DOCUMENTATION:
   name: swarm_report
-  short_description: Say how a swarm stands after it was restored or recovered
+  short_description: Report the state of a swarm after a restore or recovery
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - Puts what was there before beside what is there now, as lines for people.
+    - Compares the previous objects with the current ones, as readable lines.
   positional: _input
   options:
     _input:
-      description: What M(quorate.swarm.swarm_info) returned on the manager.
+      description: The result of M(quorate.swarm.swarm_info) on the manager.
       type: dict
       required: true
     before:
-      description: The inventory before, such as C(inventory) in the manifest of an
-        archive. Empty where it is not known.
+      description: The previous inventory, such as C(inventory) from an archive's manifest. Empty if unknown.
       type: dict
   notes:
     - Deprecated, but it will keep working. Use the role P(quorate.swarm.bring_nodes_back#role)

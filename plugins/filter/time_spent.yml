@@ -5,24 +5,22 @@
 
 DOCUMENTATION:
   name: time_spent
-  short_description: Say how long a run took, and what in it
+  short_description: Format the duration of a run and its steps
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - Makes one line of the seconds of a whole run, and of the steps that its longest
-      module returned.
-    - Steps that took less than half a second are left out.
+    - Returns one line with the total time and the steps of the longest module call.
+    - Steps shorter than half a second are omitted.
   positional: _input
   options:
     _input:
-      description: What a module such as M(quorate.swarm.swarm_restore) returned as
-        C(steps).
+      description: The C(steps) returned by a module such as M(quorate.swarm.swarm_restore).
       type: list
       elements: dict
       required: true
     seconds:
-      description: How long the whole run took.
+      description: Duration of the whole run.
       type: float
       required: true
 

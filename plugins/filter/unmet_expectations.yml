@@ -5,26 +5,25 @@
 
 DOCUMENTATION:
   name: unmet_expectations
-  short_description: Find what of the facts of a swarm is not as expected
+  short_description: List the expectations that a swarm does not meet
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - Evaluates a list of expectations over the facts of a swarm and returns those that are not met.
-    - An expectation that makes no sense is an error. With an empty dictionary as facts, only these are found; so they
-      can be found before anything else is done.
+    - Evaluates expectations against the facts of a swarm, and returns those that are not met.
+    - An invalid expectation is an error. To validate expectations in advance, pass an empty dictionary as the facts.
   requirements:
     - jmespath, on the controller
   positional: _input, expectations
   options:
     _input:
-      description: What M(quorate.swarm.swarm_info) returned.
+      description: The result of M(quorate.swarm.swarm_info).
       type: dict
       required: true
     expectations:
       description:
-        - Each has C(query), a JMESPath expression, and either C(is), the value that it must have, or C(at_least), a
-          number that it must reach. C(message) says what it means, for people.
+        - Each has C(query), a JMESPath expression, and either C(is), the required value, or C(at_least), a minimum.
+          C(message) is shown if the expectation is not met.
       type: list
       elements: dict
       required: true
@@ -60,11 +59,11 @@ RETURN:
         description: The expression.
         type: str
       message:
-        description: What is not as expected, as a line for people.
+        description: A readable description of the mismatch.
         type: str
       found:
-        description: What the facts have; null when the query cannot be evaluated.
+        description: The actual value, or null if the query cannot be evaluated.
         type: raw
       wanted:
-        description: What is expected, in words.
+        description: A description of the expected value.
         type: str

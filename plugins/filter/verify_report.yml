@@ -5,13 +5,12 @@
 
 DOCUMENTATION:
   name: verify_report
-  short_description: Say which archives are good
+  short_description: Format the verification report
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - Turns what M(quorate.swarm.swarm_backup_info) says of archives into a summary
-      line and a line for each, for people.
+    - Formats the archives from M(quorate.swarm.swarm_backup_info) as a summary and one line per archive.
   positional: _input
   options:
     _input:

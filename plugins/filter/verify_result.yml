@@ -5,7 +5,7 @@
 
 DOCUMENTATION:
   name: verify_result
-  short_description: Tell which archives are good, as values
+  short_description: Summarise a verification as structured data
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)

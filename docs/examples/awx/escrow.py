@@ -2,10 +2,10 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keeps the escrow of unlock keys in a credential of AWX. controller/configure.yml makes it, and its type.
+"""Keeps the escrow of unlock keys in an AWX credential. controller/configure.yml creates the credential and its type.
 
-AWX gives a job the keys as a file when it starts, and never tells them again. So this writes both, the credential and the file of
-this job. The description of the credential has the version of the keys: a job refuses to write over those of another one.
+AWX injects the keys as a file when a job starts, and its API never returns them. A write updates both the credential and the file of
+this job. The credential's description holds a version, so that a job cannot overwrite another job's keys.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ FILE = os.environ.get("SWARM_ESCROW", "")
 
 
 def request(path, method="GET", body=None):
-    """Ask the API of AWX, with the credential that the job has for it. Returns its answer."""
+    """Call the AWX API with the job's credential, and return the response."""
     names = ("HOST", "OAUTH_TOKEN", "USERNAME", "PASSWORD")
     host, token, user, password = (os.environ.get(f"CONTROLLER_{name}", "") for name in names)
     basic = base64.b64encode(f"{user}:{password}".encode()).decode()

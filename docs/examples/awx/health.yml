@@ -1,3 +1,3 @@
 ---
-- name: Judge the health of the swarms
+- name: Check the health of the swarms
   import_playbook: quorate.swarm.health

@@ -1,3 +1,3 @@
 ---
-- name: Take all nodes through maintenance
+- name: Run rolling maintenance
   import_playbook: quorate.swarm.maintain

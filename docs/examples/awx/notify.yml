@@ -1,6 +1,6 @@
 ---
-# Runs after a job of the workflow has failed. What the jobs before it handed over are variables here.
-- name: Tell people that the nightly workflow failed
+# Runs after a job of the workflow has failed. The artifacts of earlier jobs are available as variables.
+- name: Report that the nightly workflow failed
   hosts: localhost
   connection: local
   gather_facts: false
@@ -11,7 +11,7 @@
          + (quorate_verify_backup | default({})).archives | default([]) | rejectattr('good') | map(attribute='problem')
          | list }}
   tasks:
-    - name: Post it to the chat or the pager
+    - name: Post the message to the webhook
       ansible.builtin.uri:
         url: "{{ notify_url }}"
         method: POST

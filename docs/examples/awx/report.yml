@@ -1,3 +1,3 @@
 ---
-- name: Write the page for people
+- name: Write the report
   import_playbook: quorate.swarm.report

@@ -1,6 +1,6 @@
 ---
-# In a workflow the job before has handed quorate_backup over, which says where the new archives are. Alone, it has to
-# be told verify_backup_host.
+# In a workflow, the artifact quorate_backup from the previous job locates the new archives. For a standalone run,
+# set verify_backup_host.
 - name: Verify the newest archive on each host that has a new one
   import_playbook: quorate.swarm.verify_backup
   vars:

@@ -1,10 +1,10 @@
 ---
 argument_specs:
   main:
-    short_description: The settings of a site, which all operations share
+    short_description: Settings shared by all operations
     description:
       - Set these variables once, in the inventory. All other roles of this collection read them.
-      - It does nothing by itself.
+      - The role does nothing by itself.
     options:
       swarm_managers_group:
         description:
@@ -14,85 +14,86 @@ argument_specs:
         type: str
         default: swarm_managers
       swarm_workers_group:
-        description: Inventory group of the workers, likewise.
+        description: Inventory group of the workers. It is looked up like O(swarm_managers_group).
         type: str
         default: swarm_workers
       swarm_engine_service:
-        description: Name of the engine's service on the hosts.
+        description: Name of the Docker service on the hosts.
         type: str
         default: docker
       swarm_zone_label:
         description:
-          - The node label that names the zone of a node. P(quorate.swarm.bootstrap#role) sets it to the variable
-            C(swarm_zone) of each host, and where managers have it, their spread over the zones is judged.
+          - Node label that holds the zone. P(quorate.swarm.bootstrap#role) sets it to each host's C(swarm_zone). If
+            managers have the label, their distribution over zones is checked.
         type: str
         default: zone
       swarm_expect:
         description:
-          - What the facts of a swarm must say, for P(quorate.swarm.health#role), and at the end of
-            P(quorate.swarm.restore#role), which waits for it up to C(swarm_wait_timeout), or two minutes.
-          - Each has C(query), a JMESPath expression over what M(quorate.swarm.swarm_info) returns; either C(is), the
-            value that it must have, or C(at_least), a number that it must reach; and C(message), for people.
+          - Custom checks for P(quorate.swarm.health#role) and for the end of P(quorate.swarm.restore#role). A restore
+            waits up to C(swarm_wait_timeout), by default two minutes, for them to pass.
+          - Each has C(query), a JMESPath expression on the result of M(quorate.swarm.swarm_info); either C(is), the
+            required value, or C(at_least), a minimum; and a C(message) to show on failure.
           - Needs C(jmespath) on the controller.
         type: list
         elements: dict
         default: []
       swarm_interface:
         description:
-          - Interface that is lent the former address of a manager whose address changes, by default the one in whose
-            subnet it lies. Where it lies in none, with the length of its prefix, such as V(eth0/32).
+          - Interface to which a manager's old IP address is added temporarily during an address change. Defaults to
+            the interface whose subnet contains the address. If there is none, add a prefix length, as in V(eth0/32).
         type: str
         default: ""
       swarm_wait_timeout:
         description:
-          - Seconds to wait for each step on a host or in a swarm, such as the start of an engine or a node that
-            joins. By default 30 to 300, as the modules have it.
+          - Seconds to wait for each step, such as an engine start or a join. The default depends on the module, and
+            is between 30 and 300.
         type: int
       swarm_dead_man_timeout:
         description:
-          - Seconds that an engine may take to stop or to start before its host gives up what an operation does there,
-            and puts everything back. By default 300.
-          - V(0) for hosts without systemd, where nothing is put back when a run is killed.
+          - Seconds that an engine may take to stop or start before its host aborts the operation and rolls back.
+            Defaults to 300.
+          - Set V(0) on hosts without systemd. A killed run is then not rolled back.
         type: int
       swarm_backup_directory:
-        description: Directory for archives on the managers. It is made with mode V(0700).
+        description: Directory for archives on the managers, created with mode V(0700).
         type: path
         default: /var/backups/quorate-swarm
       swarm_archive:
         description:
-          - The archive that C(restore), C(replay), C(bring_back), C(history) or C(verify_backup) reads. Give it with
-            C(-e), for one run.
-          - A path; or a file name or V(latest), in C(swarm_archive_restic) or else in O(swarm_backup_directory).
-            V(latest) is the newest archive there of the swarm that the operation runs on. If that swarm is unknown and
-            there are archives of several, the run refuses and lists them.
+          - The archive that C(restore), C(replay), C(bring_back), C(history) or C(verify_backup) reads. Set it with
+            C(-e) for a single run.
+          - A path, a file name or V(latest). The last two are looked up in C(swarm_archive_restic) if it is set, and
+            otherwise in O(swarm_backup_directory).
+          - V(latest) is the newest archive of the target swarm. If that swarm is unknown and there are archives of
+            several swarms, the run refuses and lists them.
         type: str
         default: ""
       swarm_archive_cluster_id:
-        description: The swarm whose newest archive V(latest) refers to, by the cluster ID in the names of its archives.
+        description: Cluster ID of the swarm that V(latest) refers to, as it appears in the archive names.
         type: str
         default: ""
       swarm_archive_on:
         description:
-          - The inventory host that has the archives, or on which restic runs. V(localhost) is the controller, and an
-            empty text the host that needs the archive, such as the one that is restored.
-          - By default the controller, but for C(verify_backup) the host that verifies.
+          - Inventory host that stores the archives or runs restic. V(localhost) is the controller. An empty string is
+            the host that needs the archive, such as the restore host.
+          - Defaults to the controller, or to the verifying host for C(verify_backup).
         type: str
       swarm_escrow_file:
         description:
-          - File on the controller that keeps the unlock keys of autolocked swarms, encrypted with Ansible Vault by a
-            vault secret of the run. It is made with the first key.
+          - File on the controller that stores the unlock keys, encrypted with one of the run's Ansible Vault secrets.
+            It is created when the first key is stored.
         type: path
         default: ""
       swarm_escrow_program:
         description:
-          - Program on the controller that reads and writes another store for them, instead of O(swarm_escrow_file).
+          - Program on the controller that keeps the unlock keys in another store, instead of O(swarm_escrow_file).
         type: path
         default: ""
       swarm_unlock_keys:
         description:
-          - Unlock keys that the escrow does not have, newest first. Every operation takes them that opens an autolocked
-            manager, or an archive of one. The first one that fits is used, so keys of several swarms may be in it.
-          - Keep them in a vault. They never appear in any output; their fingerprints do.
+          - Unlock keys that are not in the escrow, newest first. Used by every operation that unlocks a manager or
+            reads an autolocked swarm's archive. The first matching key is used, so the list can cover several swarms.
+          - Keep the keys in a vault. Output shows only their fingerprints.
         type: list
         elements: str
         no_log: true
@@ -114,29 +115,30 @@ argument_specs:
         default: []
       swarm_allow_empty_volumes:
         description:
-          - Go on although a task with local data cannot be kept on its node. It may then start on an empty volume
-            elsewhere. Give it with C(-e), for one run.
+          - Continue even if a task with local data cannot be kept on its node. It may then start on an empty volume
+            elsewhere. Set it with C(-e) for a single run.
         type: bool
         default: false
       swarm_accepted_findings:
         description:
-          - Findings of P(quorate.swarm.health#role) that you accept, by their names, such as V(even_managers), or a
-            known defect of the engine that your distribution has mended in its packages.
-          - With V(address_dynamic), P(quorate.swarm.bootstrap#role) takes managers whose address is leased. That is
-            right only where the lease is reserved for good.
-          - They are not reported, and P(quorate.swarm.maintain#role) goes on in spite of them. V(two_swarms),
-            V(views_differ) and V(node_id_twice) are always reported, because the swarm itself is in doubt then.
+          - IDs of P(quorate.swarm.health#role) findings to suppress, such as V(even_managers) or an engine defect
+            that your distribution has patched. They are not reported, and do not block
+            P(quorate.swarm.maintain#role).
+          - V(address_dynamic) also lets P(quorate.swarm.bootstrap#role) accept managers with DHCP addresses. Use it
+            only with permanent reservations.
+          - V(two_swarms), V(views_differ) and V(node_id_twice) cannot be suppressed, because they put the identity of
+            the swarm in doubt.
         type: list
         elements: str
         default: []
       swarm_metrics_directory:
-        description:
-          - Directory of the textfile collector of node_exporter, in which the metrics of each swarm are written. None
-            are written when it is empty.
+        description: Directory of node_exporter's textfile collector. An empty string disables metrics.
         type: path
         default: ""
       swarm_metrics_host:
-        description: The inventory host with that directory. On the controller the user of the run writes there.
+        description:
+          - Inventory host to which metrics are written. On the controller, they are written as the user who runs
+            Ansible.
         type: str
         default: localhost
       swarm_unrelated_variables:
@@ -145,32 +147,29 @@ argument_specs:
         elements: str
         default: []
   copy:
-    short_description: Copy an archive from this host to all places of the site
+    short_description: Copy an archive from this host to all destinations
     description:
       - The roles P(quorate.swarm.backup#role) and P(quorate.swarm.copy_archive#role) include it.
     options:
       swarm_copies:
         description:
-          - Where each new archive is copied. A path is a directory on the controller that keeps the newest 14 archives
-            of each swarm.
-          - For other places a dictionary, with C(host), and the options of M(quorate.swarm.swarm_archive_copy) for the
-            place and for what is kept there. With a C(directory), the archive is encrypted for C(recipients).
+          - Destinations for each new archive. A path is a directory on the controller that keeps the newest 14
+            archives of each swarm.
+          - Any other destination is a dictionary with C(host) and the destination and retention options of
+            M(quorate.swarm.swarm_archive_copy). A copy in a C(directory) is encrypted if C(recipients) is set.
         type: list
         elements: raw
         default: []
   fetch:
-    short_description: Bring an archive to this host, wherever it is
+    short_description: Fetch an archive to this host
     description:
       - The roles P(quorate.swarm.restore#role) and P(quorate.swarm.verify_backup#role) include it.
     options:
       swarm_archive_restic:
-        description:
-          - The restic repository with the archive that is restored or verified, with the keys of an entry of
-            C(swarm_copies).
+        description: The restic repository to read the archive from, in the format of a C(swarm_copies) entry.
         type: dict
         default: {}
       swarm_archive_age_identity:
-        description:
-          - File on the controller with the identity of age, or an ssh key, for archives whose names end in C(.age).
+        description: File on the controller with the age identity or SSH key that decrypts C(.age) archives.
         type: path
         default: ""

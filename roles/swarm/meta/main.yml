@@ -1,4 +1,4 @@
 --- # written from meta/argument_specs.yml by make generate
 galaxy_info:
-  description: The settings of a site, which all operations share
+  description: Settings shared by all operations
   standalone: false

@@ -1,11 +1,11 @@
 ---
-# Declares all of it in AWX. Run it once, and after every change of settings.yml or surveys.yml:
+# Creates the AWX resources. Run it once, and after every change of settings.yml or surveys.yml:
 #   export CONTROLLER_HOST=https://awx.example.com CONTROLLER_OAUTH_TOKEN=...
 #   export SWARM_SSH_KEY="$(cat id_ed25519)" SWARM_VAULT_PASSWORD=... SWARM_NOTIFY_URL=...
 #   ansible-playbook controller/configure.yml
-# Secrets are only written when they are not there yet; to change one, change it in AWX.
+# Existing secrets are not overwritten. Change them in AWX.
 
-- name: Declare the operations of the swarms in AWX
+- name: Configure the swarm operations in AWX
   hosts: localhost
   connection: local
   gather_facts: false
@@ -27,7 +27,7 @@
         variables:
           swarm_escrow_program: escrow.py
 
-    - name: Take the hosts of the inventory from the project
+    - name: Import the inventory from the project
       awx.awx.inventory_source:
         name: Docker Swarm hosts
         organization: "{{ swarm_organization }}"
@@ -39,7 +39,7 @@
         update_on_launch: true
       when: swarm_inventory_file | default('', true) | length > 0
 
-    - name: Declare types of credentials
+    - name: Declare the credential types
       awx.awx.credential_type:
         name: "{{ item.name }}"
         kind: cloud
@@ -99,7 +99,7 @@
         label: "{{ item.name }}"
       no_log: true
 
-    - name: Make an empty escrow, and leave one that is there as it is
+    - name: Create an empty escrow unless one exists
       awx.awx.credential:
         name: Docker Swarm escrow
         organization: "{{ swarm_organization }}"

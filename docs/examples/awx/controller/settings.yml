@@ -1,5 +1,5 @@
 ---
-# Yours to change.
+# Adjust these values.
 swarm_organization: Default
 swarm_inventory: Docker Swarm
 swarm_inventory_file: inventory/hosts.yml # in the project; "" if the inventory gets its hosts in another way
@@ -7,8 +7,8 @@ swarm_project_url: https://git.example.com/infrastructure/swarm-awx.git
 swarm_report_host: web1
 swarm_report_directory: /var/www/html
 
-# One job template for each. Jobs that stop engines never run twice at the same time. Those that need unlock keys get
-# the escrow, and the credential by which they write it.
+# One job template per operation. Jobs that stop engines never run concurrently. Those that need unlock keys get
+# the escrow, and the credential to update it.
 swarm_job_templates:
   - name: Swarm health
     playbook: health.yml
@@ -47,7 +47,7 @@ swarm_job_templates:
     playbook: notify.yml
     credentials: [Swarm notification]
 
-# A swarm that is not well is backed up all the same, where that is safe. Whatever fails, people are told.
+# An unhealthy swarm is still backed up if that is safe. Any failure sends a notification.
 swarm_workflow:
   - identifier: health
     unified_job_template:

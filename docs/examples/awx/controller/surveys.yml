@@ -1,15 +1,15 @@
 ---
-# What a person is asked when a job is started by hand; a schedule takes the defaults. AWX has no type for yes and no,
-# so these are choices between two words, which the roles understand.
+# Surveys for manual launches; schedules use the defaults. AWX has no boolean question type,
+# so booleans are choices between two strings that the roles accept.
 swarm_surveys:
   health:
-    - question_name: When does it fail?
+    - question_name: Lowest severity that fails the job
       variable: health_fail_on
       type: multiplechoice
       choices: [error, warning, never]
       default: error
       required: true
-    - question_name: How many hours old may the newest backup be? 0 looks for none.
+    - question_name: Maximum age of the newest backup in hours (0 skips the check)
       variable: health_backup_hours
       type: integer
       min: 0
@@ -17,13 +17,13 @@ swarm_surveys:
       default: 26
       required: true
   backup:
-    - question_name: May a swarm with a single manager be without it for some seconds?
+    - question_name: Allow a brief control plane outage in a single-manager swarm?
       variable: backup_allow_control_plane_outage
       type: multiplechoice
       choices: ["false", "true"]
       default: "false"
       required: true
-    - question_name: How many archives of each swarm are kept on a manager?
+    - question_name: Number of archives per swarm to keep on a manager
       variable: backup_keep
       type: integer
       min: 1
@@ -31,44 +31,44 @@ swarm_surveys:
       default: 14
       required: true
   restore:
-    - question_name: Which host, with the address of the archived manager, is restored?
+    - question_name: Host to restore on (must have the archived manager's address)
       variable: restore_host
       type: text
       required: true
-    - question_name: What is the path of the archive?
+    - question_name: Path of the archive
       variable: swarm_archive
       type: text
       required: true
-    - question_name: On which host of the inventory is it, if not on that one?
+    - question_name: Inventory host that stores the archive (empty for the restore host)
       variable: swarm_archive_on
       type: text
       default: ""
       required: false
-    - question_name: Which managers, that cannot be reached, are lost for good? Separate them by commas.
+    - question_name: Unreachable managers that are permanently lost (comma-separated)
       variable: restore_lost_managers
       type: text
       default: ""
       required: false
-    - question_name: May the state that is on the host be set aside?
+    - question_name: Set aside existing swarm state on the host?
       variable: restore_replace_state
       type: multiplechoice
       choices: ["false", "true"]
       default: "false"
       required: true
-    - question_name: Shall it really be done? Without it the job says what would be done, and fails.
+    - question_name: Confirm the operation? If not, the job prints the plan and fails.
       variable: restore_confirmed
       type: multiplechoice
       choices: ["false", "true"]
       default: "false"
       required: true
   rotate_unlock_key:
-    - question_name: When is a key rotated?
+    - question_name: Rotation policy
       variable: rotate_unlock_key_policy
       type: multiplechoice
       choices: [always, older_than, never]
       default: older_than
       required: true
-    - question_name: After how many days, for older_than?
+    - question_name: Maximum key age in days, for older_than
       variable: rotate_unlock_key_older_than
       type: integer
       min: 1
@@ -76,43 +76,43 @@ swarm_surveys:
       default: 90
       required: true
   recover_quorum:
-    - question_name: Which managers, that cannot be reached, are lost for good? Separate them by commas.
+    - question_name: Unreachable managers that are permanently lost (comma-separated)
       variable: recover_quorum_lost_managers
       type: text
       default: ""
       required: false
-    - question_name: Shall it really be done? Without it the job says what would be done, and fails.
+    - question_name: Confirm the operation? If not, the job prints the plan and fails.
       variable: recover_quorum_confirmed
       type: multiplechoice
       choices: ["false", "true"]
       default: "false"
       required: true
   maintain:
-    - question_name: Which version shall the engines have? newest is what each package manager would take.
+    - question_name: Target engine version (newest uses each package manager's candidate)
       variable: maintain_engine_version
       type: text
       default: ""
       required: false
-    - question_name: Which packages are upgraded?
+    - question_name: Packages to upgrade
       variable: maintain_packages
       type: multiplechoice
       choices: [engine, all]
       default: engine
       required: true
-    - question_name: When are the hosts rebooted?
+    - question_name: Reboot policy
       variable: maintain_reboot
       type: multiplechoice
       choices: [never, needed, always]
       default: needed
       required: true
-    - question_name: After how many minutes does no further node begin? 0 is no limit. The next job goes on.
+    - question_name: Minutes after which remaining nodes are left to the next job (0 for no limit)
       variable: maintain_minutes
       type: integer
       min: 0
       max: 10000
       default: 0
       required: true
-    - question_name: Shall it really be done? Without it the job says what would be done, and fails.
+    - question_name: Confirm the operation? If not, the job prints the plan and fails.
       variable: maintain_confirmed
       type: multiplechoice
       choices: ["false", "true"]

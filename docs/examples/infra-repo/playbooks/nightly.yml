@@ -1,19 +1,19 @@
 ---
-# An imported playbook that is told its groups here need not search the inventory for them.
+# Passing the groups here saves the imported playbook a second read of the inventory.
 
-- name: Judge the health of the swarms
+- name: Check the health of the swarms
   import_playbook: quorate.swarm.health
   vars:
     swarm_managers_group: docker_managers
     swarm_workers_group: docker_workers
 
-- name: Back up the swarms, with monitoring told
+- name: Back up the swarms, and notify monitoring
   hosts: docker_managers
   gather_facts: false
   tasks:
-    - name: Back up, and take the note away however it went
+    - name: Back up, and always remove the marker
       block:
-        - name: Note that an engine is going to be stopped
+        - name: Create a marker for the planned engine stop
           ansible.builtin.copy:
             content: "backup of the swarm\n"
             dest: /run/maintenance
@@ -23,12 +23,12 @@
           ansible.builtin.import_role:
             name: quorate.swarm.backup
 
-        - name: Tell what came of it
+        - name: Show the result
           ansible.builtin.debug:
             msg: "{{ backup_result.swarms }}"
           run_once: true
       always:
-        - name: Take the note away
+        - name: Remove the marker
           ansible.builtin.file:
             path: /run/maintenance
             state: absent
@@ -37,7 +37,7 @@
   hosts: docker_managers
   gather_facts: false
   tasks:
-    - name: Look for archives
+    - name: List the archives
       ansible.builtin.find:
         paths: "{{ swarm_backup_directory }}"
         patterns: "*.tar.gz"

@@ -1,9 +1,9 @@
 ---
-# Root by sudo, through the bastion.
+# Connect through the bastion, and use sudo.
 ansible_become: true
 ansible_ssh_common_args: "-o ProxyJump={{ ansible_user }}@{{ hostvars['bastion'].ansible_host }}"
 
-# The words of this repository for the groups that the collection calls swarm_managers and swarm_workers.
+# This repository's names for the groups that the collection calls swarm_managers and swarm_workers.
 swarm_managers_group: docker_managers
 swarm_workers_group: docker_workers
 

@@ -27,7 +27,7 @@ RECOVER = "If the quorum is lost, run quorate.swarm.recover_quorum first"
 class JoinEndpoint:
     """The manager through which hosts join, as roles/swarm/tasks/join.yml reads it."""
 
-    host: str | None
+    host: str
     cluster_id: str
     address: str
 
@@ -48,7 +48,7 @@ class Swarm:
 
     @property
     def through(self) -> JoinEndpoint:
-        return JoinEndpoint(self.host, self.cluster_id, self.view.raft_address)
+        return JoinEndpoint(self.host or "", self.cluster_id, self.view.raft_address)
 
 
 def swarms_of(infos: HostInfos) -> list[Swarm]:

@@ -1,5 +1,5 @@
 ---
-# Alerts for Prometheus on what quorate.swarm writes for the textfile collector of node_exporter.
+# Prometheus alerts for the metrics that quorate.swarm writes for the textfile collector of node_exporter.
 groups:
   - name: quorate_swarm
     rules:
@@ -9,14 +9,14 @@ groups:
           severity: critical
         annotations:
           summary: Swarm {{ $labels.cluster_id }} has no leader
-          description: No manager that was asked has one. Start the missing ones, or run quorate.swarm.recover_quorum.
+          description: No queried manager sees a leader. Start the missing managers, or run quorate.swarm.recover_quorum.
       - alert: SwarmManagerUnreachable
         expr: quorate_swarm_managers_reachable < quorate_swarm_managers
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: Swarm {{ $labels.cluster_id }} reaches {{ $value }} managers, and has more
+          summary: Swarm {{ $labels.cluster_id }} has unreachable managers ({{ $value }} reachable)
           description: Run quorate.swarm.health, which names the manager and the remedy.
       - alert: SwarmStandsNoLoss
         expr: quorate_swarm_managers_may_fail == 0
@@ -24,7 +24,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The loss of one more manager loses the quorum of swarm {{ $labels.cluster_id }}
+          summary: Swarm {{ $labels.cluster_id }} will lose its quorum if one more manager fails
           description: Bring unreachable managers back, or add managers.
       - alert: SwarmHasErrors
         expr: quorate_swarm_findings{severity="error"} > 0
@@ -33,46 +33,46 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value }} errors in swarm {{ $labels.cluster_id }}"
-          description: Run quorate.swarm.health, which names each of them with its remedy.
+          description: Run quorate.swarm.health, which lists each error with its remedy.
       - alert: SwarmServicesBelowReplicas
         expr: quorate_swarm_services_below_replicas > 0
         for: 30m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} services of swarm {{ $labels.cluster_id }} run fewer tasks than they should"
-          description: See docker service ps --no-trunc of each service that docker service ls shows as incomplete.
+          summary: "{{ $value }} services of swarm {{ $labels.cluster_id }} run fewer tasks than desired"
+          description: Run docker service ps --no-trunc for each service that docker service ls shows as incomplete.
       - alert: SwarmCertificateExpires
         expr: quorate_swarm_certificate_expiry_timestamp_seconds - time() < 7 * 86400
         for: 1h
         labels:
           severity: critical
         annotations:
-          summary: The certificate of {{ $labels.hostname }} ends in {{ $value | humanizeDuration }}
-          description: The node should have renewed it. Check that its engine runs and reaches the managers.
+          summary: The certificate of {{ $labels.hostname }} expires in {{ $value | humanizeDuration }}
+          description: Automatic renewal is overdue. Check that the node's engine is running and can reach the managers.
       - alert: SwarmRootCAExpires
         expr: quorate_swarm_root_ca_expiry_timestamp_seconds - time() < 60 * 86400
         for: 1h
         labels:
           severity: warning
         annotations:
-          summary: The root CA of swarm {{ $labels.cluster_id }} ends in {{ $value | humanizeDuration }}
-          description: Replace it while all nodes are up, by docker swarm ca --rotate.
+          summary: The root CA of swarm {{ $labels.cluster_id }} expires in {{ $value | humanizeDuration }}
+          description: Run docker swarm ca --rotate while all nodes are up.
       - alert: SwarmStateDiskIsFull
         expr: quorate_swarm_state_directory_free_bytes < 1073741824
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value | humanize1024 }}B are free for the state directory of {{ $labels.hostname }}"
+          summary: "{{ $value | humanize1024 }}B free for the state directory of {{ $labels.hostname }}"
           description: A manager whose disk is full stops, and may lose its raft log.
       - alert: SwarmBackupIsOld
         expr: time() - quorate_swarm_last_backup_timestamp_seconds > 26 * 3600
         labels:
           severity: critical
         annotations:
-          summary: The last good backup of swarm {{ $labels.cluster_id }} is {{ $value | humanizeDuration }} old
-          description: Run quorate.swarm.backup, and see why the last runs failed.
+          summary: The last successful backup of swarm {{ $labels.cluster_id }} is {{ $value | humanizeDuration }} old
+          description: Run quorate.swarm.backup, and find out why the last runs failed.
       - alert: SwarmHasNoBackup
         expr: quorate_swarm_has_leader unless on (cluster_id) quorate_swarm_last_backup_timestamp_seconds
         for: 26h
@@ -94,18 +94,18 @@ groups:
           severity: warning
         annotations:
           summary: A backup of swarm {{ $labels.cluster_id }} stopped a manager for {{ $value | humanizeDuration }}
-          description: Tasks with a long stop grace period delay it. Drain the managers.
+          description: Tasks with a long stop grace period delay the engine shutdown. Drain the managers.
       - alert: SwarmDrillIsOld
         expr: time() - quorate_swarm_last_drill_timestamp_seconds > 35 * 86400
         labels:
           severity: warning
         annotations:
-          summary: The last restore drill of swarm {{ $labels.cluster_id }} is {{ $value | humanizeDuration }} ago
+          summary: The last restore drill of swarm {{ $labels.cluster_id }} was {{ $value | humanizeDuration }} ago
           description: Run quorate.swarm.verify_backup with verify_backup_level=boot.
       - alert: SwarmHealthIsStale
         expr: time() - quorate_swarm_health_timestamp_seconds > 3 * 3600
         labels:
           severity: warning
         annotations:
-          summary: The health of swarm {{ $labels.cluster_id }} was judged {{ $value | humanizeDuration }} ago
-          description: See why quorate.swarm.health has not run, or reached none of its managers.
+          summary: The health of swarm {{ $labels.cluster_id }} was last checked {{ $value | humanizeDuration }} ago
+          description: Find out why quorate.swarm.health has not run, or reached none of the managers.

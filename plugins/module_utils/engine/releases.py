@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is known of releases of the engine: defects that a swarm meets, and which of them concern a given swarm. Pure.
+"""Known defects of Docker Engine releases, and which of them affect a given swarm.
 
-A new one is an entry of DEFECTS. docs/known_defects.md is generated from them.
+docs/known_defects.md is generated from DEFECTS.
 """
 
 from __future__ import annotations
@@ -20,16 +20,16 @@ class Defect:
     """A defect of some releases.
 
     Attributes:
-        id: A word for programs, stable over releases. An operator accepts the defect by it.
-        versions: Ranges of versions that have it, each from the first one up to the first one without it.
+        id: Stable identifier, used in swarm_accepted_findings.
+        versions: Affected ranges, each as the first affected and the first fixed version.
         severity: C(error), C(warning) or C(info).
         consequence: What happens, as a sentence without a full stop.
         remedy: What to do about it, likewise.
-        source: Where that is said.
-        seen: When it was looked up.
+        source: URL of the upstream report.
+        seen: Date on which the source was checked.
         only_managers: Whether the engines of workers do not matter.
-        needs: What a swarm must have besides: names of flags of Profile.
-        on_joining: Whether it strikes when a node becomes a manager.
+        needs: Further conditions, as names of Profile flags.
+        on_joining: Whether it is triggered when a node becomes a manager.
     """
 
     id: str
@@ -44,7 +44,7 @@ class Defect:
     on_joining: bool = False
 
     def has(self, version: str) -> bool:
-        """Whether an engine of this version has it."""
+        """Whether an engine of this version is affected."""
         number = version_tuple(version)
         return any(version_tuple(first) <= number < version_tuple(fixed) for first, fixed in self.versions)
 
@@ -54,9 +54,9 @@ DEFECTS = (
         "snapshot_corrupted",
         versions=(("29.1.0", "29.5.0"),),
         severity="warning",
-        consequence="when another manager joins or is promoted, the leader sends it a corrupted raft snapshot, or crashes again "
-        "and again, because the snapshot has more than 4 MiB",
-        remedy="Upgrade all managers to engine 29.5.0 or newer, and let none join before",
+        consequence="when another manager joins or is promoted, the leader sends it a corrupted raft snapshot, or crashes "
+        "repeatedly, because the snapshot is larger than 4 MiB",
+        remedy="Upgrade all managers to engine 29.5.0 or newer before adding a manager",
         source="https://github.com/moby/swarmkit/issues/3231",
         seen="2026-12-17",
         only_managers=True,
@@ -68,7 +68,7 @@ DEFECTS = (
         versions=(("25.0.13", "25.0.15"), ("28.2.2", "28.3.0"), ("29.0.0", "29.2.1")),
         severity="error",
         consequence="encrypted overlay networks pass no traffic between these engines and all others",
-        remedy="Bring all nodes to engine 29.2.1 or newer without a pause",
+        remedy="Upgrade all nodes to engine 29.2.1 or newer in one run",
         source="https://github.com/moby/moby/pull/51951",
         seen="2026-12-17",
         needs=("encrypted_networks", "mixed_engines"),
@@ -77,7 +77,7 @@ DEFECTS = (
         "cve_2026_115539",
         versions=(("23.0.0", "29.9.3"),),
         severity="warning",
-        consequence="shortly after a change of leader, whoever has the certificate and key of a worker can get the certificate of a "
+        consequence="shortly after a leader change, anyone with the certificate and key of a worker can get the certificate of a "
         "manager (CVE-2026-115539)",
         remedy="Upgrade the managers to engine 29.9.3 or newer",
         source="https://www.cve.org/CVERecord?id=CVE-2026-115539",
@@ -98,7 +98,7 @@ DEFECTS = (
         "cve_2026_115538",
         versions=(("0", "29.9.3"),),
         severity="info",
-        consequence="where firewalld runs and deletes the rules of the engine, encrypted overlay networks are neither encrypted nor "
+        consequence="if firewalld deletes the engine's rules, encrypted overlay networks are neither encrypted nor "
         "protected from spoofing any more (CVE-2026-115538)",
         remedy="Upgrade nodes with firewalld to engine 29.9.3 or newer",
         source="https://www.cve.org/CVERecord?id=CVE-2026-115538",
@@ -109,7 +109,7 @@ DEFECTS = (
         "old_clients_refused",
         versions=(("29.0.0", "29.3.0"),),
         severity="info",
-        consequence="the engine refuses clients that use an API version below 1.44, that of Docker 25",
+        consequence="the engine refuses clients that use an API version below 1.44 (Docker 25)",
         remedy="Upgrade to engine 29.3.0 or newer, or upgrade these clients",
         source="https://github.com/moby/moby/pull/52067",
         seen="2026-12-17",
@@ -128,7 +128,7 @@ DEFECTS = (
         "services_not_listed",
         versions=(("0", "20.10.0"),),
         severity="warning",
-        consequence="managers with newer engines cannot list the services while one of these leads the swarm",
+        consequence="managers with newer engines cannot list the services while the leader runs this version",
         remedy="Upgrade the remaining managers, the leader last",
         source="https://github.com/docker/cli/issues/2875",
         seen="2026-12-17",
@@ -143,14 +143,14 @@ _ONE_MESSAGE = 4 << 20
 
 @dataclasses.dataclass(frozen=True)
 class Profile:
-    """What of a swarm decides which defects it meets.
+    """The properties of a swarm that decide which defects affect it.
 
     Attributes:
-        managers: Versions of the engines of its managers.
-        workers: Likewise.
+        managers: Engine versions of the managers.
+        workers: Engine versions of the workers.
         snapshot_size: Bytes of its raft snapshot.
         encrypted_networks: Whether it has overlay networks that are encrypted.
-        autolock: Whether its managers lock themselves.
+        autolock: Whether autolock is on.
     """
 
     managers: t.Sequence[str]
@@ -168,7 +168,7 @@ class Profile:
         encrypted_networks: bool = False,
         autolock: bool = False,
     ) -> Profile:
-        """The profile of a swarm with these nodes, of which those that are down do not count."""
+        """The profile of a swarm with these nodes. Nodes that are down are ignored."""
         up = [node for node in nodes if node.engine_version and node.state != "down"]
         return cls(
             managers=sorted({node.engine_version for node in up if node.manager}),
@@ -188,7 +188,7 @@ class Profile:
         return self.snapshot_size > _ONE_MESSAGE
 
     def engines_with(self, defect: Defect) -> list[str]:
-        """Versions of the engines that have a defect which concerns the swarm; none where it does not."""
+        """The engine versions that have a defect; empty if it does not affect the swarm."""
         versions = {*self.managers, *(() if defect.only_managers else self.workers)}
         found = sorted(version for version in versions if defect.has(version))
         is_met = {"mixed_engines": len(found) < len(versions)}
@@ -196,14 +196,14 @@ class Profile:
 
 
 def defects_of(profile: Profile) -> list[Defect]:
-    """The known defects that a swarm meets as it is."""
+    """The known defects that affect a swarm now."""
     return [defect for defect in DEFECTS if profile.engines_with(defect)]
 
 
 def defects_of_upgrade(profile: Profile, version: str) -> list[Defect]:
-    """The known defects that a swarm gets by an upgrade of all its engines to a version: on the way there, or then.
+    """The known defects that would affect a swarm during or after an upgrade of all its engines.
 
-    Those that it meets today are none of them, because they are no reason against the upgrade.
+    Defects that already affect it are left out, because they are no reason against the upgrade.
     """
     now = defects_of(profile)
     return [defect for defect in defects_of(profile.with_engine(version)) if defect not in now]
@@ -213,7 +213,7 @@ def require_joinable(attempted: str, profile: Profile) -> None:
     """Refuse to let a node become a manager of a swarm that would not survive it.
 
     Args:
-        attempted: What that is for.
+        attempted: The operation, for the error message.
         profile: The swarm without that node.
 
     Raises:

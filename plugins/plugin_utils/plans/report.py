@@ -1,207 +1,235 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Lay out what the role health has found as a page for people.
-
-A page has a card for each swarm, with pictures, lines and tables. The templates only write them down: as HTML, and
-without the pictures as Markdown.
-"""
+"""Lay out the result of the role health as a status page with one card per swarm."""
 
 from __future__ import annotations
 
+import dataclasses
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment, moment_text
+from ansible_collections.quorate.swarm.plugins.module_utils.results.history import HistoryEvent, HistoryResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.fleet import quorum_words
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Info, Json, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.archives import created_at
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import HealthResult, Member, StrayHost, SwarmHealth
+from ansible_collections.quorate.swarm.plugins.plugin_utils.options.report import ReportOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans.history import brief
+from ansible_collections.quorate.swarm.plugins.plugin_utils.report_page import Card, Element, ManagerBox, Page, Row, Section, Zone, cell, problem_cell, section
 
 _DAY = 86400
-#: Days before now that the picture of the backups shows, and those that have a mark.
+#: The length of the backup timeline and its ticks, in days before now.
 _BACKUP_DAYS, _TICKS = 30, (30, 21, 14, 7, 0)
-#: Days after which the bar of a certificate is full.
+#: The remaining validity at which a certificate's bar is full.
 _CERTIFICATE_DAYS = 90
-#: Tables with more rows are folded.
-_LONG = 15
 _VERDICTS = {"error": "✕ not healthy", "warning": "! needs attention"}
 _SIGNS = {"leader": "★", "reachable": "✓", "lost": "✕", "error": "✕", "warning": "!"}
 
 
-def plan(play: Play) -> Plan:
-    """Return the C(page), and where it is going to be."""
-    result, options = play.result("health_result"), play.options
-    cards = [
-        _card(
-            swarm,
-            str(options["names"].get(swarm["cluster_id"], "")),
-            play.now,
-            play.said.get("history", {}).get(swarm["host"], Answer()),
-            options["archives"],
-        )
-        for swarm in result["swarms"]
-    ]
-    if result["others"]:
-        rows = [[other["host"], other["state"], _bad(other["problem"])] for other in result["others"]]
-        is_bad = any(other["problem"] for other in result["others"])
-        parts = [_part("Hosts", ("host", "state", "problem"), rows)]
-        head = _head("Hosts in no swarm", "error" if is_bad else None)
-        cards.append({**head, "zones": [], "slots": [], "lines": [], "parts": parts})
-    page = {**_head(options["title"], result["worst"]), "time": moment_text(play.now), "cards": cards}
-    files = [f"{options['directory']}/quorate-swarm.{kind}" for kind in ("html", "md")]
-    return Plan(
-        lines=[f"{page['verdict']}. Will write {files[0]} on {options['host']}"],
-        facts={"page": page},
-        stats={"good": result["worst"] != "error", "host": options["host"], "files": files},
+@dataclasses.dataclass(frozen=True)
+class ReportStats:
+    good: bool  #: no finding is an error
+    host: str
+    files: list[str]
+
+
+@dataclasses.dataclass(kw_only=True)
+class ReportPlan(Plan):
+    page: Page
+    stats: ReportStats | None = None
+
+
+def plan(play: Play) -> ReportPlan:
+    """Lay out the page, and say where it will be written."""
+    result, options = play.required("health_result", HealthResult), play.options_for(ReportOptions)
+    cards = [_swarm_card(swarm, _events(play, swarm), options, play.now) for swarm in result.swarms]
+    if result.others:
+        cards.append(_strays_card(result.others))
+    page = Page(options.title, result.worst or "healthy", _verdict(result.worst), moment_text(play.now), cards)
+    files = [f"{options.directory}/quorate-swarm.{kind}" for kind in ("html", "md")]
+    return ReportPlan(
+        lines=[f"{page.verdict}. Will write {files[0]} on {options.host}"],
+        page=page,
+        stats=ReportStats(good=result.worst != "error", host=options.host, files=files),
     )
 
 
-def _head(name: str, worst: str | None) -> Json:
-    return {"name": name, "class": worst or "healthy", "verdict": _VERDICTS.get(worst or "", "✓ healthy")}
+def _events(play: Play, swarm: SwarmHealth) -> list[HistoryEvent]:
+    history = play.outcome("history", HistoryResult, swarm.host).value if swarm.host else None
+    return history.events if history else []
 
 
-def _card(swarm: Info, name: str, now: float, history: Answer, listed_archives: int) -> Json:
-    """What is shown of a swarm."""
-    quorum, services = swarm["quorum"], swarm["services"]
-    jobs = [service for service in services if service["mode"].endswith("_job")]  # their tasks are meant to end
-    below = [service for service in services if service not in jobs and service["running"] < service["desired"]]
-    autolock = {True: "on", False: "off"}.get(swarm["autolock"], "not known")
-    counts = [_count(len(swarm["nodes"]), "node"), _count(len(services), "service")]
-    counts += [f"{len(below)} below their replicas"] if below else []
-    slots: list[str] = []
-    if quorum:
-        slots = ["slot"] * quorum["reachable"] + ["slot empty"] * (quorum["managers"] - quorum["reachable"])
-        slots.insert(quorum["majority"], "majority")
-    todo = [
-        [_cell(f"{_SIGNS.get(found['severity'], '')} {found['severity']}", found["severity"])]
-        + [found[name] for name in ("object", "what", "remedy")]
-        for found in swarm["findings"]
-    ]
-    keys = [
-        [key["fingerprint"], key["created"], _days(now - moment(key["created"])), key["retired"] or "in use"]
-        for key in swarm["unlock_keys"]
-    ]
-    nodes = [
-        [node["hostname"] or node["id"], node["role"] + ", leader" * bool((node["manager"] or {}).get("leader"))]
-        + [_cell(node["state"], "" if node["state"] == "ready" else "bad")]
-        + [node[name] for name in ("availability", "address", "engine_version")]
-        for node in sorted(swarm["nodes"], key=lambda node: (node["role"] != "manager", node["hostname"]))
-    ]
-    running = []
-    for service in sorted(services, key=lambda service: (service not in below, service["name"])):
-        tasks = str(service["running"]) if service in jobs else f"{service['running']} of {service['desired']}"
-        running.append([service["name"], service["mode"].replace("_", " "), _bad(tasks) if service in below else tasks])
-    parts = [
-        _part("What to do", ("severity", "object", "what", "remedy"), todo),
-        _backups(swarm, now, listed_archives),
-        _part("Last changes", ("time", "what", "object", "fields"), map(brief, reversed(history.get("events", ())))),
+def _verdict(worst: str | None) -> str:
+    return _VERDICTS.get(worst or "", "✓ healthy")
+
+
+def _strays_card(strays: t.Sequence[StrayHost]) -> Card:
+    rows: list[Row] = [[stray.host, stray.state, problem_cell(stray.problem)] for stray in strays]
+    status = "error" if any(stray.problem for stray in strays) else "healthy"
+    return Card("Hosts in no swarm", status, _verdict(status), [section("Hosts", ("host", "state", "problem"), rows)])
+
+
+def _swarm_card(swarm: SwarmHealth, events: list[HistoryEvent], options: ReportOptions, now: float) -> Card:
+    sections = [
+        _findings(swarm),
+        _backups(swarm, now, options.archives),
+        section("Recent changes", ("time", "action", "object", "fields"), map(brief, reversed(events))),
         _certificates(swarm, now),
-        _part("Unlock keys in the escrow", ("fingerprint", "created", "age", "retired"), keys),
-        _part("Nodes", ("node", "role", "state", "availability", "address", "engine"), nodes),
-        _part("Services", ("service", "mode", "running"), running),
+        _unlock_keys(swarm, now),
+        _nodes(swarm),
+        _services(swarm),
     ]
-    return {
-        **_head(name or swarm["cluster_id"], swarm["worst"]),
-        "zones": managers_by_zone(swarm["members"]),
-        "slots": slots,
-        "lines": [
-            quorum_words(quorum) if quorum else "✕ no leader: the swarm cannot be changed, its services keep running",
-            f"Swarm {swarm['cluster_id']}, autolock {autolock}, {', '.join(counts)}",
-        ],
-        "parts": [part for part in parts if part["tables"] or part["notes"]],
-    }
+    return Card(
+        name=str(options.names.get(swarm.cluster_id, "")) or swarm.cluster_id,
+        class_=swarm.worst or "healthy",
+        verdict=_verdict(swarm.worst),
+        sections=[entry for entry in sections if entry.tables or entry.notes],
+        zones=managers_by_zone(swarm.members),
+        slots=_quorum_slots(swarm),
+        lines=_overview(swarm),
+    )
 
 
-def managers_by_zone(members: t.Sequence[Info]) -> list[Json]:
-    """The managers of a swarm, as boxes in those of their zones."""
-    zones: dict[str, list[Json]] = {}
-    for member in sorted(members, key=lambda found: (found["zone"] or "", found["hostname"] or found["host"])):
-        if member["is_manager"]:
-            state = "leader" if member["leader"] else "reachable" if member["reachable"] else "lost"
-            told = member["state"] if state == "lost" and member["state"] not in (None, "manager") else state
-            words = {"lost": "unreachable", "daemon_down": "engine down"}.get(told, told).replace("_", " ")
-            words = f"{_SIGNS[state]} {words}" + (", drained" if member["availability"] == "drain" else "")
-            name = member["hostname"] or member["host"] or member["node_id"]
-            zones.setdefault(member["zone"] or "", []).append({"class": state, "name": name, "words": words})
-    nowhere = "no zone" if len(zones) > 1 else "managers"
-    return [{"name": name or nowhere, "managers": managers} for name, managers in zones.items()]
+def _overview(swarm: SwarmHealth) -> list[str]:
+    autolock = {True: "on", False: "off", None: "unknown"}[swarm.autolock]
+    counts = [_count(len(swarm.nodes), "node"), _count(len(swarm.services), "service")]
+    degraded = sum(map(_is_degraded, swarm.services))
+    if degraded:
+        counts.append(f"{degraded} with missing replicas")
+    no_leader = "✕ no leader: the swarm cannot be changed, but its services keep running"
+    return [
+        quorum_words(swarm.quorum) if swarm.quorum else no_leader,
+        f"Swarm {swarm.cluster_id}, autolock {autolock}, {', '.join(counts)}",
+    ]
 
 
-def _backups(swarm: Info, now: float, listed: int) -> Json:
-    """The newest archives as a table, below a picture of all of the last thirty days."""
-    archives = sorted(swarm["archives"], key=lambda entry: str(entry["manifest"]["created"]), reverse=True)
-    marks = [_mark(days, "tick", f"-{days} d" if days else "now") for days in _TICKS]
-    rows = []
-    for entry in archives:
-        created = entry["manifest"]["created"]
+def _quorum_slots(swarm: SwarmHealth) -> list[str]:
+    quorum = swarm.quorum
+    if quorum is None:
+        return []
+    slots = ["slot"] * quorum.reachable + ["slot empty"] * (quorum.managers - quorum.reachable)
+    slots.insert(quorum.majority, "majority")
+    return slots
+
+
+def managers_by_zone(members: t.Sequence[Member]) -> list[Zone]:
+    """Group the managers of a swarm by their zone label."""
+    zones: dict[str, list[ManagerBox]] = {}
+    for member in sorted(members, key=lambda member: (member.zone or "", member.hostname or member.host)):
+        if member.is_manager:
+            zones.setdefault(member.zone or "", []).append(_manager_box(member))
+    default_name = "no zone" if len(zones) > 1 else "managers"
+    return [Zone(name or default_name, managers) for name, managers in zones.items()]
+
+
+def _manager_box(member: Member) -> ManagerBox:
+    if member.leader:
+        css_class = status = "leader"
+    elif member.reachable:
+        css_class = status = "reachable"
+    elif member.state is None or member.state == "manager":
+        css_class, status = "lost", "unreachable"
+    else:
+        css_class, status = "lost", member.state.replace("daemon_down", "engine down").replace("_", " ")
+    if member.availability == "drain":
+        status += ", drained"
+    return ManagerBox(css_class, member.hostname or member.host or member.node_id, f"{_SIGNS[css_class]} {status}")
+
+
+def _findings(swarm: SwarmHealth) -> Section:
+    rows: list[Row] = []
+    for finding in swarm.findings:
+        severity = cell(f"{_SIGNS.get(finding.severity, '')} {finding.severity}", finding.severity)
+        rows.append([severity, finding.object, finding.what, finding.remedy])
+    return section("Findings", ("severity", "object", "problem", "remedy"), rows)
+
+
+def _backups(swarm: SwarmHealth, now: float, limit: int) -> Section:
+    """List the newest archives below a timeline of the last 30 days."""
+    timeline = [_mark(days, "tick", f"-{days} d" if days else "now") for days in _TICKS]
+    rows: list[Row] = []
+    for archive in sorted(swarm.archives, key=created_at, reverse=True):
+        created = created_at(archive)
         age = now - moment(created)
-        size = f"{entry['size'] / 1e6:.1f} MB" if entry["size"] >= 1e6 else f"{entry['size'] / 1e3:.0f} kB"
-        made = (created, f"{_days(age)} ago", entry["manifest"]["node"]["hostname"])
-        rows.append([*made, size, entry["path"], _bad("" if entry["good"] else entry["problem"])])
+        size = f"{archive.size / 1e6:.1f} MB" if archive.size >= 1e6 else f"{archive.size / 1e3:.0f} kB"
+        manager = archive.manifest.node.hostname if archive.manifest else ""
+        problem = problem_cell("" if archive.good else archive.problem)
+        rows.append([created, f"{_duration(age)} ago", manager, size, archive.path, problem])
         if age <= _BACKUP_DAYS * _DAY:
-            marks.append(_mark(age / _DAY, *(("good", "●") if entry["good"] else ("bad", "✕")), title=created))
-    notes = [f"and {len(rows) - listed} older ones"] if len(rows) > listed else []
-    if swarm["reaches_back_to"]:
-        since, until = swarm["reaches_back_to"], swarm["newest_archive"]["created"]
-        notes.append(f"A restore can go back to any moment from {since} to {until}.")
-    columns = ("made", "age", "of", "size", "archive", "problem")
+            css_class, sign = ("good", "●") if archive.good else ("bad", "✕")
+            timeline.append(_mark(age / _DAY, css_class, sign, title=created))
+    columns = ("created", "age", "manager", "size", "archive", "problem")
     if not rows:
-        return _part("Backups", columns, rows, notes=["✕ no archive was found"])
-    return _part("Backups", columns, rows[:listed], marks=marks, notes=notes)
+        return section("Backups", columns, rows, notes=["✕ no archive was found"])
+    notes = [f"and {_count(len(rows) - limit, 'older archive')}"] if len(rows) > limit else []
+    if swarm.restore_window:
+        notes.append(swarm.restore_window)
+    return section("Backups", columns, rows[:limit], timeline=timeline, notes=notes)
 
 
-def _mark(days: float, style: str, text: str, *, title: str = "") -> Json:
-    """A mark on the line of the backups, so many days before now."""
-    left = 100 - 100 * max(days, 0) / _BACKUP_DAYS
-    return {"text": text, "attributes": {"class": style, "style": f"left: {left:.1f}%", "title": title or text}}
+def _mark(days_ago: float, css_class: str, text: str, *, title: str = "") -> Element:
+    left = 100 - 100 * max(days_ago, 0) / _BACKUP_DAYS
+    return Element(text, {"class": css_class, "style": f"left: {left:.1f}%", "title": title or text})
 
 
-def _certificates(swarm: Info, now: float) -> Json:
-    """How long the certificates of the nodes and of the root CA are valid, each with a bar."""
-    ends = [(member["hostname"] or member["host"], member["certificate_expires"]) for member in swarm["members"]]
-    rows = []
-    for name, end in [*sorted(ends, key=str), ("root CA", swarm["root_ca_expires"])]:
-        if not end:
-            continue
-        left = moment(end) - now
-        part = min(100, max(0, 100 * left / _DAY / _CERTIFICATE_DAYS))
-        words = f"{end[:10]}, in {_days(left)}"
-        rows.append([name, _cell(words, "bar", f"--part: {part:.0f}%") if left > 0 else _bad(f"expired {end[:10]}")])
-    return _part("Certificates", ("of", "valid until"), rows, notes=[] if rows else ["No host was asked for them."])
+def _certificates(swarm: SwarmHealth, now: float) -> Section:
+    of_nodes = [(member.hostname or member.host, member.certificate_expires) for member in swarm.members]
+    expiries = [*sorted(of_nodes, key=str), ("root CA", swarm.root_ca_expires)]
+    rows: list[Row] = [[name, _validity_bar(expires, now)] for name, expires in expiries if expires]
+    notes = [] if rows else ["No host reported a certificate."]
+    return section("Certificates", ("certificate", "valid until"), rows, notes=notes)
 
 
-def _part(
-    title: str,
-    columns: t.Sequence[str],
-    rows: t.Iterable[t.Sequence[t.Any]],
-    *,
-    marks: t.Sequence[Json] = (),
-    notes: t.Sequence[str] = (),
-) -> Json:
-    """A part of a card: a table, below a line with marks. A cell is a text, or what _cell() returns."""
-    cells = [[cell if isinstance(cell, dict) else _cell(cell) for cell in row] for row in rows]
-    return {
-        "title": title,
-        "attributes": {} if len(cells) > _LONG else {"open": "open"},
-        "lines": [marks] if marks else [],
-        "tables": [{"columns": columns, "rows": cells}] if cells else [],
-        "notes": notes,
-    }
+def _validity_bar(expires: str, now: float) -> Element:
+    date, left = expires[:10], moment(expires) - now
+    if left <= 0:
+        return problem_cell(f"expired {date}")
+    percent = min(100, 100 * left / _DAY / _CERTIFICATE_DAYS)
+    return cell(f"{date}, in {_duration(left)}", "bar", f"--part: {percent:.0f}%")
 
 
-def _cell(text: t.Any, kind: str = "", style: str | None = None) -> Json:
-    return {"text": str(text or ""), "attributes": {"class": kind, "style": style}}
+def _unlock_keys(swarm: SwarmHealth, now: float) -> Section:
+    rows = [
+        [key.fingerprint, key.created, _duration(now - moment(key.created)), key.retired or "in use"]
+        for key in swarm.unlock_keys
+    ]
+    return section("Unlock keys in the escrow", ("fingerprint", "created", "age", "retired"), rows)
 
 
-def _bad(text: str | None) -> Json:
-    return _cell(f"✕ {text}" if text else "", "bad")
+def _nodes(swarm: SwarmHealth) -> Section:
+    rows: list[Row] = []
+    for node in sorted(swarm.nodes, key=lambda node: (node.role != "manager", node.hostname)):
+        role = f"{node.role}, leader" if node.manager and node.manager.leader else node.role
+        state = cell(node.state, "" if node.state == "ready" else "bad")
+        rows.append([node.hostname or node.id, role, state, node.availability, node.address, node.engine_version])
+    return section("Nodes", ("node", "role", "state", "availability", "address", "engine"), rows)
+
+
+def _services(swarm: SwarmHealth) -> Section:
+    rows: list[Row] = []
+    for service in sorted(swarm.services, key=lambda service: (not _is_degraded(service), service.name)):
+        tasks = str(service.running) if _is_job(service) else f"{service.running} of {service.desired}"
+        mode = service.mode.replace("_", " ")
+        rows.append([service.name, mode, problem_cell(tasks) if _is_degraded(service) else tasks])
+    return section("Services", ("service", "mode", "running"), rows)
+
+
+def _is_job(service: Service) -> bool:
+    return service.mode.endswith("_job")
+
+
+def _is_degraded(service: Service) -> bool:
+    """Whether a service lacks tasks. Those of a job are meant to end."""
+    return not _is_job(service) and (service.running or 0) < (service.desired or 0)
 
 
 def _count(number: int, noun: str) -> str:
     return f"{number} {noun}{'s' * (number != 1)}"
 
 
-def _days(seconds: float) -> str:
-    """A span of time, as people say it."""
+def _duration(seconds: float) -> str:
+    """Format a duration in a unit that suits its length."""
     hours = seconds / 3600
     if hours < 1:
         return "less than an hour"

@@ -1,12 +1,12 @@
 ---
 argument_specs:
   main:
-    short_description: Judge the health of every swarm of the inventory
+    short_description: Check the health of every swarm in the inventory
     description:
-      - Asks all hosts of the play, makes one verdict a swarm with everything that is wrong, how bad it is and what to
-        do, and fails by severity.
+      - Queries all hosts of the play and reports the findings for each swarm, each with a severity and a remedy. Fails
+        according to O(health_fail_on).
       - Sets the variable C(health_result), and the statistic C(quorate_health) for workflows.
-      - Changes nothing, unless O(health_remedy) says so.
+      - Changes nothing unless O(health_remedy) is set.
     options:
       # Deprecated names, written from settings/old_names.py by make generate
       health_backup_directory:
@@ -47,17 +47,17 @@ argument_specs:
         type: raw
       # End of the deprecated names
       health_fault_tolerance:
-        description: How many managers of each swarm must be able to fail now.
+        description: Number of further manager failures that each swarm must be able to survive.
         type: int
         default: 1
       health_managers_drained:
-        description: Whether managers should run no tasks.
+        description: Warn about managers that are not drained.
         type: bool
         default: false
       health_certificate_days:
         description:
-          - Days that the certificates of the nodes must be valid for. Where they live for a few days only, it is enough
-            that they are renewed in time.
+          - Days for which node certificates must remain valid. Short-lived certificates are reported only when their
+            renewal is overdue.
         type: float
         default: 14
       health_root_ca_days:
@@ -66,12 +66,12 @@ argument_specs:
         default: 90
       health_trust_days:
         description:
-          - Days that the root CA, and with it the join tokens, and the unlock key may be old. 0 for no limit. The age
-            of the unlock key is the time for which the escrow has had it.
+          - Maximum age in days of the root CA (and so of the join tokens) and of the unlock key. 0 means no limit. The
+            age of the unlock key counts from when it was added to the escrow.
         type: float
         default: 0
       health_free_space:
-        description: Bytes that must be free where the state directory is.
+        description: Minimum free space in bytes on the file system of the state directory.
         type: int
         default: 1073741824
       health_snapshot_size:
@@ -84,22 +84,22 @@ argument_specs:
         choices: [manifest, files]
         default: manifest
       health_backup_hours:
-        description: Hours that the newest good archive of each swarm may be old. 0 for no limit.
+        description: Maximum age in hours of each swarm's newest valid archive. 0 disables the backup checks.
         type: float
         default: 0
       health_archives_on:
         description:
-          - The inventory host that has the archives of all swarms in C(swarm_backup_directory); V(localhost) is the
-            controller. By default the managers.
+          - Inventory host that stores the archives of all swarms in C(swarm_backup_directory). V(localhost) is the
+            controller. By default the managers are searched.
         type: str
         default: ""
       health_fail_on:
-        description: The least severity for which the run fails.
+        description: Lowest severity that fails the run.
         type: str
         choices: [error, warning, never]
         default: error
       health_settle_timeout:
-        description: Seconds to wait for managers that disagree, as during an election. With 0 they are asked once.
+        description: Seconds to wait for managers that disagree, as during an election. With 0 they are queried once.
         type: int
         default: 60
       health_ask_timeout:
@@ -108,22 +108,21 @@ argument_specs:
         default: 60
       health_remedy:
         description:
-          - What to do about managers that their swarm does not reach, one after the other, in swarms with a quorum.
-            V(restart) restarts the engine, V(reboot) the host, and V(replace) promotes a ready worker, and demotes
-            and removes the manager.
-          - V(restart) also heals a reachable manager that the swarm lists as down.
-          - The run judges again afterwards, and fails by what is still wrong then.
+          - How to repair unreachable managers, one at a time, in swarms that have a quorum. V(restart) restarts the
+            engine. V(reboot) reboots the host. V(replace) promotes a ready worker, then demotes and removes the
+            manager.
+          - V(restart) also repairs a reachable manager that the swarm lists as down.
+          - The checks run again afterwards, and the remaining findings decide whether the run fails.
         type: str
         choices: [none, restart, reboot, replace]
         default: none
       health_confirmed:
-        description: Allow what O(health_remedy) does. Without it the run says what would be done, and fails.
+        description: Confirm O(health_remedy). Without confirmation the run prints the plan and fails.
         type: bool
         default: false
       health_reboot_command:
         description:
-          - A command for the controller that switches the host off and on, such as one of C(ipmitool), for
-            O(health_remedy=reboot). A variable of that host, if it has one. Needed for a host that is frozen; by
-            default the host is told to reboot.
+          - Command that runs on the controller to power-cycle a host for O(health_remedy=reboot), such as a call of
+            C(ipmitool). Can be set per host. Required for a frozen host. By default Ansible reboots the host.
         type: str
         default: ""

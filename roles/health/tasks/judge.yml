@@ -1,5 +1,5 @@
 ---
-- name: Ask every host what it sees
+- name: Gather swarm facts from every host
   quorate.swarm.swarm_info:
     gather: >-
       {{ ['nodes', 'services', 'networks', 'disk', 'addresses', 'start', 'workloads']
@@ -9,7 +9,7 @@
     __swarm_answer_timeout: "{{ health_ask_timeout }}"
   register: __health_info
   ignore_unreachable: true
-  ignore_errors: true # noqa ignore-errors -- a host that cannot answer is judged with its swarm
+  ignore_errors: true # noqa ignore-errors -- a host that cannot answer is reported with its swarm
 
 - name: Check whether the managers agree
   quorate.swarm.swarm_plan:
@@ -18,10 +18,10 @@
   register: __health_plan
   run_once: true
 
-- name: Ask some of them for more
+- name: Run the follow-up queries
   ansible.builtin.include_tasks: more.yml
   when: __health_plan.more
-  run_once: "{{ not __health_plan.more }}" # what nobody needs is skipped once, not for each host of a large inventory
+  run_once: "{{ not __health_plan.more }}" # skip once, not once per host of a large inventory
 
 - name: List the archives
   quorate.swarm.swarm_backup_info:
@@ -30,10 +30,10 @@
   become: "{{ lookup('quorate.swarm.setting', 'health_archives_on') != 'localhost' }}"
   register: __health_archives
   ignore_unreachable: true
-  failed_when: false # a manager without archives has none; one swarm without any is a finding
+  failed_when: false # a manager may have no archives; a swarm without any is a finding
   when: inventory_hostname in __health_plan.archives
 
-- name: Judge
+- name: Run the health checks
   quorate.swarm.swarm_plan:
     operation: health
     phase: judge

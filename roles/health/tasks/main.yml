@@ -5,15 +5,15 @@
     tasks_from: load
   when: unlock_key_escrow_tasks | default('', true) | length > 0
 
-- name: Look at every swarm, and judge it
+- name: Check every swarm
   ansible.builtin.import_tasks: judge.yml
 
-- name: Do something about managers that their swarm does not reach
+- name: Repair unreachable managers
   ansible.builtin.include_tasks: remedy.yml
   when: health_remedy != 'none'
   run_once: "{{ health_remedy == 'none' }}"
 
-- name: Keep what each host has reported
+- name: Set health_info and health_archives
   ansible.builtin.set_fact:
     health_info: "{{ __health_again if inventory_hostname in __health_plan.again else __health_info }}"
     health_archives: "{{ __health_archives.archives | default([]) }}"
@@ -27,7 +27,7 @@
   when: health_result.metrics | length > 0
   run_once: true
 
-- name: Report how each swarm is
+- name: Report the health of each swarm
   quorate.swarm.swarm_plan:
     operation: health
     phase: report

@@ -1,16 +1,16 @@
 ---
-- name: Wait for the end of an election
+- name: Wait for the leader election
   ansible.builtin.wait_for:
     timeout: "{{ __health_plan.pause }}"
   delegate_to: localhost
   vars:
     ansible_become: false
-  check_mode: false # it is skipped otherwise, and nobody waits
+  check_mode: false # check mode would skip the wait
   run_once: true
   when: __health_plan.again | length > 0
 
-# All wait for the same nodes. One that had answered earlier would see another swarm than the last one.
-- name: Ask the hosts again whose managers did not agree
+# All hosts wait for the same nodes, so that an early answer does not differ from a late one.
+- name: Gather facts again where the managers disagreed
   quorate.swarm.swarm_info:
     gather: >-
       {{ ['nodes', 'services', 'networks', 'disk', 'addresses', 'start', 'workloads']
@@ -21,7 +21,7 @@
     __swarm_answer_timeout: "{{ __health_plan.settle_timeout + health_ask_timeout | int }}"
   register: __health_again
   ignore_unreachable: true
-  ignore_errors: true # noqa ignore-errors -- likewise
+  ignore_errors: true # noqa ignore-errors -- a host that cannot answer is reported with its swarm
   when: inventory_hostname in __health_plan.again
 
 - name: Check whether the unlock key of each swarm is in the escrow
@@ -30,5 +30,5 @@
   register: __health_key
   check_mode: true
   ignore_unreachable: true
-  failed_when: false # that it could not be seen is a finding
+  failed_when: false # a failure becomes a finding
   when: inventory_hostname in __health_plan.escrow

@@ -1,5 +1,5 @@
 ---
-- name: Decide what is done about managers that their swarm does not reach
+- name: Plan the repair of unreachable managers
   quorate.swarm.swarm_plan:
     operation: health
     phase: remedy
@@ -7,13 +7,13 @@
   register: __health_remedy
   run_once: true
 
-- name: Do it, one manager after the other
+- name: Repair one manager at a time
   ansible.builtin.include_tasks: step.yml
   loop: "{{ __health_remedy.steps[inventory_hostname] | default([]) }}"
   loop_control:
     loop_var: __health_lost
     label: "{{ __health_lost.name }}"
 
-- name: Look at every swarm again, and judge it
+- name: Check every swarm again
   ansible.builtin.include_tasks: judge.yml
   when: __health_remedy.steps | length > 0

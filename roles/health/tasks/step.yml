@@ -1,88 +1,87 @@
 ---
-# The manager that speaks for a swarm does this. When it fails, it is out of the play, and its swarm is left alone.
-- name: "Check that there is a quorum, and that it is still missing: {{ __health_lost.name }}"
+# Runs on the manager that acts for the swarm. A failure takes it out of the play, which ends the repairs in its swarm.
+- name: "Check the quorum before repairing {{ __health_lost.name }}"
   quorate.swarm.swarm_info: &quorum
     gather: []
   register: __health_now
   failed_when: __health_now.state != 'manager'
 
-- name: "Bring it back or replace it: {{ __health_lost.name }}"
-  when: >-
-    __health_lost.node_id not in __health_now.managers | selectattr('reachability', 'eq', 'reachable')
-    | map(attribute='id')
+- name: Check which managers are still unreachable
+  quorate.swarm.swarm_plan:
+    operation: health
+    phase: delegated_recheck
+    seen: [__health_remedy, __health_now]
+  register: __health_recheck
+
+- name: "Repair or replace {{ __health_lost.name }}"
+  when: __health_lost.node_id in __health_recheck.pending
   block:
-    - name: Keep its tasks with local data on it
+    - name: Hold tasks with local data on the node
       quorate.swarm.swarm_hold:
         node: "{{ __health_lost.node_id }}"
         shared_volumes: "{{ __health_lost.shared_volumes }}"
       when: __health_lost.holds
 
-    - name: Restart its engine
+    - name: Restart the engine
       quorate.swarm.swarm_engine:
         state: restarted
-        dead_man_timeout: 0 # it does no good as it is, and a host without systemd has no other way
-      delegate_to: "{{ __health_lost.host or inventory_hostname }}"
-      when: health_remedy == 'restart'
+        dead_man_timeout: 0 # the manager is already out of service, and a host without systemd has no timer
+      delegate_to: "{{ __health_lost.host }}"
+      when: __health_lost.restarts
 
-    - name: Check that its engine will start again, and record its standalone containers
+    - name: Check that the engine can start again, and record the standalone containers
       quorate.swarm.swarm_engine:
         state: prepared
-      delegate_to: "{{ __health_lost.host or inventory_hostname }}"
-      when:
-        - health_remedy == 'reboot'
-        - __health_lost.answers # a frozen host cannot be asked
+      delegate_to: "{{ __health_lost.host }}"
+      when: __health_lost.prepares
 
-    - name: Reboot its host
+    - name: Reboot the host
       ansible.builtin.reboot:
         reboot_timeout: "{{ __health_lost.seconds }}"
-      delegate_to: "{{ __health_lost.host or inventory_hostname }}"
-      when:
-        - health_remedy == 'reboot'
-        - __health_lost.reboot_command | length == 0
+      delegate_to: "{{ __health_lost.host }}"
+      when: __health_lost.reboots
 
-    - name: Switch its host off and on
+    - name: Power-cycle the host
       ansible.builtin.command:
         cmd: "{{ __health_lost.reboot_command }}"
       changed_when: true
       delegate_to: localhost
       vars:
         ansible_become: false
-      when:
-        - health_remedy == 'reboot'
-        - __health_lost.reboot_command | length > 0
+      when: __health_lost.power_cycles
 
-    - name: Promote a worker in its place
+    - name: Promote a worker as the replacement
       quorate.swarm.swarm_node:
         node: "{{ __health_lost.replacement }}"
         role: manager
-      when: health_remedy == 'replace'
+      when: __health_lost.replaces
 
-    - name: Demote it, and remove it
+    - name: Demote and remove the unreachable manager
       quorate.swarm.swarm_node:
         node: "{{ __health_lost.node_id }}"
         state: absent
         shared_volumes: "{{ __health_lost.shared_volumes }}"
-      when: health_remedy == 'replace'
+      when: __health_lost.replaces
 
-    - name: Wait until it is reachable again
+    - name: Wait until the manager is reachable again
       quorate.swarm.swarm_info: *quorum
       register: __health_now
       until: >-
         __health_lost.node_id in __health_now.managers | default([], true)
         | selectattr('reachability', 'eq', 'reachable') | map(attribute='id')
-      retries: "{{ __health_lost.seconds // 5 }}"
-      delay: 5
-      when: health_remedy != 'replace'
+      retries: "{{ __health_lost.retries }}"
+      delay: "{{ __health_lost.delay }}"
+      when: not __health_lost.replaces
 
-- name: "Get the node ready, and start its standalone containers: {{ __health_lost.name }}"
+- name: "Make the node ready and start the standalone containers on {{ __health_lost.name }}"
   quorate.swarm.swarm_engine:
     state: ready
-  delegate_to: "{{ __health_lost.host or inventory_hostname }}"
+  delegate_to: "{{ __health_lost.host }}"
   ignore_unreachable: true
-  ignore_errors: true # noqa ignore-errors -- the hold must be released, and the next verdict reports what is left
-  when: health_remedy != 'replace'
+  ignore_errors: true # noqa ignore-errors -- the hold must be released, and the next check reports what is left
+  when: not __health_lost.replaces
 
-- name: "Wait for its tasks, and release them: {{ __health_lost.name }}"
+- name: "Wait for the held tasks and release them on {{ __health_lost.name }}"
   quorate.swarm.swarm_hold:
     node: "{{ __health_lost.node_id }}"
     state: absent

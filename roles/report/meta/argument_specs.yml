@@ -1,26 +1,24 @@
 ---
 argument_specs:
   main:
-    short_description: Write a report on every swarm of the inventory
+    short_description: Write a report on every swarm in the inventory
     description:
-      - Judges the health of every swarm with the role C(health), whose variables it takes, and writes one HTML page and
-        the same as Markdown for all of them.
-      - The page is one file that loads nothing from elsewhere. No secret and no unlock key is in it.
-      - It does not fail for what it finds; run the role C(health) for that.
+      - Runs the role C(health), whose variables apply, and writes one report on all swarms as HTML and as Markdown.
+      - The page is a self-contained file. It contains no secrets or unlock keys.
+      - Findings do not fail the run. Use the role C(health) for that.
     options:
       report_directory:
-        description:
-          - Directory in which C(quorate-swarm.html) and C(quorate-swarm.md) are written. It has to be there.
+        description: Existing directory for C(quorate-swarm.html) and C(quorate-swarm.md).
         type: path
         required: true
       report_host:
         description:
-          - The inventory host on which that directory is. On the controller the user of the play writes there, on
-            another host root.
+          - Inventory host that has O(report_directory). The files are written as the current user on the controller,
+            and as root on any other host.
         type: str
         default: localhost
       report_names:
-        description: A name for each cluster ID, which is shown instead.
+        description: Display names of the swarms, by cluster ID.
         type: dict
         default: {}
       report_title:
@@ -28,6 +26,6 @@ argument_specs:
         type: str
         default: Docker Swarm
       report_archives:
-        description: How many archives of each swarm the table lists. The picture shows all of the last thirty days.
+        description: Number of archives to list per swarm. The timeline shows all archives of the last 30 days.
         type: int
         default: 10

@@ -1,18 +1,18 @@
 ---
-- name: Judge the health of every swarm
+- name: Check the health of every swarm
   ansible.builtin.include_role:
     name: quorate.swarm.health
   vars:
     health_fail_on: never
 
-- name: Read what has happened to each swarm in the last week
+- name: Read each swarm's changes of the last week
   quorate.swarm.swarm_history:
     since: 7d
     newest: 50
     escrow_cluster_id: any
   register: __report_history
   ignore_unreachable: true
-  ignore_errors: true # noqa ignore-errors -- the page does without it
+  ignore_errors: true # noqa ignore-errors -- the history is optional
   when: inventory_hostname in health_result.swarms | map(attribute='host')
 
 - name: Lay out the page
@@ -30,7 +30,7 @@
   loop: [html, md]
   delegate_to: "{{ report_host }}"
   vars:
-    # On the controller never, whatever the inventory says: a job runner is not root, and need not be.
+    # Never escalate on the controller, whatever the inventory says: a job runner is not root, and need not be.
     ansible_become: >-
       {{ report_host != 'localhost' and hostvars[report_host].ansible_become | default(true) | bool }}
   diff: false

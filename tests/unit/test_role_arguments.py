@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import functools
 import re
 from collections.abc import Iterator
 from pathlib import Path
@@ -37,15 +38,27 @@ def options_of(role: str) -> dict[str, Any]:
 
 
 def code_of(role: str) -> str:
-    """The tasks, variables and templates of a role, and its plan, which has its variables without the name of the role."""
+    """The tasks, variables and templates of a role, and the full names of the options that its planners read."""
     parts = ("tasks/*.yml", "handlers/*.yml", "vars/*.yml", "templates/*.j2")
     files = (path for part in parts for path in (COLLECTION / "roles" / role).glob(part))
-    plans = [f"plans/{role}.py", *(["findings.py"] if role == "health" else [])]
-    decisions = "".join(path.read_text() for plan in plans for path in (COLLECTION / "plugins/plugin_utils").glob(plan))
-    decisions = re.sub(r'options\["(?!swarm_)', f'options["{role}_', decisions)
-    if "intent" in decisions and f"{role}_confirmed" in options_of(role):
-        decisions += f"\n{role}_confirmed"  # without it, swarm_plan refuses to go on
-    return "\n".join([*(path.read_text() for path in files), decisions])
+    planners = planners_of(role)
+    read = {f"{role}_{name}" for name in re.findall(r'(?:options\.|Options\)\.|options\[")(\w+)', planners)}
+    read.update(re.findall(r"\bswarm_\w+", planners))
+    if "intent" in planners:
+        read.add(f"{role}_confirmed")  # without it, swarm_plan refuses to go on
+    known = {*options_of(role), *options_of("swarm")}  # the type checker rejects any other option
+    return "\n".join([*(path.read_text() for path in files), *sorted(read & known)])
+
+
+@functools.cache
+def planners_of(role: str) -> str:
+    """The controller code that is named after a role or imports its options."""
+    sources = {path: path.read_text() for path in (COLLECTION / "plugins/plugin_utils").rglob("*.py")}
+    return "".join(
+        text
+        for path, text in sources.items()
+        if path.match(f"plans/{role}.py") or f"/plugin_utils/{role}/" in str(path) or f".options.{role} import" in text
+    )
 
 
 @pytest.mark.parametrize("role", ROLES)

@@ -5,22 +5,44 @@
 
 from __future__ import annotations
 
-import collections
+import dataclasses
 import time
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet, metrics
+from ansible_collections.quorate.swarm.plugins.module_utils.results.backup import BackupResult
+from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchiveInfo, BackupInfo
+from ansible_collections.quorate.swarm.plugins.module_utils.results.steps import total_seconds
+from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.gauges import health_metrics
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.repair import (
+    choose_replacement,
+    managers_to_repair,
+    reason_to_skip,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import SwarmHealth, SwarmStats
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.settling import unsettled_reasons
+from ansible_collections.quorate.swarm.plugins.plugin_utils.metrics import (
+    MetricsFile,
+    VerifiedArchive,
+    backup_metrics,
+    verification_metrics,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.old_filters.plays import (
     Addresses,
     Infos,
+    answers_of,
     play_of,
     register,
     set_variable,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Info, Json, Play, part
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import health
+from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import swarms_of
 
+Document = t.Mapping[str, t.Any]
 _THRESHOLDS = (
     "fault_tolerance",
     "zone_label",
@@ -38,10 +60,10 @@ def health_verdict(
     addresses: Addresses,
     *,
     expected: t.Mapping[str, str] | None = None,
-    wanted: Info | None = None,
-    archives: t.Sequence[Info] | None = None,
+    wanted: Document | None = None,
+    archives: t.Sequence[Document] | None = None,
     escrow: Infos | None = None,
-    expect: t.Sequence[Info] = (),
+    expect: t.Sequence[Document] = (),
     fail_on: str = "error",
     now: float | None = None,
 ) -> Json:
@@ -53,100 +75,120 @@ def health_verdict(
     options["swarm_zone_label"] = options.pop("zone_label", "")
     if archives is None:
         options["backup_hours"] = 0
+    if escrow:
+        options["swarm_escrow_file"] = "(read by the caller)"
+    infos = {host: _with_certificate_lifetime(info) for host, info in infos.items()}
     play = play_of("health", infos, addresses, swarm_expect=expect, fail_on=fail_on, **options)
-    for info in play.infos.values():  # a stored result may have the lifetime of certificates in the spec only
-        lifetime = ((info.get("cluster") or {}).get("spec") or {}).get("node_certificate_expiry")
-        if lifetime:
-            info["cluster"] = {"node_certificate_expiry": lifetime, **info["cluster"]}
     play.now = time.time() if now is None else now
     set_variable(play, "swarm_advertise_address", expected or {})
-    if escrow:
-        _add_escrow(play, escrow)
-    register(play, "plan", {**health.plan(play).facts, "again": []})
+    _register_escrow(play, escrow or {})
+    register(play, "plan", dataclasses.replace(health.plan(play), again=[]).result_fields())
     register(play, "archives", {"archives": archives})
-    verdict = health.judge(play).facts
-    register(play, "result", verdict)
-    report = health.report(play)
-    swarms = fleet.swarms_of(play.infos)
+    register(play, "result", health.judge(play).result_fields())
+    result = health.report(play)
     return {
         "unsettled": [
             f"swarm {swarm.cluster_id}: {reason}"
-            for swarm in swarms
-            for reason in (*health._disagreements(swarm), *health._in_transit(swarm))
+            for swarm in swarms_of(play.infos)
+            for reason in unsettled_reasons(swarm)
         ],
-        "swarms": [_with_counts(judged, swarm) for judged, swarm in zip(verdict["swarms"], swarms)],
-        "others": [{**other, "problem": other["problem"] or None} for other in verdict["others"]],
-        "worst": verdict["worst"],
-        "lines": report.lines,
-        "failures": report.failures,
+        "swarms": [_old_swarm(swarm) for swarm in result.swarms],
+        "others": [{**encode(other), "problem": other.problem or None} for other in result.others],
+        "worst": result.worst,
+        "lines": result.lines,
+        "failures": result.failures,
     }
 
 
-def _add_escrow(play: Play, escrow: Infos) -> None:
+def _with_certificate_lifetime(info: Document) -> Document:
+    """A stored result may have the lifetime of certificates only in the spec."""
+    lifetime = ((info.get("cluster") or {}).get("spec") or {}).get("node_certificate_expiry")
+    return {**info, "cluster": {"node_certificate_expiry": lifetime, **info["cluster"]}} if lifetime else info
+
+
+def _register_escrow(play: Play, escrow: Infos) -> None:
     keys = {}
     for host, info in play.infos.items():
         entry = escrow.get(info.cluster_id)
         if entry:
             known = [{"fingerprint": fingerprint} for fingerprint in entry.get("known") or ()]
-            keys[host] = Answer(unlock_key_fingerprint=entry.get("current"), escrow=known, msg=entry.get("problem"))
+            keys[host] = {"unlock_key_fingerprint": entry.get("current"), "escrow": known, "msg": entry.get("problem")}
     play.said = {**play.said, "key": keys}
-    play.options = {**play.options, "swarm_escrow_file": "(read by the caller)"}
 
 
-def _with_counts(judged: Info, swarm: fleet.Swarm) -> Json:
-    """The old verdict has numbers where today's has the lists of nodes and services."""
-    versions = {node.id: node.engine_version for node in swarm.view.nodes}
-    return {
-        **part(judged, "cluster_id", "host", "worst", "findings", "summary", "quorum", "autolock"),
-        **part(judged, "root_ca_expires", "newest_archive"),
-        "hosts": sorted(swarm.infos),
-        "nodes": dict(collections.Counter(node.state for node in swarm.view.nodes)),
-        "services": len(swarm.view.get("services") or ()),
-        "services_below": sum(finding["id"] == "service_below_replicas" for finding in judged["findings"]),
-        "members": [{**member, "engine_version": versions.get(member["node_id"])} for member in judged["members"]],
-    }
+def _old_swarm(swarm: SwarmHealth) -> Json:
+    fields: Json = encode(SwarmStats.of(swarm))
+    del fields["root_ca_issued"], fields["reaches_back_to"]
+    return fields
 
 
-def remedy_plan(verdict: Info, infos: Infos, remedy: str) -> list[Json]:
-    """A step for each manager that its swarm does not reach."""
+def _parse_swarm(swarm: Document) -> SwarmStats:
+    """Accept a swarm of health_result, which lists its nodes, or of health_verdict, which counts them."""
+    if isinstance(swarm.get("nodes"), list):
+        return SwarmStats.of(decode(SwarmHealth, swarm, partial=True))
+    return decode(SwarmStats, swarm, partial=True)
+
+
+def remedy_plan(verdict: Document, infos: Infos, remedy: str) -> list[Json]:
+    """A step for each unreachable manager."""
     _require_choice("remedy", remedy, ("restart", "reboot", "replace"))
+    host_infos = answers_of(infos)
     steps: list[Json] = []
-    for swarm in verdict["swarms"]:
-        for member in health._in_need(swarm, remedy) if swarm["host"] else ():
-            host, node_id, replacement = member["host"], member["node_id"], ""
+    for swarm in map(_parse_swarm, verdict["swarms"]):
+        if not swarm.host:
+            continue
+        for member in managers_to_repair(swarm, remedy):
+            replacement = ""
             if remedy == "replace":
-                taken = {step["replacement"] for step in steps}
-                replacement = health._replacement(infos[swarm["host"]]["nodes"], node_id, taken)
+                nodes = decode(list[Node], infos[swarm.host]["nodes"], "nodes", partial=True)
+                replacement = choose_replacement(nodes, member.node_id, {step["replacement"] for step in steps})
             steps.append(
                 {
-                    "cluster_id": swarm["cluster_id"],
-                    "actor": swarm["host"],
-                    "node_id": node_id,
-                    "host": host,
-                    "name": host or f"{member['hostname']} ({node_id})",
+                    "cluster_id": swarm.cluster_id,
+                    "actor": swarm.host,
+                    "node_id": member.node_id,
+                    "host": member.host,
+                    "name": member.name,
                     "replacement": replacement,
-                    "problem": health._problem(swarm, member, Answer(infos.get(host, {})), remedy, replacement) or None,
+                    "problem": reason_to_skip(swarm, member, host_infos.get(member.host), remedy, replacement) or None,
                 }
             )
     return steps
 
 
-def prometheus_metrics(result: Info, kind: str, *, now: float | None = None) -> list[metrics.File]:
+def prometheus_metrics(result: Document, kind: str, *, now: float | None = None) -> list[Json]:
     """The files for the textfile collector of node_exporter."""
     _require_choice("kind", kind, ("health", "backup", "verify"))
     now = time.time() if now is None else now
     if kind == "backup":
-        return [metrics.metrics_of_backup(result)]
-    if kind == "verify":
-        return metrics.verify_metrics(result["archives"], result["level"], now)
-    return [metrics.metrics_of_health(_with_lists(swarm), now) for swarm in result["swarms"]]
+        files = [_backup_file(result)]
+    elif kind == "verify":
+        archives = decode(BackupInfo, result, partial=True).archives
+        files = verification_metrics(list(_verified(archives)), result["level"], now)
+    else:
+        files = [health_metrics(_parse_swarm(swarm), now) for swarm in result["swarms"]]
+    return [encode(file) for file in files]
 
 
-def _with_lists(swarm: Info) -> Info:
-    if not isinstance(swarm["services"], int):
-        return swarm
-    nodes = [{"state": state} for state, count in swarm["nodes"].items() for dummy in range(count)]
-    return {**swarm, "nodes": nodes, "services": [{}] * swarm["services"]}
+def _backup_file(result: Document) -> MetricsFile:
+    backup = decode(BackupResult, result, partial=True)
+    if backup.manifest is None:
+        raise Refused("read the arguments", "the result has no manifest", "Pass the result of a completed backup")
+    return backup_metrics(
+        cluster_id=backup.manifest.cluster.id,
+        created=backup.manifest.created,
+        size=backup.size,
+        seconds=total_seconds(backup.steps),
+        downtime=backup.downtime,
+        copied=[(copy["target"], not copy["problem"]) for copy in result.get("copies") or ()],
+    )
+
+
+def _verified(archives: t.Iterable[ArchiveInfo]) -> t.Iterator[VerifiedArchive]:
+    for archive in archives:
+        if archive.good and archive.manifest:
+            drill_seconds = total_seconds(archive.boot.steps) if archive.boot else None
+            yield VerifiedArchive(archive.manifest.cluster.id, archive.manifest.created, drill_seconds)
 
 
 def _require_choice(name: str, value: str, choices: t.Sequence[str]) -> None:

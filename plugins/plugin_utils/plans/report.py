@@ -10,13 +10,30 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment, moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.results.history import HistoryEvent, HistoryResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils.fleet import quorum_words
+from ansible_collections.quorate.swarm.plugins.module_utils.results.info import ServiceInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.archives import created_at
-from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import HealthResult, Member, StrayHost, SwarmHealth
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import (
+    HealthResult,
+    Member,
+    StrayHost,
+    SwarmHealth,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.report import ReportOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans.history import brief
-from ansible_collections.quorate.swarm.plugins.plugin_utils.report_page import Card, Element, ManagerBox, Page, Row, Section, Zone, cell, problem_cell, section
+from ansible_collections.quorate.swarm.plugins.plugin_utils.report_page import (
+    Card,
+    Element,
+    ManagerBox,
+    Page,
+    Row,
+    Section,
+    Zone,
+    cell,
+    problem_cell,
+    section,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.reporting import quorum_summary
 
 _DAY = 86400
 #: The length of the backup timeline and its ticks, in days before now.
@@ -99,7 +116,7 @@ def _overview(swarm: SwarmHealth) -> list[str]:
         counts.append(f"{degraded} with missing replicas")
     no_leader = "✕ no leader: the swarm cannot be changed, but its services keep running"
     return [
-        quorum_words(swarm.quorum) if swarm.quorum else no_leader,
+        quorum_summary(swarm.quorum) if swarm.quorum else no_leader,
         f"Swarm {swarm.cluster_id}, autolock {autolock}, {', '.join(counts)}",
     ]
 
@@ -209,19 +226,15 @@ def _nodes(swarm: SwarmHealth) -> Section:
 def _services(swarm: SwarmHealth) -> Section:
     rows: list[Row] = []
     for service in sorted(swarm.services, key=lambda service: (not _is_degraded(service), service.name)):
-        tasks = str(service.running) if _is_job(service) else f"{service.running} of {service.desired}"
+        tasks = str(service.running) if service.is_job else f"{service.running} of {service.desired}"
         mode = service.mode.replace("_", " ")
         rows.append([service.name, mode, problem_cell(tasks) if _is_degraded(service) else tasks])
     return section("Services", ("service", "mode", "running"), rows)
 
 
-def _is_job(service: Service) -> bool:
-    return service.mode.endswith("_job")
-
-
-def _is_degraded(service: Service) -> bool:
+def _is_degraded(service: ServiceInfo) -> bool:
     """Whether a service lacks tasks. Those of a job are meant to end."""
-    return not _is_job(service) and (service.running or 0) < (service.desired or 0)
+    return not service.is_job and (service.running or 0) < (service.desired or 0)
 
 
 def _count(number: int, noun: str) -> str:

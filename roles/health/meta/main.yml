@@ -1,4 +1,4 @@
 --- # written from meta/argument_specs.yml by make generate
 galaxy_info:
-  description: Judge the health of every swarm of the inventory
+  description: Check the health of every swarm in the inventory
   standalone: false

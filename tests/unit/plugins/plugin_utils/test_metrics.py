@@ -11,12 +11,8 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.metrics import (
-    HELP,
-    metrics_of_backup,
-    metrics_of_health,
-    verify_metrics,
-)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.metrics import HELP
+from ansible_collections.quorate.swarm.plugins.plugin_utils.old_filters.health import prometheus_metrics
 
 COLLECTION = Path(__file__).resolve().parents[4]
 MEMBER = {
@@ -51,6 +47,18 @@ ARCHIVE: dict[str, Any] = {
     "manifest": {"cluster": {"id": "blue"}, "created": "1970-01-01T00:00:05Z"},
     "boot": {"steps": [{"seconds": 1.5}, {"seconds": 2}]},
 }
+
+
+def metrics_of_health(swarm, now):
+    return prometheus_metrics({"swarms": [swarm]}, "health", now=now)[0]
+
+
+def metrics_of_backup(result):
+    return prometheus_metrics(result, "backup")[0]
+
+
+def verify_metrics(archives, level, now):
+    return prometheus_metrics({"archives": archives, "level": level}, "verify", now=now)
 
 
 def samples(*files: dict[str, str]) -> dict[str, str]:
@@ -105,7 +113,7 @@ def test_health() -> None:
 
 def test_what_is_not_known_is_left_out() -> None:
     """Nobody knows who is reachable when the quorum is lost. That there is no leader is known."""
-    lost = {**SWARM, "quorum": None, "autolock": None, "root_ca_expires": None, "nodes": {}, "newest_archive": None}
+    lost = {**SWARM, "quorum": None, "autolock": None, "root_ca_expires": None, "nodes": [], "newest_archive": None}
     found = samples(metrics_of_health({**lost, "members": []}, 100.0))
     assert {name for name in found if not name.startswith("findings")} == {
         "health_timestamp_seconds{blue}",

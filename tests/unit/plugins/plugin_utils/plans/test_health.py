@@ -15,13 +15,16 @@ from typing import Any, Callable, Dict, Sequence
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, Task
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import Place
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import quorum_health
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
-from ansible_collections.quorate.swarm.plugins.plugin_utils.findings import _NO_ROOM
+from ansible_collections.quorate.swarm.plugins.module_utils.results.info import WorkloadInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks.disks import CRITICAL_FREE_SPACE
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import health
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_node, api_task
@@ -52,7 +55,15 @@ def node(name: str, *, manager: bool = True, **more: Any) -> dict[str, Any]:
 
 
 def service(running: int, **more: Any) -> dict[str, Any]:
-    return {"id": "s1", "name": "web", "mode": "replicated", "desired": 2, "running": running, **more}
+    return {
+        "id": "s1",
+        "name": "web",
+        "mode": "replicated",
+        "desired": 2,
+        "running": running,
+        "start_first": False,
+        **more,
+    }
 
 
 def disk(name: str, **more: Any) -> dict[str, Any]:
@@ -107,7 +118,7 @@ def played(infos: Infos, *, expected: dict[str, str] | None = None, said: Infos 
     """A play in which the hosts have said this, with these options, and addresses of the inventory."""
     for seen in infos.values():
         if seen.get("state") == "manager":
-            seen["quorum"] = quorum_health([Node.from_facts(entry) for entry in seen["nodes"]]).as_dict()
+            seen["quorum"] = encode(quorum_health(decode(list[Node], seen["nodes"])))
     variables = {
         host: {"ansible_host": f"192.0.2.{host[1:]}", "swarm_advertise_address": (expected or {}).get(host, "")}
         for host in infos
@@ -120,8 +131,8 @@ def played(infos: Infos, *, expected: dict[str, str] | None = None, said: Infos 
 def judge(infos: Infos, **options: Any) -> dict[str, Any]:
     """The verdict, what the report says of it, and why the managers would be asked again."""
     played_out = played(infos, **options)
-    result: Any = health.judge(played_out).facts
-    told = health.report(dataclasses.replace(played_out, said={"result": {"m1": result}}))
+    result: Any = health.judge(played_out).result_fields()
+    told = health.report(played(infos, **{**options, "said": {"result": {"m1": result}}}))
     doubts = [doubt for line in health.plan(played_out).lines for doubt in line.partition(": ")[2].split("; ")]
     return {**result, "lines": told.lines, "failures": told.failures, "unsettled": doubts}
 
@@ -334,7 +345,7 @@ FINDINGS: dict[str, tuple[Infos, dict[str, Any], list[tuple[str, str, str]]]] = 
         [("encrypted_networks_split", "error", "blue"), ("engines_mixed", "warning", "blue")],
     ),
     "disk space": (changed("m2", "state_directory", free=(1 << 30) - 1), {}, [("disk_space", "warning", "m2")]),
-    "disk full": (changed("m2", "state_directory", free=_NO_ROOM - 1), {}, [("disk_space", "error", "m2")]),
+    "disk full": (changed("m2", "state_directory", free=CRITICAL_FREE_SPACE - 1), {}, [("disk_space", "error", "m2")]),
     "snapshot": (
         changed("m2", "state_directory", snapshot_size=(256 << 20) + 1),
         {},
@@ -421,7 +432,7 @@ def test_what_is_wrong_is_named(case: str) -> None:
 def test_what_the_operator_accepts_is_not_named() -> None:
     """But for what leaves nobody certain which swarm it is."""
     infos = {
-        **changed("m2", "state_directory", free=_NO_ROOM - 1),
+        **changed("m2", "state_directory", free=CRITICAL_FREE_SPACE - 1),
         "x1": copy.deepcopy(FINDINGS["two swarms"][0]["x1"]),
     }
     assert {finding for finding, dummy, dummy2 in named(judge(infos))} == {"disk_space", "two_swarms"}
@@ -551,7 +562,7 @@ def test_a_leader_that_was_cut_off_is_believed_by_nobody() -> None:
 
     infos = {**everywhere(change), "m1": healthy()["m1"]}
     verdict = judge(infos)
-    assert verdict["unsettled"] == ["m1 sees another leader, or others reachable, than m2"]
+    assert verdict["unsettled"] == ["m1 disagrees about the leader or the reachable managers with m2"]
     assert ("manager_unreachable", "error", "m1") in named(verdict)
     infos["m1"] = away("m1", "quorum_lost")
     verdict = judge(infos)
@@ -564,25 +575,25 @@ def test_an_election_is_asked_about_again() -> None:
     infos = everywhere(lambda nodes: [entry.update(state="unknown") for entry in nodes.values()])
     assert judge(infos)["unsettled"] == ["the state of m1, m2, m3, w1 is not known"]
     assert judge({**healthy(), "m3": away("m3", "pending")})["unsettled"] == [
-        "m3: it is still joining, and the others reach it"
+        "m3: it is still joining, but it is listed as reachable"
     ]
     waiting = {name: away(name, "unsettled") for name in HOSTS}
     assert len(judge(waiting)["unsettled"]) == 3
 
 
 def test_a_manager_that_answers_though_it_is_said_not_to_be_reached_is_asked_about_again() -> None:
-    assert judge(unreachable("m3"))["unsettled"] == ["m3 answers as a manager, and the others do not reach it"]
+    assert judge(unreachable("m3"))["unsettled"] == ["m3 answers as a manager, but is listed as unreachable"]
 
 
 def test_what_counts_is_the_last_answer_of_those_that_are_asked_again() -> None:
     infos = {**healthy(), "m3": away("m3", "pending")}
     given = played(infos, swarm_escrow_file="/e")
-    asked = health.plan(given).facts
+    asked = health.plan(given).result_fields()
     assert (asked["again"], asked["more"], set(asked["escrow"])) == (["m1", "m2", "m3"], True, {"m1", "m2", "m3"})
     assert asked["awaited"] == ["id-m1", "id-m2", "id-m3"]
-    later = {"plan": {"m1": asked}, "again": played(healthy()).said["info"]}
+    later = {"plan": {"m1": asked}, "again": {host: seen.raw for host, seen in played(healthy()).infos.items()}}
     assert named(judge(infos, said=later)) == []
-    assert health.plan(played(healthy())).facts == {
+    assert health.plan(played(healthy())).result_fields() == {
         "again": [],
         "awaited": [],
         "archives": ["m1", "m2", "m3"],
@@ -640,7 +651,7 @@ def test_every_swarm_has_its_verdict_and_hosts_in_none_are_named() -> None:
         ("x8", False),
         ("x9", False),
     ]
-    assert "host x7: nothing to judge, it is in no swarm" in verdict["lines"]
+    assert "host x7: nothing to check, it is in no swarm" in verdict["lines"]
     assert len(verdict["failures"]) == 3
 
 
@@ -775,7 +786,7 @@ def test_a_manager_that_is_no_host_of_the_play_can_only_be_replaced() -> None:
 
 def replacements(nodes: Sequence[dict[str, Any]]) -> dict[str, str]:
     lost = [member(name, reachable=False, state="unreachable") for name in ("m2", "m3")]
-    return {step["name"]: step["replacement"] for step in remedied("replace", *lost, nodes=nodes).steps.get("m1", ())}
+    return {step.name: step.replacement for step in remedied("replace", *lost, nodes=nodes).steps.get("m1", ())}
 
 
 def test_a_ready_worker_of_the_same_zone_takes_the_place_and_only_one() -> None:
@@ -785,15 +796,43 @@ def test_a_ready_worker_of_the_same_zone_takes_the_place_and_only_one() -> None:
 
 
 def test_check_mode_tells_what_would_be_done_and_does_nothing() -> None:
-    given = played(healthy(), remedy="restart", said={"result": {"m1": {"swarms": []}}})
     lost: Any = judge(unreachable("m3", m3=away("m3", "daemon_down")))
-    answer = health.remedy(dataclasses.replace(given, said={**given.said, "result": {"m1": lost}}, check=True))
+    answer = health.remedy(
+        dataclasses.replace(played(healthy(), remedy="restart", said={"result": {"m1": lost}}), check=True)
+    )
     assert (answer.steps, answer.intent) == ({}, "m3 will be restarted.")
 
 
 def test_the_command_of_a_host_switches_it_off_and_on() -> None:
     answer = remedied("reboot", member("m2", reachable=False, state="failed"), reboot_command="off")
-    assert answer.steps["m1"][0]["reboot_command"] == "off"
+    assert answer.steps["m1"][0].reboot_command == "off"
+
+
+@pytest.mark.parametrize(
+    ("how", "state", "command", "actions"),
+    [
+        ("restart", "daemon_down", "off", {"restarts"}),
+        ("reboot", "daemon_down", "", {"prepares", "reboots"}),
+        ("reboot", "daemon_down", "off", {"prepares", "power_cycles"}),
+        ("reboot", "failed", "off", {"power_cycles"}),
+        ("replace", "unreachable", "off", {"replaces"}),
+    ],
+)
+def test_a_step_enables_only_the_tasks_of_its_remedy(how, state, command, actions):
+    (step,) = remedied(how, member("m2", reachable=False, state=state), reboot_command=command).steps["m1"]
+    assert {name for name, value in encode(step).items() if value is True} == actions
+
+
+def test_a_manager_that_came_back_after_planning_is_left_alone():
+    steps = remedied("reboot", member("m2", reachable=False), member("m3", reachable=False)).steps
+    managers = [{"id": "id-m2", "reachability": "reachable"}, {"id": "id-m3", "reachability": "unreachable"}]
+    said = {"remedy": {"m1": {"steps": encode(steps)}}, "now": {"m1": {"state": "manager", "managers": managers}}}
+    assert health.delegated_recheck(played(only("m1"), said=said)).pending == ["id-m3"]
+
+
+def test_a_good_archive_without_a_manifest_counts_for_no_swarm():
+    verdict = judge(healthy(), backup_hours=24, said=found(archive("hand-made", manifest=None)))
+    assert named(verdict) == [("backup_missing", "error", "blue")]
 
 
 def test_tells_how_far_a_restore_can_go_back() -> None:
@@ -804,7 +843,7 @@ def test_tells_how_far_a_restore_can_go_back() -> None:
         known["manifest"]["raft"] = {"since": f"2026-01-30T{since}:00Z"}
     verdict = judge(healthy(), said=found(*archives))
     assert verdict["swarms"][0]["reaches_back_to"] == "2026-01-30T18:00:00Z"
-    assert "any moment from 2026-01-30T18:00:00Z to 2026-01-30T23:00:00Z" in verdict["lines"][1]
+    assert "any point in time from 2026-01-30T18:00:00Z to 2026-01-30T23:00:00Z" in verdict["lines"][1]
 
 
 # -- engines and workloads -----------------------------------------------------------------------------------------
@@ -825,7 +864,7 @@ def with_database(infos: Infos, *, constraints: Sequence[str] = (), labels: Any 
     spec = {"Name": "db", "Labels": labels, "Mode": {"Replicated": {"Replicas": 1}}, "TaskTemplate": template}
     places = [Place.from_api(api_node(name)) for name in HOSTS]
     workloads = Workloads([{"ID": "id-db", "Spec": spec}], [Task.from_api(api_task("db", "m3"))], places)
-    infos["m1"]["workloads"] = {**workloads.as_facts(), "containers": [], "shared": []}
+    infos["m1"]["workloads"] = encode(WorkloadInfo.of(workloads))
     return infos
 
 
@@ -888,7 +927,7 @@ def test_a_parked_service_is_reported() -> None:
 def test_a_restart_holds_local_data_and_a_replacement_is_refused_for_it() -> None:
     infos = with_database(unreachable("m3", m3=away("m3", "quorum_lost")))
     restart, replace = remedy_for(infos, "restart"), remedy_for(infos, "replace")
-    assert restart.steps["m1"][0]["holds"]
+    assert restart.steps["m1"][0].holds
     assert re.search("m3: db .*dbdata", restart.lines[0])
     assert not allowed(replace)
     assert re.search("db .*dbdata.* m3.*swarm_allow_empty_volumes", replace.lines[0])
@@ -899,19 +938,19 @@ def test_the_limits_for_the_root_ca_and_the_snapshot_are_options():
     infos = healthy()
     infos["m2"]["state_directory"]["snapshot_size"] = 2 << 20
     assert named(judge(infos)) == []
-    assert "at most 1 MiB" in str(judge(infos, snapshot_size=1 << 20)["lines"])
+    assert "the limit is 1 MiB" in str(judge(infos, snapshot_size=1 << 20)["lines"])
     assert [finding[0][:7] for finding in named(judge(infos, root_ca_days=20 * 365))] == ["root_ca"]
 
 
 @pytest.mark.parametrize(("seconds", "waits"), [(60, (15, 45)), (5, (5, 0)), (0, (None, None))])
 def test_the_settle_timeout_limits_the_second_look(seconds, waits):
     infos = everywhere(lambda nodes: nodes["w1"].update(state="unknown"))
-    facts = health.plan(played(infos, settle_timeout=seconds)).facts
+    facts = health.plan(played(infos, settle_timeout=seconds)).result_fields()
     assert (facts.get("pause"), facts.get("settle_timeout")) == waits
     assert bool(facts["again"]) is bool(seconds)
 
 
 def test_the_statistic_counts_nodes_and_services():
-    (swarm,) = health.report(played(healthy(), said={"result": {"m1": judge(healthy())}})).stats["swarms"]
+    (swarm,) = encode(health.report(played(healthy(), said={"result": {"m1": judge(healthy())}})).stats)["swarms"]
     assert (swarm["nodes"], swarm["services"], swarm["services_below"]) == ({"ready": 4}, 1, 0)
     assert swarm["hosts"] == ["m1", "m2", "m3"]

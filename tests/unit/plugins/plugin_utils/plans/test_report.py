@@ -13,6 +13,9 @@ from xml.etree import ElementTree
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import Member
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import report as module
 from ansible_collections.quorate.swarm.tests.unit.hosts import defaults, fleet, play
 
@@ -86,13 +89,13 @@ def page(*members: dict[str, Any], others: list[Any] | None = None, name: str = 
     options = {**defaults("report"), "directory": "/srv", "names": {CLUSTER: name}}
     given = play(fleet(), said={"health_result": {"m1": result}, "history": {"m1": {"events": EVENTS}}}, **options)
     answer = module.plan(dataclasses.replace(given, now=NOW))
-    found: dict[str, Any] = answer.facts["page"]
+    found: dict[str, Any] = encode(answer.page)
     return found
 
 
 def rows(found: dict[str, Any], title: str) -> list[list[str]]:
     """The table of the first swarm with this title."""
-    parts = [part for part in found["cards"][0]["parts"] if part["title"] == title]
+    parts = [part for part in found["cards"][0]["sections"] if part["title"] == title]
     tables = [table for part in parts for table in part["tables"]]
     return [[cell["text"] for cell in row] for table in tables for row in table["rows"]]
 
@@ -100,13 +103,17 @@ def rows(found: dict[str, Any], title: str) -> list[list[str]]:
 # -- the pictures ----------------------------------------------------------------------------------------------------
 
 
+def zones_of(members):
+    return encode(module.managers_by_zone(decode(list[Member], members, partial=True)))
+
+
 def test_a_box_for_each_zone() -> None:
-    zones = module.managers_by_zone([member("m3", zone="b"), member("m2", zone="a"), member("m1", zone="a")])
+    zones = zones_of([member("m3", zone="b"), member("m2", zone="a"), member("m1", zone="a")])
     assert {zone["name"]: [found["name"] for found in zone["managers"]] for zone in zones} == {
         "a": ["m1", "m2"],
         "b": ["m3"],
     }
-    (zone,) = module.managers_by_zone([member("m1"), member("w1", is_manager=False)])
+    (zone,) = zones_of([member("m1"), member("w1", is_manager=False)])
     assert (zone["name"], len(zone["managers"])) == ("managers", 1)
 
 
@@ -124,8 +131,8 @@ def test_a_box_for_each_zone() -> None:
     ],
 )
 def test_state_of_a_manager(changes: dict[str, Any], state: str, words: str) -> None:
-    (zone,) = module.managers_by_zone([member("m1", **changes)])
-    assert zone["managers"] == [{"class": state, "name": "m1", "words": words}]
+    (zone,) = zones_of([member("m1", **changes)])
+    assert zone["managers"] == [{"class": state, "name": "m1", "status": words}]
 
 
 @pytest.mark.parametrize(
@@ -151,7 +158,7 @@ def test_certificates() -> None:
         ["m2", "✕ expired 2026-11-25"],
         ["root CA", "2046-11-20, in 19 years"],
     ]
-    (part,) = [part for part in found["cards"][0]["parts"] if part["title"] == "Certificates"]
+    (part,) = [part for part in found["cards"][0]["sections"] if part["title"] == "Certificates"]
     bars = [row[1]["attributes"]["style"] for row in part["tables"][0]["rows"]]
     assert bars == ["--part: 50%", None, "--part: 100%"]
 
@@ -166,8 +173,8 @@ def test_backups() -> None:
     found = rows(page(archives=archives), "Backups")
     assert [row[1] for row in found] == ["less than an hour ago", "25 hours ago", "15 days ago", "55 days ago"]
     assert [row[5] for row in found] == ["", "✕ it ends too early", "", ""]
-    (part,) = [part for part in page(archives=archives)["cards"][0]["parts"] if part["title"] == "Backups"]
-    marks = [mark for mark in part["lines"][0] if mark["attributes"]["class"] != "tick"]
+    (part,) = [part for part in page(archives=archives)["cards"][0]["sections"] if part["title"] == "Backups"]
+    marks = [mark for mark in part["timelines"][0] if mark["attributes"]["class"] != "tick"]
     places = [mark["attributes"]["style"] for mark in marks]
     assert places == ["left: 99.9%", "left: 96.5%", "left: 50.0%"]
     assert [mark["text"] for mark in marks] == ["●", "✕", "●"]
@@ -205,8 +212,8 @@ def test_swarm() -> None:
         "! needs attention",
         "production",
     )
-    assert card["lines"][1] == f"Swarm {CLUSTER}, autolock on, 2 nodes, 2 services, 1 below their replicas"
-    assert rows(found, "What to do") == [["! warning", "what", "what", "what"]]
+    assert card["lines"][1] == f"Swarm {CLUSTER}, autolock on, 2 nodes, 2 services, 1 with missing replicas"
+    assert rows(found, "Findings") == [["! warning", "what", "what", "what"]]
     assert rows(found, "Services") == [["z", "replicated", "✕ 2 of 3"], ["a", "global", "2 of 2"]]
     assert [row[:2] for row in rows(found, "Nodes")] == [["m1", "manager, leader"], ["w1", "worker"]]
     assert rows(found, "Unlock keys in the escrow") == [["f1", "2026-11-23T12:00:00Z", "2 days", "in use"]]
@@ -283,9 +290,9 @@ def test_every_row_of_a_table_in_markdown_has_as_many_cells_as_its_head() -> Non
 def test_the_last_changes_and_how_far_a_restore_goes_back() -> None:
     newest = {"created": "2026-11-25T03:00:00Z"}
     found = page(archives=[archive(newest["created"])], newest_archive=newest, reaches_back_to="2026-11-20T03:00:00Z")
-    assert rows(found, "Last changes") == [
+    assert rows(found, "Recent changes") == [
         ["2026-11-24T11:00:00Z", "REMOVED", f"secret {HOSTILE}", "or later"],
         ["2026-11-24T10:00:00Z", "changed", "service web", "replicas: 2 -> 3"],
     ]
-    (notes,) = [part["notes"] for part in found["cards"][0]["parts"] if part["title"] == "Backups"]
-    assert notes == ["A restore can go back to any moment from 2026-11-20T03:00:00Z to 2026-11-25T03:00:00Z."]
+    (notes,) = [part["notes"] for part in found["cards"][0]["sections"] if part["title"] == "Backups"]
+    assert notes == ["A restore can go back to any point in time from 2026-11-20T03:00:00Z to 2026-11-25T03:00:00Z."]

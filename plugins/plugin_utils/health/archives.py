@@ -1,0 +1,44 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Select from the archives of one swarm."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.moment import has_come
+from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchiveInfo
+
+
+def created_at(archive: ArchiveInfo) -> str:
+    return archive.manifest.created if archive.manifest else ""
+
+
+def valid_archives(archives: t.Iterable[ArchiveInfo], now: float) -> list[ArchiveInfo]:
+    """Return the good archives that are not dated in the future, newest first."""
+    return [archive for archive in _good(archives) if has_come(created_at(archive), now)]
+
+
+def future_archives(archives: t.Iterable[ArchiveInfo], now: float) -> list[ArchiveInfo]:
+    """Return the good archives that are dated in the future, newest first."""
+    return [archive for archive in _good(archives) if not has_come(created_at(archive), now)]
+
+
+def newest_archive(archives: t.Iterable[ArchiveInfo], now: float) -> ArchiveInfo | None:
+    return next(iter(valid_archives(archives, now)), None)
+
+
+def reaches_back_to(archives: t.Iterable[ArchiveInfo], now: float) -> str | None:
+    """Return the time from which the archived raft logs are continuous up to the newest archive, if known."""
+    since: str | None = None
+    for archive in valid_archives(archives, now):
+        start = archive.manifest.raft.since if archive.manifest else None
+        if not start or (since and created_at(archive) < since):
+            break
+        since = min(since or start, start)
+    return since
+
+
+def _good(archives: t.Iterable[ArchiveInfo]) -> list[ArchiveInfo]:
+    return sorted((archive for archive in archives if archive.good and archive.manifest), key=created_at, reverse=True)

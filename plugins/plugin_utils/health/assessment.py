@@ -1,0 +1,146 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Run all checks on one swarm, and collect what reports and metrics need."""
+
+from __future__ import annotations
+
+import collections
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.archives import (
+    created_at,
+    newest_archive,
+    reaches_back_to,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks import (
+    backups,
+    certificates,
+    consensus,
+    disks,
+    engines,
+    expectations,
+    managers,
+    nodes,
+    services,
+    unlock_keys,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import (
+    SEVERITIES,
+    UNCERTAIN_STATE,
+    Finding,
+    Findings,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import Member, NewestArchive, SwarmHealth
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.reporting import quorum_summary
+
+#: Findings of equal severity are reported in this order.
+CHECKS: tuple[t.Callable[[Context], Findings], ...] = (
+    consensus.check_agreement,
+    engines.check_startable,
+    engines.check_stopped_containers,
+    consensus.check_leader,
+    managers.check_reachable,
+    managers.check_locked,
+    managers.check_all_queried,
+    managers.check_stays_down,
+    consensus.check_fault_tolerance,
+    consensus.check_zones,
+    managers.check_addresses,
+    nodes.check_hostnames,
+    nodes.check_states,
+    engines.check_versions,
+    engines.check_known_defects,
+    services.check_replicas,
+    services.check_local_data,
+    services.check_parked,
+    services.check_holds,
+    certificates.check_node_certificates,
+    certificates.check_root_ca_expiry,
+    certificates.check_root_rotation,
+    disks.check_state_directories,
+    unlock_keys.check_escrowed,
+    certificates.check_root_ca_age,
+    unlock_keys.check_age,
+    backups.check_archives,
+    expectations.check_expectations,
+)
+
+
+def assess(context: Context) -> SwarmHealth:
+    swarm, cluster, findings = context.swarm, context.cluster, _run_checks(context)
+    newest = newest_archive(context.archives, context.play.now)
+    member_ids = {*context.hosts, *(node.id for node in context.nodes if node.manager)}
+    return SwarmHealth(
+        cluster_id=swarm.cluster_id,
+        host=swarm.host,
+        hosts=sorted(swarm.infos),
+        worst=findings[0].severity if findings else None,
+        findings=findings,
+        summary=f"swarm {swarm.cluster_id}: {_count_findings(findings)}; {_describe_quorum(context)}",
+        quorum=swarm.view.quorum,
+        autolock=cluster.autolock if cluster else None,
+        root_ca_issued=cluster.root_ca_issued if cluster else None,
+        root_ca_expires=cluster.root_ca_expires if cluster else None,
+        reaches_back_to=reaches_back_to(context.archives, context.play.now),
+        newest_archive=NewestArchive(newest.path, newest.size, created_at(newest)) if newest else None,
+        members=[_member(context, node_id) for node_id in sorted(member_ids)],
+        nodes=context.nodes,
+        services=swarm.view.facts.services or [],
+        services_below=sum(finding.id == "service_below_replicas" for finding in findings),
+        profile=context.profile,
+        archives=[archive for archive in context.archives if archive.manifest],
+        unlock_keys=(context.key.escrow or []) if context.key else [],
+    )
+
+
+def _run_checks(context: Context) -> list[Finding]:
+    """Return the findings that the site has not accepted, most severe first."""
+    accepted = set(context.play.site.swarm_accepted_findings).difference(UNCERTAIN_STATE)
+    findings = [
+        dataclasses.replace(finding, object=finding.object or context.swarm.cluster_id)
+        for check in CHECKS
+        for finding in check(context)
+        if finding.id not in accepted
+    ]
+    return sorted(findings, key=lambda finding: SEVERITIES.index(finding.severity))
+
+
+def _count_findings(findings: t.Iterable[Finding]) -> str:
+    counts = collections.Counter(finding.severity for finding in findings if finding.severity != "info")
+    return ", ".join(f"{count} {severity}{'s' * (count > 1)}" for severity, count in counts.items()) or "healthy"
+
+
+def _describe_quorum(context: Context) -> str:
+    quorum = context.swarm.view.quorum
+    if quorum is None:
+        return "no leader"
+    leader = next((context.name_of(node) for node in context.nodes if node.manager and node.manager.leader), "none")
+    return f"{quorum_summary(quorum)}, leader {leader}"
+
+
+def _member(context: Context, node_id: str) -> Member:
+    node = next((node for node in context.nodes if node.id == node_id), None)
+    host = context.hosts.get(node_id, "")
+    info = context.swarm.infos[host] if host else HostInfo()
+    directory = info.state_directory
+    return Member(
+        node_id=node_id,
+        host=host,
+        hostname=node.hostname if node else info.hostname,
+        state=info.state if host else None,
+        is_manager=node.manager is not None if node else directory.role == "manager",
+        reachable=bool(node and node.is_reachable),
+        leader=bool(node and node.manager and node.manager.leader),
+        availability=node.availability if node else None,
+        zone=node.labels.get(context.play.site.swarm_zone_label) if node else None,
+        engine_version=node.engine_version if node else None,
+        state_size=directory.size,
+        certificate_expires=directory.certificate_expires,
+        free=directory.free,
+        snapshot_size=directory.snapshot_size,
+        raft_index=directory.raft.commit_index if directory.raft else None,
+    )

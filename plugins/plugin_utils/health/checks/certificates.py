@@ -1,0 +1,68 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Checks of the node certificates and the root CA."""
+
+from __future__ import annotations
+
+from ansible_collections.quorate.swarm.plugins.module_utils.moment import days_since, moment
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings
+
+_DAY = 86400
+_DEFAULT_LIFETIME = 90 * _DAY
+#: A node renews its certificate after 50 to 80 % of its lifetime (swarmkit ca/renewer.go), so the renewal is overdue
+#: once less than this fraction is left.
+_OVERDUE_FRACTION = 0.2
+
+
+def check_node_certificates(context: Context) -> Findings:
+    lifetime = context.cluster.node_certificate_expiry / 10**9 if context.cluster else 0
+    minimum = min(context.options.certificate_days * _DAY, (lifetime or _DEFAULT_LIFETIME) * _OVERDUE_FRACTION)
+    remedy = (
+        "Check that the engine is running and can reach the managers: it renews the certificate automatically. "
+        "After the expiry, the node must leave and join again: quorate.swarm.rejoin_manager"
+    )
+    for host, state in context.state_directories.items():
+        if not state.certificate_expires:
+            continue
+        left = moment(state.certificate_expires) - context.play.now
+        what = f"the node certificate was not renewed and {_expiry(state.certificate_expires, left)}"
+        if left <= 0:
+            yield Finding("certificate_expired", "error", what, host, remedy=remedy)
+        elif left < minimum:
+            yield Finding("certificate_expires", "warning", what, host, remedy=remedy)
+
+
+def check_root_ca_expiry(context: Context) -> Findings:
+    if not context.cluster or not context.cluster.root_ca_expires:
+        return
+    left = moment(context.cluster.root_ca_expires) - context.play.now
+    what = f"the root CA {_expiry(context.cluster.root_ca_expires, left)}"
+    remedy = "Renew it while all nodes are up: quorate.swarm.renew_trust"
+    if left <= 0:
+        yield Finding("root_ca_expired", "error", what, remedy=remedy)
+    elif left < context.options.root_ca_days * _DAY:
+        yield Finding("root_ca_expires", "warning", what, remedy=remedy)
+
+
+def check_root_rotation(context: Context) -> Findings:
+    if context.cluster and context.cluster.root_rotation_in_progress:
+        remedy = "Wait until all nodes have new certificates; a node that is down blocks the rotation"
+        yield Finding("root_rotation", "info", "a root CA rotation is in progress", remedy=remedy)
+
+
+def check_root_ca_age(context: Context) -> Findings:
+    """The age of a join token is unknown, but it is never older than the root CA."""
+    if not context.cluster or not context.cluster.root_ca_issued:
+        return
+    age, limit = days_since(context.cluster.root_ca_issued, context.play.now), context.options.trust_days
+    if 0 < limit < age:
+        what = f"the root CA is {age:.1f} days old, and the join tokens may be as old; the limit is {limit:g} days"
+        remedy = "Renew them while all nodes are up: quorate.swarm.renew_trust"
+        yield Finding("root_ca_old", "warning", what, remedy=remedy)
+
+
+def _expiry(expires: str, seconds_left: float) -> str:
+    days = f"{abs(seconds_left) / _DAY:.1f} days"
+    return f"expires at {expires} ({days} left)" if seconds_left > 0 else f"expired at {expires} ({days} ago)"

@@ -1,0 +1,30 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Checks of the state directories: free space and snapshot size."""
+
+from __future__ import annotations
+
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings
+
+#: With less free space, the raft log cannot allocate its next 64 MB segments.
+CRITICAL_FREE_SPACE = 256 << 20
+
+
+def check_state_directories(context: Context) -> Findings:
+    options = context.options
+    for host, state in context.state_directories.items():
+        if state.free is not None and state.free < options.free_space:
+            severity = "error" if state.free < CRITICAL_FREE_SPACE else "warning"
+            what = f"{state.path} has {_mib(state.free)} free; the minimum is {_mib(options.free_space)}"
+            remedy = "Free up space: a manager with a full disk stops, and may lose its raft log"
+            yield Finding("disk_space", severity, what, host, remedy=remedy)
+        if state.snapshot_size and state.snapshot_size > options.snapshot_size:
+            what = f"the raft snapshot is {_mib(state.snapshot_size)}; the limit is {_mib(options.snapshot_size)}"
+            remedy = "Remove unused objects, and shorten the task history: docker swarm update --task-history-limit"
+            yield Finding("snapshot_large", "warning", what, host, remedy=remedy)
+
+
+def _mib(size: float) -> str:
+    return f"{size / (1 << 20):.0f} MiB"

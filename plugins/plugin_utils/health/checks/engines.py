@@ -1,0 +1,53 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Checks of the Docker engines: whether they can start, and their versions."""
+
+from __future__ import annotations
+
+import collections
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.releases import defects_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings, module_command
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
+
+#: Replaces any remedy that involves a restart.
+FIX_ENGINE_FIRST = "Fix engine_cannot_start first: a restart will not help"
+
+
+def start_obstacles(info: HostInfo | None) -> str:
+    """Return why a host's engine would not start. Empty if no reason is known."""
+    return "; ".join(problem.message for problem in info.facts.start_problems or ()) if info else ""
+
+
+def check_startable(context: Context) -> Findings:
+    for host, info in sorted(context.swarm.infos.items()):
+        for problem in info.facts.start_problems or ():
+            what = f"its engine would fail at the next start: {problem.message}"
+            yield Finding("engine_cannot_start", "error", what, host, remedy=problem.remedy)
+
+
+def check_stopped_containers(context: Context) -> Findings:
+    for host, info in sorted(context.swarm.infos.items()):
+        if info.facts.stopped_containers:
+            what = f"an operation has left standalone containers stopped: {', '.join(info.facts.stopped_containers)}"
+            remedy = f"Once the node is unlocked and active, run: {module_command(host, 'swarm_engine', 'state=ready')}"
+            yield Finding("containers_left_stopped", "warning", what, host, remedy=remedy)
+
+
+def check_versions(context: Context) -> Findings:
+    versions = collections.defaultdict(list)
+    for node in context.nodes:
+        if node.state == "ready" and node.engine_version:
+            versions[node.engine_version].append(node.hostname or node.id)
+    if len(versions) > 1:
+        what = "; ".join(f"engine {version} on {', '.join(names)}" for version, names in sorted(versions.items()))
+        remedy = "Upgrade all nodes to one version: quorate.swarm.maintain -e maintain_engine_version=newest"
+        yield Finding("engines_mixed", "warning", what, remedy=remedy)
+
+
+def check_known_defects(context: Context) -> Findings:
+    for defect in defects_of(context.profile):
+        what = f"engine {', '.join(context.profile.engines_with(defect))}: {defect.consequence}"
+        yield Finding(defect.id, defect.severity, what, remedy=f"{defect.remedy} ({defect.source})")

@@ -1,0 +1,17 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The site's own checks from swarm_expect."""
+
+from __future__ import annotations
+
+from ansible_collections.quorate.swarm.plugins.plugin_utils.expectation import unmet_expectations
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings
+
+
+def check_expectations(context: Context) -> Findings:
+    expectations = context.play.site.swarm_expect
+    if context.swarm.host and expectations:
+        for unmet in unmet_expectations(context.swarm.view.raw, expectations):
+            yield Finding("not_as_expected", "error", unmet["message"], remedy="Fix this, or correct swarm_expect")

@@ -1,0 +1,88 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Checks of individual managers: reachability, locks and addresses."""
+
+from __future__ import annotations
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine import quorum
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks.engines import (
+    FIX_ENGINE_FIRST,
+    start_obstacles,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings, from_reasons
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
+
+_RESTART = "quorate.swarm.health -e health_remedy=restart -e health_confirmed=true"
+
+
+def check_reachable(context: Context) -> Findings:
+    for node in quorum.managers_of(context.nodes):
+        info = context.info_of(node)
+        if node.is_reachable or (info and info.state == "locked"):  # see check_locked
+            continue
+        what = f"the swarm cannot reach this manager ({info.why if info else 'it is not a host of this play'})"
+        remedy = _unreachable_remedy(context.hosts.get(node.id) or node.id, info)
+        yield Finding("manager_unreachable", "error", what, context.name_of(node), remedy=remedy)
+
+
+def _unreachable_remedy(name: str, info: HostInfo | None) -> str:
+    if start_obstacles(info):
+        return FIX_ENGINE_FIRST
+    if info is None or info.state == "unreachable":
+        first = "Check that the host is running and can reach the other managers" if info else "Start its host"
+        remove = f"quorate.swarm.remove_node -e remove_node_node={name} -e remove_node_confirmed=true"
+        return f"{first}. If it is gone for good: {remove}"
+    first = {
+        "daemon_down": f"Start its engine: {_RESTART}",
+        "failed": "Find out why the host does not answer; a frozen host needs a reboot",
+    }.get(info.state, "Check that it can reach the other managers on TCP port 2377")
+    rejoin = f"quorate.swarm.rejoin_manager -e rejoin_manager_host={name} -e rejoin_manager_confirmed=true"
+    return f"{first}. If it is broken for good: {rejoin}"
+
+
+def check_locked(context: Context) -> Findings:
+    for host, info in sorted(context.swarm.infos.items()):
+        if info.state == "locked":
+            remedy = f"Run quorate.swarm.unlock --limit {host}, with the key or the escrow"
+            yield Finding("manager_locked", "error", "the manager is locked (autolock)", host, remedy=remedy)
+
+
+def check_all_queried(context: Context) -> Findings:
+    reachable = [node for node in quorum.managers_of(context.nodes) if node.is_reachable]
+    for host, info in sorted(context.swarm.infos.items()):
+        if info.is_silent and any(context.hosts.get(node.id) == host for node in reachable):
+            what = f"{info.why}, although the swarm lists it as reachable"
+            remedy = "Repair Ansible's connection to the host, so that its disk can be checked"
+            yield Finding("manager_not_asked", "warning", what, host, remedy=remedy)
+    missing = [node.name for node in reachable if node.id not in context.hosts]
+    if missing:
+        what = f"{len(missing)} reachable manager(s) are not hosts of this play"
+        remedy = "Add them to the inventory: a partitioned manager reports a healthy swarm for some seconds"
+        yield Finding("manager_not_in_play", "info", what, ", ".join(missing), remedy=remedy)
+
+
+def check_stays_down(context: Context) -> Findings:
+    """A manager can vote while its node remains down (module_utils/operations/hosts/restart.py)."""
+    for node in context.nodes:
+        if node.is_reachable and node.state == "down":
+            what = "this manager is reachable, but the swarm lists its node as down and gives it no tasks"
+            remedy = FIX_ENGINE_FIRST if start_obstacles(context.info_of(node)) else f"Restart its engine: {_RESTART}"
+            yield Finding("manager_stays_down", "error", what, context.name_of(node), remedy=remedy)
+
+
+def check_addresses(context: Context) -> Findings:
+    for node in quorum.managers_of(context.nodes):
+        info = context.info_of(node)
+        if info is None or info.facts.addresses is None:
+            continue
+        host = context.hosts[node.id]
+        is_permanent = {entry.address: entry.kind == "permanent" for entry in info.facts.addresses}
+        expected = context.play.address_of(host) or None
+        for reason in quorum.address_reasons(node, host_addresses=is_permanent, expected=expected):
+            if reason.code == "address_dynamic":
+                yield from from_reasons([reason], "warning", host)
+            else:
+                move = f"quorate.swarm.move_manager -e move_manager_hosts={host} -e move_manager_confirmed=true"
+                yield Finding(reason.code, "error", reason.message, host, remedy=f"{reason.remedy}: {move}")

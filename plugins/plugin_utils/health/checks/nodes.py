@@ -1,0 +1,64 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Checks of the node list."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks.engines import (
+    FIX_ENGINE_FIRST,
+    start_obstacles,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings, module_command
+
+
+def check_hostnames(context: Context) -> Findings:
+    for name, ids in sorted(_live_ids_by_hostname(context.nodes).items()):
+        if len(ids) > 1:
+            what = f"{len(ids)} nodes have this host name: {', '.join(ids)}"
+            remedy = "Give each host a unique name with hostnamectl, and restart its engine"
+            yield Finding("hostname_twice", "warning", what, name, remedy=remedy)
+
+
+def check_states(context: Context) -> Findings:
+    live = _live_ids_by_hostname(context.nodes)
+    for node in context.nodes:
+        name = context.name_of(node)
+        if node.manager and context.options.managers_drained and node.availability != "drain":
+            what = f"the manager can run tasks, because its availability is {node.availability}"
+            yield Finding("manager_runs_tasks", "warning", what, name, remedy="Run quorate.swarm.drain_managers")
+        if node.state == "unknown" and (node.is_reachable or not node.manager):  # otherwise it is manager_unreachable
+            remedy = "Check that its engine is running and can reach the managers, or remove it with quorate.swarm.remove_node"
+            yield Finding("node_unknown", "warning", "the node is in state unknown", name, remedy=remedy)
+        if node.state in ("down", "disconnected") and not node.manager:
+            yield _down_node(context, node, is_replaced=node.hostname in live)
+
+
+def _down_node(context: Context, node: Node, *, is_replaced: bool) -> Finding:
+    what = f"this {node.role} is {node.state}"
+    remove = f"quorate.swarm.remove_node -e remove_node_node={node.id} -e remove_node_confirmed=true"
+    if is_replaced or node.role == "manager":
+        evidence = "another node has its host name now" if is_replaced else "it is not a member of the quorum"
+        what = f"{what}, and {evidence}: the entry is stale"
+        return Finding("dead_entry", "warning", what, node.name, remedy=f"Remove it: {remove}")
+    info = context.info_of(node)
+    if start_obstacles(info):
+        remedy = FIX_ENGINE_FIRST
+    elif info and info.state == "worker":
+        restart = module_command(context.name_of(node), "swarm_engine", "state=restarted")
+        remedy = f"Its engine is running. If it can reach the managers on TCP port 2377, restart it: {restart}"
+    else:
+        remedy = f"Start its engine, or remove the node: {remove}"
+    return Finding("node_down", "warning", what, node.name, remedy=remedy)
+
+
+def _live_ids_by_hostname(nodes: t.Iterable[Node]) -> dict[str, list[str]]:
+    ids: dict[str, list[str]] = {}
+    for node in nodes:
+        if node.state != "down" and node.hostname:
+            ids.setdefault(node.hostname, []).append(node.id)
+    return ids

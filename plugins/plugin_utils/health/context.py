@@ -1,0 +1,98 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The input of the health checks for one swarm."""
+
+from __future__ import annotations
+
+import dataclasses
+import functools
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.releases import Profile
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
+from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchiveInfo
+from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow import EscrowEntry
+from ansible_collections.quorate.swarm.plugins.module_utils.results.info import ClusterInfo, StateDirectoryInfo
+from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock_key import UnlockKeyResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.options.health import HealthOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import Swarm, hosts_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import workloads_of
+
+
+@dataclasses.dataclass(frozen=True)
+class EscrowCheck:
+    """What the checks need from swarm_unlock_key. After a failure, any field may be missing."""
+
+    unlock_key_fingerprint: str | None = None
+    escrow: list[EscrowEntry] | None = None
+    msg: str = ""
+
+    @classmethod
+    def of(cls, outcome: Outcome[UnlockKeyResult]) -> EscrowCheck:
+        if outcome.message or outcome.value is None:  # the task has failed_when: false
+            return outcome.read_as(cls)
+        return cls(outcome.value.unlock_key_fingerprint, outcome.value.escrow)
+
+    @property
+    def current_entry(self) -> EscrowEntry | None:
+        """The escrow entry of the swarm's current unlock key."""
+        return {entry.fingerprint: entry for entry in self.escrow or ()}.get(self.unlock_key_fingerprint or "")
+
+
+@dataclasses.dataclass(frozen=True)
+class Context:
+    play: Play
+    swarm: Swarm
+    archives: t.Sequence[ArchiveInfo]  #: those of this swarm, and those without a readable manifest
+    key: EscrowCheck | None  #: None if no escrow is configured
+
+    @property
+    def options(self) -> HealthOptions:
+        return self.play.options_for(HealthOptions)
+
+    @property
+    def nodes(self) -> list[Node]:
+        """Empty without a leader."""
+        return self.swarm.view.nodes
+
+    @property
+    def cluster(self) -> ClusterInfo | None:
+        """None without a leader."""
+        return self.swarm.view.facts.cluster
+
+    @functools.cached_property
+    def hosts(self) -> dict[str, str]:
+        """The inventory host of each node ID, where known."""
+        return hosts_of(self.swarm.infos, self.nodes)
+
+    @functools.cached_property
+    def state_directories(self) -> dict[str, StateDirectoryInfo]:
+        """The state directories that could be read, by host."""
+        infos = sorted(self.swarm.infos.items())
+        return {host: info.state_directory for host, info in infos if info.state_directory.exists}
+
+    @functools.cached_property
+    def profile(self) -> Profile:
+        return Profile.of(
+            self.nodes,
+            snapshot_size=max((state.snapshot_size or 0 for state in self.state_directories.values()), default=0),
+            encrypted_networks=any(network.encrypted for network in self.swarm.view.facts.networks or ()),
+            autolock=bool(self.cluster and self.cluster.autolock),
+        )
+
+    @functools.cached_property
+    def workloads(self) -> Workloads:
+        return workloads_of(self.play, self.swarm.view, self.swarm.infos.values())
+
+    def info_of(self, node: Node) -> HostInfo | None:
+        """Return what a node's host reported, or None if it is not in the play."""
+        return self.swarm.infos.get(self.hosts.get(node.id, ""))
+
+    def name_of(self, node: Node) -> str:
+        """Return a node's inventory host, or else its host name and ID."""
+        return self.hosts.get(node.id) or node.name

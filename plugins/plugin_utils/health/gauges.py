@@ -1,0 +1,56 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The Prometheus metrics of a health check."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import SEVERITIES
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import SwarmStats
+from ansible_collections.quorate.swarm.plugins.plugin_utils.metrics import MetricsFile, Sample, render
+
+
+def health_metrics(swarm: SwarmStats, now: float) -> MetricsFile:
+    return render("health", swarm.cluster_id, [*_swarm_samples(swarm, now), *_member_samples(swarm)])
+
+
+def _swarm_samples(swarm: SwarmStats, now: float) -> t.Iterator[Sample]:
+    quorum = swarm.quorum
+    yield "health_timestamp_seconds", {}, now
+    for severity in SEVERITIES:
+        yield "findings", {"severity": severity}, sum(finding.severity == severity for finding in swarm.findings)
+    yield "has_leader", {}, bool(quorum and quorum.leader)
+    if quorum:
+        yield "managers", {}, quorum.managers
+        yield "managers_reachable", {}, quorum.reachable
+        yield "managers_may_fail", {}, quorum.can_lose
+        yield "fault_tolerance", {}, quorum.fault_tolerance
+    yield "autolock", {}, swarm.autolock
+    if swarm.root_ca_expires:
+        yield "root_ca_expiry_timestamp_seconds", {}, moment(swarm.root_ca_expires)
+    for state, count in sorted(swarm.nodes.items()):
+        yield "nodes", {"state": state}, count
+    if quorum:
+        yield "services", {}, swarm.services
+        yield "services_below_replicas", {}, sum(finding.id == "service_below_replicas" for finding in swarm.findings)
+    if swarm.newest_archive:
+        yield "newest_archive_timestamp_seconds", {}, moment(swarm.newest_archive.created)
+        yield "newest_archive_size_bytes", {}, swarm.newest_archive.size
+
+
+def _member_samples(swarm: SwarmStats) -> t.Iterator[Sample]:
+    for member in swarm.members:
+        labels = {"node_id": member.node_id, "hostname": member.hostname}
+        if member.is_manager and swarm.quorum:
+            yield "manager_reachable", labels, member.reachable
+            yield "manager_leader", labels, member.leader
+        if member.certificate_expires:
+            yield "certificate_expiry_timestamp_seconds", labels, moment(member.certificate_expires)
+        yield "state_directory_size_bytes", labels, member.state_size
+        yield "state_directory_free_bytes", labels, member.free
+        if member.is_manager:
+            yield "raft_snapshot_size_bytes", labels, member.snapshot_size
+            yield "raft_index", labels, member.raft_index

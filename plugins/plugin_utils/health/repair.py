@@ -1,0 +1,140 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide which managers health_remedy restarts, reboots or replaces."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event, Impact, impact_of
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks.engines import start_obstacles
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import UNCERTAIN_STATE
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import Member, SwarmHealth, SwarmSummary
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.options.health import HealthOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import SITE_PREFIX, shared_volumes, workloads_of
+
+PAST_TENSE = {"restart": "restarted", "reboot": "rebooted", "replace": "replaced"}
+_DEFAULT_TIMEOUT = 180
+_POLL_SECONDS = 5
+
+
+@dataclasses.dataclass(frozen=True)
+class RepairStep:
+    """The repair of one manager. Each flag enables tasks in roles/health/tasks/step.yml."""
+
+    name: str
+    node_id: str
+    host: str  #: for delegate_to, which must not be empty: the acting manager if the node is not in the play
+    holds: bool  #: hold its tasks with local data during the repair
+    restarts: bool
+    prepares: bool  #: check the engine before a reboot, which a frozen host cannot do
+    reboots: bool
+    power_cycles: bool  #: run reboot_command on the controller
+    replaces: bool
+    replacement: str  #: node ID of the worker to promote
+    reboot_command: str
+    shared_volumes: list[str]
+    seconds: int  #: timeout of the reboot
+    retries: int  #: of the wait until the manager is reachable
+    delay: int  #: seconds between these retries
+
+
+def plan_repairs(play: Play, swarm: SwarmHealth, actor: str, infos: HostInfos) -> tuple[list[RepairStep], list[str]]:
+    """Return the steps that the manager C(actor) runs, and lines on their impact and on skipped managers."""
+    remedy = play.options_for(HealthOptions).remedy
+    workloads = workloads_of(play, infos[actor], infos.values())
+    steps: list[RepairStep] = []
+    lines: list[str] = []
+    for member in managers_to_repair(swarm, remedy):
+        replacement = ""
+        if remedy == "replace":
+            replacement = choose_replacement(swarm.nodes, member.node_id, {step.replacement for step in steps})
+        impact = impact_of(workloads, [member.node_id], Event.DRAIN if remedy == "replace" else Event.RESTART)
+        refusal = impact.refusal(f"{remedy} {member.name}", prefix=SITE_PREFIX)
+        problem = reason_to_skip(swarm, member, infos.get(member.host), remedy, replacement)
+        if refusal and not problem:
+            problem = f"{refusal.cause}. {refusal.remedy}"
+        if problem:
+            lines.append(f"{member.name} will not be {PAST_TENSE[remedy]}: {problem}")
+            continue
+        lines += impact.lines()
+        if _is_needed_for_quorum(swarm, member):
+            lines.append(f"The swarm will have no quorum while {member.name} restarts")
+        volumes = shared_volumes(workloads, member.node_id)
+        steps.append(_step(play, member, actor=actor, replacement=replacement, impact=impact, volumes=volumes))
+    return steps, lines
+
+
+def _step(
+    play: Play, member: Member, *, actor: str, replacement: str, impact: Impact, volumes: list[str]
+) -> RepairStep:
+    options = play.options_for(HealthOptions)
+    command = str(play.inventory(member.host).health_reboot_command or options.reboot_command)
+    timeout = play.site.swarm_wait_timeout or _DEFAULT_TIMEOUT
+    return RepairStep(
+        name=member.name,
+        node_id=member.node_id,
+        host=member.host or actor,
+        holds=options.remedy != "replace" and bool(impact.effects),
+        restarts=options.remedy == "restart",
+        prepares=options.remedy == "reboot" and not member.is_silent,
+        reboots=options.remedy == "reboot" and not command,
+        power_cycles=options.remedy == "reboot" and bool(command),
+        replaces=options.remedy == "replace",
+        replacement=replacement,
+        reboot_command=command,
+        shared_volumes=volumes,
+        seconds=timeout,
+        retries=timeout // _POLL_SECONDS,
+        delay=_POLL_SECONDS,
+    )
+
+
+def managers_to_repair(swarm: SwarmSummary, remedy: str) -> list[Member]:
+    """Return the unreachable managers and, for a restart, those that stay down."""
+    managers = [member for member in swarm.members if member.is_manager]
+    chosen = [member for member in managers if not member.reachable]
+    if remedy == "restart":
+        down = {finding.object for finding in swarm.findings if finding.id == "manager_stays_down"}
+        chosen += [member for member in managers if member.host in down]
+    return chosen
+
+
+def reason_to_skip(swarm: SwarmSummary, member: Member, info: HostInfo | None, remedy: str, replacement: str) -> str:
+    """Return why a manager must be left alone. Empty if it can be repaired."""
+    uncertain = sorted({finding.id for finding in swarm.findings}.intersection(UNCERTAIN_STATE))
+    if uncertain:
+        return f"the state of its swarm is not certain: {', '.join(uncertain)}"
+    if member.state == "locked":
+        return "it is locked, and a restart does not unlock it: run quorate.swarm.unlock"
+    if remedy == "replace":
+        return "" if replacement else "there is no ready worker to promote"
+    if not member.host:
+        return "it is not a host of this play"
+    if start_obstacles(info):
+        return f"its engine would not start: {start_obstacles(info)}"
+    if _is_needed_for_quorum(swarm, member) and swarm.quorum and swarm.quorum.managers > 2:
+        return "the swarm would lose its quorum: run again when the other managers are reachable"
+    if remedy == "restart" and member.is_silent:
+        return "its host does not answer, so its engine cannot be restarted: set health_remedy to reboot or replace"
+    return ""
+
+
+def _is_needed_for_quorum(swarm: SwarmSummary, member: Member) -> bool:
+    return member.reachable and swarm.quorum is not None and not swarm.quorum.can_lose
+
+
+def choose_replacement(nodes: t.Sequence[Node], lost_id: str, taken: t.Container[str]) -> str:
+    """Return the ID of the available worker that shares most labels, such as the zone, with the lost manager."""
+    labels = next((node.labels for node in nodes if node.id == lost_id), {})
+    matches = {
+        node.id: sum(labels.get(key) == value for key, value in node.labels.items())
+        for node in nodes
+        if (node.role, node.state, node.availability) == ("worker", "ready", "active") and node.id not in taken
+    }
+    return max(matches, key=lambda node_id: matches[node_id], default="")

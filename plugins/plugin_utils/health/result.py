@@ -1,0 +1,136 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The variable health_result and the statistic quorate_health. Field names are public."""
+
+from __future__ import annotations
+
+import collections
+import dataclasses
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import QuorumHealth
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.releases import Profile
+from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchiveInfo
+from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow import EscrowEntry
+from ansible_collections.quorate.swarm.plugins.module_utils.results.info import ServiceInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding
+from ansible_collections.quorate.swarm.plugins.plugin_utils.metrics import MetricsFile
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan
+
+
+@dataclasses.dataclass(frozen=True)
+class Member:
+    """A manager of the swarm, or another node whose host was queried. Unknown values are None."""
+
+    node_id: str
+    host: str  #: empty if the node is not a host of the play
+    hostname: str
+    state: str | None  #: as HostInfo.state
+    is_manager: bool
+    reachable: bool
+    leader: bool
+    availability: str | None
+    zone: str | None
+    engine_version: str | None
+    state_size: int | None
+    certificate_expires: str | None
+    free: int | None
+    snapshot_size: int | None
+    raft_index: int | None
+
+    @property
+    def name(self) -> str:
+        return self.host or f"{self.hostname} ({self.node_id})"
+
+    @property
+    def is_silent(self) -> bool:
+        return self.state in (None, "unreachable", "failed")
+
+
+@dataclasses.dataclass(frozen=True)
+class NewestArchive:
+    path: str
+    size: int
+    created: str
+
+
+@dataclasses.dataclass(frozen=True)
+class StrayHost:
+    """A host that belongs to no known swarm."""
+
+    host: str
+    state: str
+    problem: str  #: empty if that is harmless
+
+
+@dataclasses.dataclass(frozen=True)
+class SwarmSummary:
+    """The fields of a swarm that the variable and the statistic share."""
+
+    cluster_id: str
+    host: str | None  #: the manager whose view is reported; None without a leader
+    hosts: list[str]
+    worst: str | None  #: the highest severity of the findings
+    findings: list[Finding]
+    summary: str
+    quorum: QuorumHealth | None
+    autolock: bool | None
+    root_ca_issued: str | None
+    root_ca_expires: str | None
+    reaches_back_to: str | None  #: the start of the continuous point-in-time restore window
+    newest_archive: NewestArchive | None
+    members: list[Member]
+    services_below: int  #: services with fewer tasks than desired
+
+
+@dataclasses.dataclass(frozen=True)
+class SwarmHealth(SwarmSummary):
+    nodes: list[Node]
+    services: list[ServiceInfo]
+    profile: Profile
+    archives: list[ArchiveInfo]
+    unlock_keys: list[EscrowEntry]  #: without the keys themselves
+
+    @property
+    def restore_window(self) -> str:
+        """The restore window as a sentence. Empty if unknown."""
+        if not self.reaches_back_to or self.newest_archive is None:
+            return ""
+        return (
+            f"A restore can go back to any point in time from {self.reaches_back_to} to {self.newest_archive.created}."
+        )
+
+
+@dataclasses.dataclass(frozen=True)
+class SwarmStats(SwarmSummary):
+    """A swarm without its long lists."""
+
+    nodes: dict[str, int]  #: count by state
+    services: int
+
+    @classmethod
+    def of(cls, swarm: SwarmHealth) -> SwarmStats:
+        shared = {field.name: getattr(swarm, field.name) for field in dataclasses.fields(SwarmSummary)}
+        states = collections.Counter(node.state for node in swarm.nodes)
+        return cls(**shared, nodes=dict(states), services=len(swarm.services))
+
+
+@dataclasses.dataclass(frozen=True)
+class HealthStats:
+    swarms: list[SwarmStats]
+    worst: str | None
+    others: list[StrayHost]
+    unsettled: list[str]
+    lines: list[str]
+    failures: list[str]
+
+
+@dataclasses.dataclass(kw_only=True)
+class HealthResult(Plan):
+    swarms: list[SwarmHealth]
+    others: list[StrayHost]
+    worst: str | None  #: the highest severity; None without findings
+    unsettled: list[str]  #: why the result may still change by itself
+    metrics: list[MetricsFile]  #: empty unless swarm_metrics_directory is set
+    stats: HealthStats | None = None

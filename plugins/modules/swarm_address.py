@@ -7,15 +7,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_address
-short_description: Give a host the former address of a Docker Swarm manager for a while
+short_description: Add a Docker Swarm manager's old IP address to a host temporarily
 version_added: 0.1.0
 description:
-  - A manager keeps the address with which it joined, also when it is restored or its quorum is recovered on a host with another
-    address. The first manager that joins it there would lose the quorum. This module lends the host the old address until the
-    manager has left and joined again at an address of its host, as the role P(quorate.swarm.move_manager#role) does it.
-  - The host gives the address back by itself as soon as its swarm has no manager at it, whatever becomes of the run.
-  - A reboot takes the address away too. Where there is more than one manager, the quorum is lost then until this module has given
-    it again.
+  - A manager keeps the Raft address with which it joined, even after a restore or quorum recovery on a host with a
+    different address. The swarm then loses its quorum as soon as another manager joins. This module adds the old
+    address to the host until the manager has rejoined at its new one. The role P(quorate.swarm.move_manager#role)
+    performs the whole procedure.
+  - The host removes the address automatically once no manager of its swarm uses it, even if the run is interrupted.
+  - A reboot also removes the address. A swarm with several managers then has no quorum until this module adds it again.
 extends_documentation_fragment:
   - quorate.swarm.docker
   - quorate.swarm.daemon
@@ -26,33 +26,34 @@ attributes:
 options:
   address:
     description:
-      - The IPv4 address. By default, the one by which the swarm in the state directory of this host knows it.
-      - It is refused when another host answers at it.
+      - The IPv4 address. Defaults to the address recorded in this host's swarm state directory.
+      - The module refuses an address that another host is using.
     type: str
   state:
     description:
-      - V(present) gives the address to this host, unless it has it already in whatever way.
-      - V(absent) takes back an address that was given by this module, unless the swarm still has a manager at it.
+      - V(present) adds the address, unless the host already has it.
+      - V(absent) removes an address that this module added, unless a manager still uses it.
     type: str
     choices: [present, absent]
     default: present
   interface:
-    description: The interface. By default the one in whose subnet the address lies.
+    description: The network interface. Defaults to the one whose subnet contains the address.
     type: str
   prefix:
     description:
-      - Length of the prefix, by default that of the subnet.
-      - For an address that lies in no subnet of the interface, such as V(32) where the other hosts have a route to it
-        through this host.
+      - The prefix length. Defaults to that of the subnet.
+      - Set this for an address outside the interface's subnets, for example to V(32) if the other hosts route the
+        address through this host.
     type: int
   hold_timeout:
     description:
-      - Seconds for which the host keeps the address in any case. In this time a manager with the address must have been started.
-      - A host without systemd keeps it until it is taken back, or until a reboot.
+      - Minimum number of seconds to keep the address. A manager that uses it must start within this time.
+      - Without systemd, the address stays until it is removed with O(state=absent) or the host reboots.
     type: int
     default: 900
   force:
-    description: With O(state=absent), remove the address although the swarm still has a manager at it. This can cost the quorum.
+    description: With O(state=absent), remove the address even if a manager still uses it. The swarm may lose its
+      quorum.
     type: bool
     default: false
 notes:
@@ -63,10 +64,10 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Give a manager whose host was renumbered its old address again, until it is moved
+- name: Add a renumbered manager's old address until the manager is moved
   quorate.swarm.swarm_address:
 
-- name: Take the address back after the move
+- name: Remove the address after the move
   quorate.swarm.swarm_address:
     address: 10.0.0.11
     state: absent
@@ -76,8 +77,9 @@ RETURN = r"""
 address: {description: The address., returned: success, type: str}
 kind:
   description:
-    - How this host has the address afterwards, or would have it.
-    - V(temporary) - lent by this module. V(permanent) and V(leased) - it has it anyway. V(none) - it has it not.
+    - How the address is assigned afterwards, or would be in check mode.
+    - V(temporary) if this module added it, V(permanent) or V(leased) if the host has it anyway, and V(none) if it is
+      not assigned.
   returned: success
   type: str
 interface: {description: The interface that has the address; null when none has., returned: success, type: str}
@@ -93,8 +95,8 @@ from ..module_utils.argspec import DAEMON, DOCKER
 from ..module_utils.errors import Refused
 from ..module_utils.host.addresses import HostAddress
 from ..module_utils.host.daemon import has_systemd
-from ..module_utils.host.temporary_address import HOLD, Loan, take
 from ..module_utils.module import Host, run
+from ..module_utils.operations.nodes.temporary_address import HOLD, Loan, take
 from ..module_utils.results.address import AddressResult, AddressState
 from ..module_utils.state.facts import read_state
 
@@ -115,7 +117,7 @@ def state_of(address: str, assigned: HostAddress | None) -> AddressState:
 
 
 def require_unused(managers: t.Iterable[tuple[str, str]], address: str) -> None:
-    """Refuse to take an address from this host while its swarm has a manager at it, which may cost the quorum."""
+    """Refuse to remove an address that a manager still uses, because the swarm might lose its quorum."""
     for node_id, raft_address in managers:
         if host_of(raft_address) == address:
             raise Refused(
@@ -127,7 +129,7 @@ def require_unused(managers: t.Iterable[tuple[str, str]], address: str) -> None:
 
 
 def ensure_address(host: Host) -> AddressResult:
-    """Give the address to this host, or take it back."""
+    """Add the address to this host, or remove it."""
     params = host.params
     facts = read_state(host.state.path, live=True, with_raft=False)
     address = params["address"] or host_of(facts.address or "")

@@ -7,14 +7,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_member
-short_description: Make this host a manager or a worker of a Docker Swarm, or take it out
+short_description: Create, join or leave a Docker Swarm
 version_added: 0.1.0
 description:
-  - Joins a swarm, creates one, or leaves.
-  - The role of a host that is in the swarm already is changed from a manager, with M(quorate.swarm.swarm_node).
-  - It waits until this host is what it should be. A manager has the node list then, and is reachable in it.
-  - Where the swarm had one manager, and its engine is older than 23.0, the second one gets the raft log at 64 KB a second. Until it
-    has all of it, the swarm has no quorum.
+  - Makes this host create a swarm, join one as a manager or worker, or leave its swarm.
+  - To change the role of an existing node, run M(quorate.swarm.swarm_node) on a manager.
+  - Waits until the host has reached the requested state. A manager must be listed as reachable in its own node list.
+  - If the swarm has a single manager with an engine older than 23.0, the second manager receives the Raft log at 64
+    KB/s. The swarm has no quorum until the transfer is complete.
 extends_documentation_fragment:
   - quorate.swarm.docker
   - quorate.swarm.daemon
@@ -23,31 +23,31 @@ extends_documentation_fragment:
 attributes:
   check_mode:
     details:
-      - Whether the token and the addresses are right is not tried, but for O(rejoin) whether a manager answers.
+      - Does not test the token or the addresses. With O(rejoin), checks that a manager responds.
   diff_mode:
     support: full
 options:
   state:
     description:
       - V(manager) and V(worker) join with O(join_token) and O(remote_addresses), or create a swarm with O(init).
-      - V(absent) leaves. This deletes the state of the swarm on this host. The managers go on listing the node, until it
+      - V(absent) leaves the swarm, which deletes the swarm state on this host. The node stays in the node list until it
         is removed with M(quorate.swarm.swarm_node). A manager must be demoted first.
     type: str
     required: true
     choices: [manager, worker, absent]
   join_token:
-    description: The token to join with, of a manager or of a worker as O(state) says.
+    description: The manager or worker join token, matching O(state).
     type: str
   remote_addresses:
-    description: Managers of the swarm to join, each as address and port, such as V(10.0.0.11:2377). One that answers will do.
+    description: Addresses and ports of the swarm's managers, such as V(10.0.0.11:2377). At least one must respond.
     type: list
     elements: str
     default: []
   advertise_address:
     description:
-      - The address at which the other nodes reach this host, as address or interface with an optional port. By default the
-        engine chooses it, and refuses where it has a choice.
-      - Of a manager it must never change.
+      - The address or interface, with an optional port, at which other nodes reach this host. By default the engine
+        detects it, and fails if there are several candidates.
+      - A manager's address must never change.
     type: str
     default: ""
   listen_address:
@@ -57,7 +57,7 @@ options:
     type: str
     default: ""
   data_path_address:
-    description: The address or interface for the traffic of overlay networks, when it is another one.
+    description: A separate address or interface for overlay network traffic.
     type: str
     default: ""
   availability:
@@ -66,36 +66,36 @@ options:
     choices: [active, pause, drain]
   cluster_id:
     description:
-      - ID of the swarm that is meant. A host that is in another one is refused for O(state=manager) and O(state=worker),
-        and left alone for O(state=absent). By default any swarm is taken for the right one.
+      - ID of the expected swarm. A host in another swarm is refused with O(state=manager) and O(state=worker), and left
+        unchanged with O(state=absent). By default any swarm is accepted.
     type: str
   init:
-    description: With O(state=manager), create a new swarm when this host is in none.
+    description: With O(state=manager), create a new swarm if this host is not in one.
     type: bool
     default: false
   autolock:
     description:
-      - With O(init), lock the managers of the new swarm after a restart. Keep the unlock key before anything else, as
-        M(quorate.swarm.swarm_unlock_key) does; it is not returned here.
+      - With O(init), enable autolock. The unlock key is not returned, so store it immediately with
+        M(quorate.swarm.swarm_unlock_key).
     type: bool
     default: false
   force:
     description:
-      - With O(state=absent), leave although this host is a manager, is locked, or its swarm has no quorum.
-      - A manager that leaves so stays in the quorum as an unreachable member until it is removed. The last manager takes
-        the whole swarm with it.
-      - Where the engine does not answer, its state is put aside instead, see RV(quarantine) and O(start_engine).
+      - With O(state=absent), leave even if this host is a manager, is locked, or has no quorum.
+      - A manager that is forced to leave counts as an unreachable Raft member until it is removed. If the last manager
+        leaves, the swarm is destroyed.
+      - If the engine does not respond, its state is quarantined instead. See RV(quarantine) and O(start_engine).
     type: bool
     default: false
   start_engine:
-    description: With O(state=absent), start a stopped engine after its state was put aside. With V(false) it stays stopped.
+    description: With O(state=absent), start a stopped engine after its state was quarantined. With V(false) it stays stopped.
     type: bool
     default: true
   rejoin:
     description:
-      - With O(state=manager) and O(state=worker), leave the swarm first, whatever the state of this host is, and join it anew. For a
-        host that the managers have given up, or that does not find them any more.
-      - A host that is a reachable manager of O(cluster_id) stays as it is. Demote it first with M(quorate.swarm.swarm_node).
+      - With O(state=manager) or O(state=worker), leave the swarm first, whatever the host's state, and join it again.
+        Use this for a host that the managers have removed, or that can no longer find them.
+      - A host that is a reachable manager of O(cluster_id) is not changed. Demote it first with M(quorate.swarm.swarm_node).
       - The new node keeps the advertised address and port, the listen address and the data path address of the previous one,
         unless they are given. Standalone containers are reconnected to their overlay networks.
       - Both are recorded in C(quorate-swarm-rejoin.json) beside the state directory until the rejoin is finished, so a later run
@@ -128,7 +128,7 @@ EXAMPLES = r"""
     remote_addresses: ["10.0.0.11:2377"]
     advertise_address: 10.0.0.12
 
-- name: Take a worker out of the swarm
+- name: Make a worker leave the swarm
   quorate.swarm.swarm_member:
     state: absent
   register: left
@@ -142,17 +142,17 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
-state: {description: "What this host is afterwards, V(manager), V(worker) or V(absent).", returned: success, type: str}
+state: {description: "State of the host afterwards, V(manager), V(worker) or V(absent).", returned: success, type: str}
 node_id:
-  description: ID of this host's node; null when it is in no swarm, and for one that would join, in check mode.
+  description: The host's node ID. Null if it is not in a swarm, or would join in check mode.
   returned: success
   type: str
-previous_node_id: {description: ID that its node had before; null when it was in no swarm., returned: success, type: str}
+previous_node_id: {description: The previous node ID; null if the host was not in a swarm., returned: success, type: str}
 cluster_id:
-  description: ID of its swarm; null when it is in none. Null also on a worker where C(cryptography) is missing.
+  description: The cluster ID. Null if the host is not in a swarm, or is a worker without C(cryptography).
   returned: success
   type: str
-address: {description: The address of this host as it is known to the swarm., returned: success, type: str}
+address: {description: The host's advertised address., returned: success, type: str}
 rejoin_unfinished: {description: Whether a rejoin still needs a run with O(finish_rejoin=true)., returned: success, type: bool}
 nodes:
   description: All nodes, as in RV(quorate.swarm.swarm_info#module:nodes). Null unless this host is a manager.
@@ -162,7 +162,7 @@ nodes:
 error: {description: "Kind of the error, such as V(refused) or V(timed_out).", returned: failure, type: str}
 error_details: {description: Facts about the error., returned: failure, type: dict}
 quarantine:
-  description: Where the state of an engine that did not answer was put aside, or null.
+  description: Path of the quarantined state of an engine that did not respond, or null.
   returned: success
   type: str
 """

@@ -10,13 +10,12 @@ module: swarm_node
 short_description: Manage a node of a Docker Swarm from one of its managers
 version_added: 0.1.0
 description:
-  - Promotes, demotes, labels or removes a node, sets its availability, or makes a leader hand its leadership over.
-  - It runs on a manager; the node may be any other one, running or not.
-  - A manager is only demoted, also for its removal, when the managers that stay are quorate without it. There is no
-    option to do it all the same.
+  - Promotes, demotes, labels or removes a node, sets its availability, or makes the leader step down.
+  - Runs on a manager. The target node does not have to be running.
+  - A manager is demoted or removed only if the remaining managers keep the quorum. No option overrides this.
   - A change of role or labels is refused when a placement constraint would then move a task away from its local data.
-  - It waits until the change is real, which for a promotion means that the node is a reachable manager, and for a drain
-    that its tasks have stopped and run elsewhere.
+  - Waits for the change to take effect. A promoted node must be a reachable manager. The tasks of a drained node must
+    have stopped and be running elsewhere.
 extends_documentation_fragment:
   - quorate.swarm.docker
   - quorate.swarm.timeouts.wait
@@ -28,7 +27,7 @@ attributes:
 options:
   node:
     description:
-      - The node, by ID or by unique host name. A host that has left and joined again has several nodes of its name.
+      - The node, by ID or unique host name. A host that has rejoined may have several nodes with the same name.
     type: str
     required: true
   state:
@@ -46,54 +45,54 @@ options:
     choices: [manager, worker]
   availability:
     description:
-      - Whether the node gets tasks. V(drain) also moves away those it has. When that does not happen in O(wait_timeout), the node
-        gets back the availability that it had, and the module fails.
+      - Whether the node receives tasks. V(drain) also moves its current tasks. If that takes longer than
+        O(wait_timeout), the module restores the previous availability and fails.
       - A drain is refused when a task would start on another node without its local data. Running jobs are waited for first.
-      - Containers that are no tasks of the swarm stay where they are; see RV(drained.containers).
+      - Standalone containers are not moved. See RV(drained.containers).
     type: str
     choices: [active, pause, drain]
   avoid:
     description:
-      - With O(availability=drain), nodes by ID or host name that do not count as a place for tasks of this node, because they will
-        be drained as well.
+      - With O(availability=drain), nodes that will be drained too and therefore cannot take over tasks, by ID or host
+        name.
     type: list
     elements: str
     default: []
   allow_stranded:
     description:
-      - With O(availability=drain), drain the node although it has tasks that no other node may take. They stop, and wait for such a
-        node. Running jobs are then waited for only 15 seconds, and go on running on the drained node.
+      - With O(availability=drain), drain the node even if no other node can run some of its tasks. These tasks stop and
+        stay pending. The module then waits only 15 seconds for running jobs, which continue on the drained node.
     type: bool
     default: false
   labels:
-    description: Node labels to set. Others stay. A label whose value is null is removed.
+    description: Node labels to set. Other labels are kept. A label whose value is null is removed.
     type: dict
   replaces:
     description:
-      - IDs of nodes that the host of this one was before. The node gets the labels and the availability of the first of them that has
-        any, unless it has some of its own, and they are removed after that.
+      - IDs of the former nodes of the same host. Unless the node has its own labels or availability, it inherits them
+        from the first former node that has any. The former nodes are then removed.
       - A node that is paused and has no labels inherits too.
       - Constraints on their IDs are changed to the new ID, unless that would rerun a job or resume a paused update.
-      - With this option, even an empty one, nodes of the same host name and address that are down and out of the quorum count as well. The
-        node is waited for until it is ready.
+      - Even with an empty list, nodes with the same host name and address count as former nodes if they are down and
+        not Raft members. The module waits until the new node is ready.
     type: list
     elements: str
   step_down:
     description:
-      - Make the node hand its leadership over, when it leads the swarm. It is demoted, and promoted again when another manager leads.
-      - Other than stopping the leader, which blocks the management API of all managers for 10 to 20 seconds, this blocks nobody.
+      - If the node is the leader, make it step down. It is demoted, and promoted again once another manager leads.
+      - The management API stays available, whereas stopping the leader blocks it on all managers for 10 to 20 seconds.
       - Tasks that are constrained to managers restart. Those with local data are held on the node meanwhile.
-      - It must run on another manager than the node.
+      - The module must run on a different manager.
     type: bool
     default: false
   force:
     description:
-      - With O(state=absent), remove a node that is not down. Its engine takes itself for a member until it leaves too.
+      - With O(state=absent), remove a node that is not down. Its engine still acts as a member until it leaves.
     type: bool
     default: false
   wait_timeout:
     description:
-      - Seconds to wait until a change is real. A drain takes at least as long as the slowest task takes to stop.
+      - Seconds to wait for a change to take effect. A drain takes at least as long as the slowest task takes to stop.
     default: 300
 seealso:
   - module: quorate.swarm.swarm_member
@@ -107,7 +106,7 @@ EXAMPLES = r"""
     role: manager
   delegate_to: manager1
 
-- name: Put a manager into its zone, and keep tasks away from it
+- name: Set the zone of a manager and drain it
   quorate.swarm.swarm_node:
     node: "{{ swarm.node.id }}"
     availability: drain
@@ -116,13 +115,13 @@ EXAMPLES = r"""
       rack:
   delegate_to: manager1
 
-- name: Let the leader step down before its host is worked on
+- name: Make the leader step down before maintenance
   quorate.swarm.swarm_node:
     node: "{{ swarm.quorum.leader }}"
     step_down: true
   delegate_to: manager2
 
-- name: Remove a manager that is gone for good
+- name: Remove a manager that is permanently lost
   quorate.swarm.swarm_node:
     node: x1n8lbvdvhs6zbzmrs7sbk1gh
     state: absent
@@ -140,28 +139,29 @@ node:
     role: {description: V(manager) or V(worker)., type: str}
     availability: {description: "V(active), V(pause) or V(drain).", type: str}
     labels: {description: Node labels., type: dict}
-    state: {description: "State of the node when it was seen last, such as V(ready), V(down) or V(unknown).", type: str}
+    state: {description: "Last observed state, such as V(ready), V(down) or V(unknown).", type: str}
+    leader: {description: Always V(false) afterwards., returned: with O(step_down), type: bool}
 constraints:
-  description: What became of each placement constraint on a former node ID.
+  description: The outcome for each placement constraint on a former node ID.
   returned: with O(replaces)
   type: list
   elements: str
 drained:
-  description: What the drain was about. Null without O(availability=drain).
+  description: The services and containers affected by the drain. Null without O(availability=drain).
   returned: success
   type: dict
   contains:
     services: {description: Names of the services that had tasks on the node., type: list, elements: str}
-    moved_first: {description: Names of those whose tasks run elsewhere before they stop there., type: list, elements: str}
+    moved_first: {description: Services whose replacement tasks start before the old ones stop., type: list, elements: str}
     interrupted:
       description: Services that had no running task for a while, each with C(name) and C(seconds), measured every half second.
       type: list
       elements: dict
-    stranded: {description: "Names of those that have no other place, see O(allow_stranded).", type: list, elements: str}
+    stranded: {description: Services that no other node can run. See O(allow_stranded)., type: list, elements: str}
     containers:
       description:
-        - Names of the containers that go on running on the node, because they are no tasks of the swarm. Null when the
-          node is not the manager that was asked, since only its own engine knows them; see M(quorate.swarm.swarm_info).
+        - Standalone containers that keep running on the node. Null unless the module ran on that node, because only its
+          own engine lists them. See M(quorate.swarm.swarm_info).
       type: list
       elements: str
 error:

@@ -211,8 +211,8 @@ error_details:
 import typing as t
 
 from ..module_utils.argspec import DAEMON, DEAD_MAN, DOCKER, ESCROW, UNLOCK_KEYS, WAIT
-from ..module_utils.host.temporary_address import HOLD, Loan
 from ..module_utils.module import Host, run
+from ..module_utils.operations.nodes.temporary_address import HOLD, Loan
 from ..module_utils.operations.recovery.force_new_cluster import WORKLOAD_OPTIONS
 from ..module_utils.operations.recovery.restore import Restore
 from ..module_utils.results.restore import RestoreResult

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Plan the join of one host: its network settings, and what becomes of the workloads of the nodes that it replaces. Pure."""
+"""Plan the join of one host: its network settings, and the effect on the workloads of the nodes that it replaces."""
 
 from __future__ import annotations
 
@@ -9,45 +9,51 @@ import dataclasses
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event, Impact, impact_of
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, Task
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.parking import PARKED
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import Place, qualifies
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts.startable import CONFIGURATION
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.constraints import constraints_on
+from ansible_collections.quorate.swarm.plugins.module_utils.results.info import UnfinishedRejoin
+from ansible_collections.quorate.swarm.plugins.module_utils.results.member import MemberResult
+from ansible_collections.quorate.swarm.plugins.module_utils.results.node import NodeResult
 from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settings import (
     NetworkSettings,
     settings_for_rejoin,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Info, Json, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.node_steps import HeldNode, InheritedSettings, JoinStep
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.successor_data import (
+    check_data,
+    check_inherited_data,
+    is_parked,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import SITE_PREFIX, shared_volumes, workloads_of
 
-_OVERRIDES = (
-    "list the volumes in swarm_disposable_volumes or swarm_shared_volumes, or set swarm_allow_empty_volumes=true"
-)
+#: A node in a user's variable: an entry of swarm_info's node list, possibly with only some fields.
+NodeDocument = t.Mapping[str, t.Any]
 
 
-@dataclasses.dataclass(frozen=True)
+@dataclasses.dataclass
 class Join:
     """How a host joins its swarm."""
 
-    step: Json  #: its entry of swarm_joining, for roles/swarm/tasks/join.yml
-    holds: list[Json]  #: the nodes whose tasks are held before, for roles/swarm/tasks/hold.yml
+    step: JoinStep
+    holds: list[HeldNode]  #: applied before the host leaves
     lines: list[str]  #: for the plan
 
 
 def plan_join(
     play: Play,
     host: str,
-    view: Answer,
+    view: HostInfo,
     former: t.Sequence[Node],
     *,
     rejoin: bool,
     address: str,
     attempted: str,
-    removed: t.Sequence[Info] = (),
+    removed: t.Sequence[NodeDocument] = (),
 ) -> Join:
     """Plan a join, or the rest of one that was interrupted.
 
@@ -64,64 +70,82 @@ def plan_join(
     Raises:
         Refused: The host could not join, or a task would start without its data.
     """
-    infos = {**play.infos, **play.said.get("later", {})}
-    me, workloads = infos[host], workloads_of(play, view, infos.values())
-    has_joined = not rejoin and me.state != "inactive"
-    own_ids = {unfinished_rejoin(me, view.cluster_id).get("node_id", ""), me.node_id if rejoin else ""} - {""}
-    replaces = _replaced_ids(me, view, former, own_ids, workloads)
+    infos = {**play.infos, **play.host_infos("later")}
+    info, workloads = infos[host], workloads_of(play, view, infos.values())
+    record = unfinished_rejoin(info, view.cluster_id)
+    own_ids = {record.node_id if record else "", info.node_id if rejoin else ""} - {""}
+    replaces = _replaced_ids(info, view, former, own_ids, workloads)
     constraints = constraints_on(replaces, workloads.services, workloads.tasks)
-    step: Json = {"rejoin": rejoin, "replaces": replaces, "address": address}
+    step = JoinStep(rejoin, replaces, address)
     lines = [f"{host}: {constraint.planned()}" for constraint in constraints]
-    gone = None if replaces else predecessor(me, view, removed)
+    gone = None if replaces else predecessor(info, view, removed)
     if gone:
-        step["inherits"] = {"labels": dict(gone.labels), "availability": gone.availability}
+        step.inherits = InheritedSettings(dict(gone.labels), gone.availability)
+        step.availability = gone.availability
         lines.append(f"{host}: will get the labels and the availability of {gone.name}")
-        lines += _check_inherited_data(host, me, workloads, gone, attempted=attempted)
-        step["availability"] = gone.availability
+        lines += check_inherited_data(host, info, workloads, gone, attempted=attempted)
+    has_joined = not rejoin and info.state != "inactive"
     if has_joined:
         return Join(step, [], lines)
 
-    require_configuration(attempted, me)
-    network = _network_settings(play, host, me, view.cluster_id, address, attempted)
+    require_configuration(attempted, info)
+    network = _network_settings(play, host, info, view.cluster_id, address, attempted)
     if network.listen_address or network.data_path_address:
         lines.insert(0, f"{host}: will join with {network}")
 
-    places = [place for place in workloads.places if place.node.id in replaces]
-    shared = {node_id: (me.get("workloads") or {}).get("shared", ()) for node_id in replaces}
-    workloads = dataclasses.replace(workloads, shared={**workloads.shared, **shared})
+    workloads = _with_shared_storage(workloads, info, replaces)
     impact = impact_on_unparked(workloads, replaces, Event.RESTART)
     impact.require_data_stays(attempted, prefix=SITE_PREFIX)
-    lines += dataclasses.replace(impact, containers=()).lines()
-    if impact.containers:
-        names = ", ".join(name for dummy, name in impact.containers)
-        lines.append(f"{host}: standalone containers ({names}) will be off their overlay networks until it has joined")
+    lines += _impact_lines(host, impact)
+    places = [place for place in workloads.places if place.node.id in replaces]
     for place in places:
-        lines += _check_data(host, me, workloads, place, is_same_host=bool(own_ids), attempted=attempted)
+        lines += check_data(host, info, workloads, place, is_same_host=bool(own_ids), attempted=attempted)
 
     # Until the new node has the constraints and the availability of the former one, it must not be given tasks.
     is_excluded = any(constraint.excludes for constraint in constraints)
     if places and (is_excluded or any(place.node.availability != "active" for place in places)):
-        step["availability"] = "pause"
-    held = sorted({effect.node_id for effect in impact.effects if effect.hold or effect.may_stay_dead})
-    return Join(
-        step, [{"id": node_id, "shared_volumes": shared_volumes(workloads, node_id)} for node_id in held], lines
-    )
+        step.availability = "pause"
+    return Join(step, _holds(workloads, impact), lines)
 
 
-def predecessor(me: Answer, view: Answer, removed: t.Sequence[Info]) -> Node | None:
+def _with_shared_storage(workloads: Workloads, info: HostInfo, node_ids: t.Iterable[str]) -> Workloads:
+    """Attribute the host's shared storage to its former nodes."""
+    shared = info.facts.workloads.shared if info.facts.workloads else []
+    return dataclasses.replace(workloads, shared={**workloads.shared, **dict.fromkeys(node_ids, shared)})
+
+
+def _impact_lines(host: str, impact: Impact) -> list[str]:
+    lines = dataclasses.replace(impact, containers=()).lines()
+    if impact.containers:
+        names = ", ".join(name for dummy, name in impact.containers)
+        lines.append(f"{host}: standalone containers ({names}) will be off their overlay networks until it has joined")
+    return lines
+
+
+def _holds(workloads: Workloads, impact: Impact) -> list[HeldNode]:
+    node_ids = {effect.node_id for effect in impact.effects if effect.hold or effect.may_stay_dead}
+    return [HeldNode(node_id, shared_volumes(workloads, node_id)) for node_id in sorted(node_ids)]
+
+
+def possible_hostnames(info: HostInfo) -> frozenset[str]:
+    """The engine's host name, or the host's aliases if the engine is stopped and reports none."""
+    return frozenset([info.hostname]) if info.hostname else info.aliases
+
+
+def predecessor(info: HostInfo, view: HostInfo, removed: t.Sequence[NodeDocument]) -> Node | None:
     """The first removed node of this host's name with labels or an availability to pass on, unless the host has its own."""
 
     def is_configured(node: Node) -> bool:
         return bool(node.labels) or node.availability != "active"
 
-    if any(node.id == me.node_id and is_configured(node) for node in view.nodes):
+    if any(node.id == info.node_id and is_configured(node) for node in view.nodes):
         return None
-    names = {me.node["hostname"]} if me.node.get("hostname") else me.words  # a stopped engine reports none
+    names = possible_hostnames(info)
     namesakes = (_removed_node(entry) for entry in removed if entry.get("hostname") in names)
     return next(filter(is_configured, namesakes), None)
 
 
-def _removed_node(entry: Info) -> Node:
+def _removed_node(entry: NodeDocument) -> Node:
     """A node from a user's variable, which may have only some of the fields."""
     spec = {
         "Role": entry.get("role"),
@@ -131,146 +155,89 @@ def _removed_node(entry: Info) -> Node:
     return Node.from_api({"ID": entry.get("id", ""), "Description": {"Hostname": entry["hostname"]}, "Spec": spec})
 
 
-def _check_inherited_data(host: str, me: Answer, workloads: Workloads, gone: Node, *, attempted: str) -> list[str]:
-    """Check the tasks that the labels of a removed node would attract, assuming the platform of a remaining node."""
-    if not workloads.places:
-        return []
-    place = workloads.places[0].with_node(gone)
-    place = dataclasses.replace(place, facts={**place.facts, "node.id": gone.id, "node.hostname": gone.hostname})
-    return _check_data(host, me, workloads, place, is_same_host=False, attempted=attempted)
-
-
 def impact_on_unparked(workloads: Workloads, node_ids: t.Collection[str], event: Event) -> Impact:
     """The impact of an event, without the services that a recovery has parked: it puts those on their data itself."""
-    unparked = {service["ID"] for service in workloads.services if not _is_parked(service)}
+    unparked = {service["ID"] for service in workloads.services if not is_parked(service)}
     return impact_of(workloads, node_ids, event, service_ids=unparked)
 
 
-def can_reconnect(info: Answer, view: Answer) -> bool:
-    """Whether a host can come back without joining again: not if it trusts another root CA than the swarm has."""
-    cluster = view.get("cluster") or {}
-    trusted, current = info.disk.get("root_ca_sha256"), cluster.get("root_ca_sha256")
-    return not trusted or not current or trusted == current or bool(cluster.get("root_rotation_in_progress"))
+def can_reconnect(info: HostInfo, view: HostInfo) -> bool:
+    """Whether a host can reconnect without rejoining, which requires that it trusts the swarm's root CA."""
+    cluster, trusted = view.facts.cluster, info.state_directory.root_ca_sha256
+    if not trusted or cluster is None or not cluster.root_ca_sha256:
+        return True
+    return trusted == cluster.root_ca_sha256 or cluster.root_rotation_in_progress
 
 
-def unfinished_rejoin(info: Answer, cluster_id: str) -> Info:
-    """What a host has recorded of its previous node in this swarm; empty unless a rejoin was interrupted."""
-    record = info.disk.get("rejoin") or {}
-    return record if record.get("cluster_id") == cluster_id else {}
+def unfinished_rejoin(info: HostInfo, cluster_id: str) -> UnfinishedRejoin | None:
+    """The host's record of its previous node in this swarm, if a rejoin was interrupted."""
+    record = info.state_directory.rejoin
+    return record if record and record.cluster_id == cluster_id else None
 
 
-def previous_network(info: Answer, cluster_id: str) -> NetworkSettings:
+def previous_network(info: HostInfo, cluster_id: str) -> NetworkSettings:
     """The network settings that a rejoin keeps."""
-    on_disk, recorded = info.disk.get("network") or {}, unfinished_rejoin(info, cluster_id).get("network")
-    is_current = info.node_id and any(on_disk.values())
-    return NetworkSettings(**(on_disk if is_current or not recorded else recorded))
+    on_disk, record = info.state_directory.network, unfinished_rejoin(info, cluster_id)
+    is_current = info.node_id and on_disk != NetworkSettings()
+    return on_disk if is_current or record is None else record.network
 
 
 def inventory_network(play: Play, host: str, address: str) -> NetworkSettings:
     """The network settings that the inventory gives a host that advertises this address."""
-    variables = play.variables.get(host, {})
-    listen, data_path = (str(variables.get(name) or "") for name in ("swarm_listen_address", "swarm_data_path_address"))
-    return NetworkSettings(address, listen, data_path)
+    variables = play.inventory(host)
+    return NetworkSettings(
+        address, str(variables.swarm_listen_address or ""), str(variables.swarm_data_path_address or "")
+    )
 
 
-def require_configuration(attempted: str, info: Answer) -> None:
+def require_configuration(attempted: str, info: HostInfo) -> None:
     """Refuse a host whose daemon configuration keeps its engine from starting or joining. Its swarm state does not matter."""
-    for problem in info.get("start_problems") or ():
-        if problem["kind"] == CONFIGURATION:
-            raise Refused(attempted, problem["message"], problem["remedy"])
+    for problem in info.facts.start_problems or ():
+        if problem.kind == CONFIGURATION:
+            raise Refused(attempted, problem.message, problem.remedy)
+
+
+def join_failure(play: Play, host: str) -> str:
+    """Why a host could not join. Empty if it joined or did not try."""
+    joined = play.outcomes("joined", MemberResult).get(host)
+    return joined.cause if joined else ""
+
+
+def node_id_after_join(play: Play, host: str) -> str:
+    """The node ID from the host's join, or else from its inspection in roles/swarm/tasks/finish.yml."""
+    joined = play.outcome("joined", MemberResult, host).value
+    return joined.node_id if joined and joined.node_id else play.host_infos("now")[host].node_id
 
 
 def outcome(play: Play) -> tuple[list[str], list[str]]:
-    """What the joins of a run did to constraints, as lines, and which held tasks do not run again, as failures."""
-    lines = [line for answer in play.said.get("replaced", {}).values() for line in answer.get("constraints") or ()]
-    failures = [f"{answer.cause}." for answer in play.said.get("released", {}).values() if answer.get("failed")]
+    """Return report lines for the constraints that the joins changed, and failures for held tasks that did not restart."""
+    replacements = [replaced.value for replaced in play.outcomes("replaced", NodeResult).values() if replaced.value]
+    lines = [line for replacement in replacements for line in replacement.constraints or ()]
+    failures = [f"{released.cause}." for released in play.outcomes("released", object).values() if released.failed]
     return list(dict.fromkeys(lines)), list(dict.fromkeys(failures))  # a delegated join is registered twice
 
 
 def _replaced_ids(
-    me: Answer, view: Answer, former: t.Sequence[Node], own_ids: set[str], workloads: Workloads
+    info: HostInfo, view: HostInfo, former: t.Sequence[Node], own_ids: set[str], workloads: Workloads
 ) -> list[str]:
     """The former nodes, those that swarm_node takes for former ones too, and removed ones that constraints still name."""
 
     def was_here(node: Node) -> bool:
-        is_namesake = node.hostname == me.node.get("hostname") and node.state == "down"
-        return node.id in own_ids or (is_namesake and not node.places.isdisjoint(me.words | me.own_addresses))
+        is_namesake = node.hostname == info.facts.node.hostname and node.state == "down"
+        return node.id in own_ids or (is_namesake and not node.places.isdisjoint(info.aliases | info.own_addresses))
 
-    further = [node for node in view.nodes if not node.manager and node.id != me.node_id and was_here(node)]
+    further = [node for node in view.nodes if not node.manager and node.id != info.node_id and was_here(node)]
     removed = sorted(own_ids - {node.id for node in view.nodes})
     named = [node_id for node_id in removed if constraints_on([node_id], workloads.services, workloads.tasks)]
     return list(dict.fromkeys([*(node.id for node in (*former, *further)), *named]))
 
 
 def _network_settings(
-    play: Play, host: str, me: Answer, cluster_id: str, address: str, attempted: str
+    play: Play, host: str, info: HostInfo, cluster_id: str, address: str, attempted: str
 ) -> NetworkSettings:
     """What swarm_member will join with, so that its refusal comes before a demotion."""
     given = inventory_network(play, host, address)
-    if me.get("addresses") is None:
+    if info.facts.addresses is None:
         return given
-    own = [entry["address"] for entry in me["addresses"] if entry["kind"] != "temporary"]
-    return settings_for_rejoin(given, previous_network(me, cluster_id), own, attempted=attempted)
-
-
-def _check_data(
-    host: str, me: Answer, workloads: Workloads, former: Place, *, is_same_host: bool, attempted: str
-) -> list[str]:
-    """Refuse a successor on which tasks of the former node would start empty, or name them if that is allowed."""
-    volumes = me.get("volumes")
-    if is_same_host:
-        causes = [
-            f"service {service} has {data} on {host}, which is named after the node ID and would be replaced by an empty one"
-            for service, data in _named_after(workloads, former, volumes)
-        ]
-        remedy = f"Move the data to a volume whose name does not contain the node ID, {_OVERRIDES}"
-    else:
-        # A name proves nothing. Directories cannot be seen from here, so they count as present when the volumes are.
-        waiting = _waiting_for(workloads, former)
-        has_volumes = any(data.source in (volumes or ()) for dummy, data in waiting)
-        causes = [
-            f"service {service} would start on {host} without the {data} of node {former.node.name}"
-            for service, data in waiting
-            if (data.source not in (volumes or ()) if data.kind == "volume" else not has_volumes)
-        ]
-        remedy = f"Restore the data on {host} or scale the services to 0, {_OVERRIDES}"
-    if causes and not workloads.policy.allow_empty:
-        raise Refused(attempted, "; ".join(causes), remedy)
-    return [f"Allowed by swarm_allow_empty_volumes: {cause}" for cause in causes]
-
-
-def _waiting_for(workloads: Workloads, former: Place) -> list[tuple[str, LocalData]]:
-    """Service and data of the tasks that the successor of a node would get. A global service starts empty on any new host."""
-    found = {
-        (service["Spec"]["Name"], data)
-        for service in workloads.services
-        if "Global" not in service["Spec"]["Mode"] and not _is_parked(service)
-        for data in _data_on(workloads, service, former)
-    }
-    return sorted(found)
-
-
-def _named_after(workloads: Workloads, former: Place, volumes: t.Container[str] | None) -> list[tuple[str, LocalData]]:
-    """Service and data whose name has the ID of a node. C(volumes) are those of its host; None when its engine is down."""
-    found = {
-        (service["Spec"]["Name"], data)
-        for service in workloads.services
-        for data in _data_on(workloads, service, former)
-        if former.node.id in data.source and (data.kind != "volume" or volumes is None or data.source in volumes)
-    }
-    return sorted(found)
-
-
-def _data_on(workloads: Workloads, service: Info, place: Place) -> list[LocalData]:
-    """The local data of the tasks of a service that are on a node, or that would start there if it came back."""
-    node_id, tasks = place.node.id, workloads.active_tasks[service["ID"]]
-    here = [task for task in tasks if task.node_id == node_id]
-    if qualifies(place, service["Spec"]["TaskTemplate"]):
-        here += [dataclasses.replace(task, node_id=node_id) for task in tasks if not task.node_id]
-        if "Global" in service["Spec"]["Mode"]:
-            here.append(Task.from_api({"ID": "", "NodeID": node_id}))
-    return [data for task in here for data in workloads.data_of(service, task)]
-
-
-def _is_parked(service: Info) -> bool:
-    return PARKED in (service["Spec"].get("Labels") or {})
+    own = [entry.address for entry in info.facts.addresses if entry.kind != "temporary"]
+    return settings_for_rejoin(given, previous_network(info, cluster_id), own, attempted=attempted)

@@ -9,7 +9,8 @@ import dataclasses
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import OMIT_NONE
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import NO_ANSWER, Plan, Play
 
 
 @dataclasses.dataclass(frozen=True)
@@ -59,3 +60,8 @@ class FinishPlan(Plan):
 
     host: str  #: the manager that applies them
     nodes: list[NodeUpdate]
+
+
+def delegated_info(play: Play, name: str) -> HostInfo:
+    """Return the result of a swarm_info task that ran once, by delegation. Empty if it was skipped."""
+    return next((info for info in play.host_infos(name).values() if info.raw != NO_ANSWER), HostInfo())

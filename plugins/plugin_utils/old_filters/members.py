@@ -8,23 +8,28 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes import rules
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
-from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet
+from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.node_changes import node_refs
 from ansible_collections.quorate.swarm.plugins.plugin_utils.old_filters.plays import (
     Addresses,
     Infos,
     play_of,
     set_variable,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Info, Json
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import (
     bootstrap,
     drain_managers,
     rejoin_manager,
     remove_node,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import quorate_swarms
 
 
 def bootstrap_plan(
@@ -42,25 +47,23 @@ def bootstrap_plan(
     infos = {**{host: {"state": "absent"} for host in (*managers, *workers)}, **infos}
     accepted = ["address_dynamic"] if allow_leased else []
     play = play_of("bootstrap", infos, addresses, manager_count=count, swarm_accepted_findings=accepted)
-    play.groups = {play.options["swarm_managers_group"]: managers, play.options["swarm_workers_group"]: workers}
+    play.groups = {play.site.swarm_managers_group: managers, play.site.swarm_workers_group: workers}
     set_variable(play, "swarm_advertise_address", advertise)
     set_variable(play, "swarm_zone", zones)
     try:
-        facts = bootstrap.plan(play).facts
+        planned = bootstrap.plan(play)
     except Refused as refusal:
         nothing: Json = {"join": [], "promote": [], "managers": [], "addresses": {}, "steps": []}
         return {"problem": refusal.cause, "init": None, "actor": None, **nothing}
-    actor = facts["first"]["host"]
+    actor = planned.first.host
     init = actor if play.infos[actor].state == "inactive" else None
-    fixed = {host: bootstrap._manager_address(play, host)[0] for host in facts["wanted"]}
-    chosen, dummy = bootstrap._managers(play, list(managers), [host for host in fixed if fixed[host]])
     join = [
-        {"host": host, "role": role, "address": step["address"]}
-        for role, hosts in facts["joining"].items()
+        {"host": host, "role": role, "address": step.address}
+        for role, hosts in planned.joining.items()
         for host, step in hosts.items()
     ]
-    promoted = [host for host in chosen if play.infos[host].state == "worker"]
-    steps = [f"{init} creates a swarm at {fixed[init]}"] if init else []
+    promoted = [host for host in planned.managers if play.infos[host].state == "worker"]
+    steps = [f"{init} creates a swarm at {planned.managers[init]}"] if init else []
     steps += [f"{entry['host']} joins as a {entry['role']}" for entry in join]
     steps += [f"{host} is promoted" for host in promoted]
     return {
@@ -69,8 +72,8 @@ def bootstrap_plan(
         "actor": actor,
         "join": join,
         "promote": [{"host": host, "node_id": play.infos[host].node_id} for host in promoted],
-        "managers": chosen,
-        "addresses": {host: fixed[host] for host in chosen},
+        "managers": list(planned.managers),
+        "addresses": planned.managers,
         "steps": steps,
     }
 
@@ -82,12 +85,12 @@ def drain_plan(infos: Infos, *, named: object) -> Json:
         steps = drain_managers.plan(play).steps
     except Refused as refusal:
         return {"problem": refusal.cause, "swarms": []}
-    containers = {info.node_id: info.get("containers") for info in play.infos.values()}
+    containers = {info.node_id: info.facts.containers for info in play.infos.values()}
     swarms = []
-    for swarm in fleet.quorate_swarms("drain managers", play.infos).values():
+    for swarm in quorate_swarms("drain managers", play.infos).values():
         availability = {node.id: node.availability for node in swarm.view.nodes}
         targets = [
-            {**node, "availability": availability[node["id"]], "containers": containers.get(node["id"])}
+            {**encode(node), "availability": availability[node.id], "containers": containers.get(node.id)}
             for node in steps.get(str(swarm.host), ())
         ]
         swarms.append({"cluster_id": swarm.cluster_id, "actor": swarm.host, "targets": targets})
@@ -109,24 +112,24 @@ def remove_plan(infos: Infos, *, node: str, addresses: Addresses) -> Json:
         "why": "",
     }
     try:
-        facts = remove_node.plan(play).facts
+        planned = remove_node.plan(play)
     except Refused as refusal:
         return {**result, "problem": refusal.cause}
-    if not facts["cluster_id"]:
+    if not planned.cluster_id:
         return result
-    result.update(needed=True, actor=facts["through"], cluster_id=facts["cluster_id"], host=facts["host"])
-    listed = {entry["id"]: entry for entry in infos[facts["through"]]["nodes"]}
-    for found in facts["nodes"]:
-        result.update(node=listed[found["id"]], name=found["name"])
-    if facts["host"]:
-        result["why"] = play.infos[facts["host"]].why
+    result.update(needed=True, actor=planned.through, cluster_id=planned.cluster_id, host=planned.host)
+    listed = {entry["id"]: entry for entry in infos[planned.through]["nodes"]}
+    for found in planned.nodes:
+        result.update(node=listed[found.id], name=found.name)
+    if planned.host:
+        result["why"] = play.infos[planned.host].why
     return result
 
 
 def rejoin_plan(infos: Infos, *, target: str, addresses: Addresses, even_if_healthy: bool = False) -> Json:
     """How a host becomes a manager of its swarm again."""
     play = play_of("rejoin_manager", infos, addresses, host=target, even_if_healthy=even_if_healthy)
-    info = play.infos.get(target, Answer(state="absent"))
+    info = play.infos.get(target, HostInfo({"state": "absent"}, partial=True))
     result: Json = {
         "problem": None,
         "needed": False,
@@ -143,18 +146,18 @@ def rejoin_plan(infos: Infos, *, target: str, addresses: Addresses, even_if_heal
         "address": "",
     }
     try:
-        facts = rejoin_manager.plan(play).facts
+        planned = rejoin_manager.plan(play)
     except Refused as refusal:
         return {**result, "problem": str(refusal)}
-    through, step = facts["through"], facts["joining"].get(target)
-    result.update(actor=through["host"], cluster_id=through["cluster_id"], remote=through["address"])
+    through, step = planned.through, planned.joining.get(target)
+    result.update(actor=through.host, cluster_id=through.cluster_id, remote=through.address)
     if not step:
         return {**result, "why": "it is a reachable manager"}
-    listed = {node.id: node for node in play.infos[through["host"]].nodes}
-    going = [listed[node_id] for node_id in step["replaces"] if node_id in listed]
+    listed = {node.id: node for node in play.infos[str(through.host)].nodes}
+    going = [listed[node_id] for node_id in step.replaces if node_id in listed]
     # One entry stays until the new node has its labels and availability.
     kept = sorted(going, key=rules.is_unconfigured)[:1]
-    if not step["rejoin"]:
+    if not step.rejoin:
         result.update(leave=False, join=False, why="it is a reachable manager, and former nodes of it are left")
         kept = [
             node for node in kept if rules.is_unconfigured(listed[info.node_id]) and not rules.is_unconfigured(node)
@@ -162,26 +165,26 @@ def rejoin_plan(infos: Infos, *, target: str, addresses: Addresses, even_if_heal
     return {
         **result,
         "needed": True,
-        "demote": facts["demote"][::-1],
-        "remove": fleet.named(node for node in going if node not in kept),
-        "former": [{**node.as_dict(), "hostname": info.node.get("hostname") or node.hostname} for node in kept],
-        "address": step["address"],
+        "demote": encode(planned.demote[::-1]),
+        "remove": encode(node_refs(node for node in going if node not in kept)),
+        "former": [{**encode(node), "hostname": info.hostname or node.hostname} for node in kept],
+        "address": step.address,
     }
 
 
-def succession(nodes: t.Sequence[Info], *, node_id: str, former: t.Sequence[Info]) -> Json:
+def succession(nodes: t.Sequence[Json], *, node_id: str, former: t.Sequence[Json]) -> Json:
     """What a new node inherits from the former nodes of its host."""
-    listed = {node.id: node for node in Answer(nodes=nodes).nodes}
+    listed = {node.id: node for node in decode(list[Node], nodes, "nodes", partial=True)}
     if node_id not in listed:
         return {"give": {}, "remove": []}
     # The entries of former nodes may have been read before they were demoted or removed.
     named = {
         node.id: dataclasses.replace(node, manager=None)
-        for node in Answer(nodes=former).nodes
+        for node in decode(list[Node], former, "former", partial=True)
         if node.hostname == listed[node_id].hostname
     }
     spec, replaced = rules.succession(list({**listed, **named}.values()), listed[node_id], list(named))
     return {
         "give": {name.lower(): value for name, value in spec.items()},
-        "remove": fleet.named(node for node in replaced if node.id in listed),
+        "remove": encode(node_refs(node for node in replaced if node.id in listed)),
     }

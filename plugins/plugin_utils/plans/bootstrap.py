@@ -1,101 +1,242 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Make the hosts of an inventory one swarm, or complete the one that they are in."""
+"""Create a swarm from the hosts of an inventory, or add the missing hosts to their swarm."""
 
 from __future__ import annotations
 
-import collections
 import dataclasses
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.address import host_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import quorum
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event, impact_of
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import Place, qualifies
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.rules import changed_spec, spec_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet
-from ansible_collections.quorate.swarm.plugins.plugin_utils.joining import (
-    inventory_network,
-    outcome,
-    plan_join,
-    require_configuration,
+from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settings import NetworkSettings
+from ansible_collections.quorate.swarm.plugins.plugin_utils import joining, node_changes, swarms
+from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_selection import select_managers
+from ansible_collections.quorate.swarm.plugins.plugin_utils.node_steps import (
+    FinishPlan,
+    JoinStep,
+    NodeUpdate,
+    delegated_info,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Answers, Json, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.options.bootstrap import BootstrapOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.reporting import quorum_line
 from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import SITE_PREFIX, shared_volumes, workloads_of
 
 
-def plan(play: Play) -> Plan:
-    """Decide who creates the swarm, who joins it, and what each node should be.
+@dataclasses.dataclass(frozen=True)
+class FirstManager:
+    """The manager through which the others join. It creates the swarm if there is none."""
 
-    Facts: C(first), the C(host) and the C(address) of the manager that takes the others in, which creates the swarm
-    where there is none; C(joining), for each role what roles/swarm/tasks/join.yml takes; C(wanted), what the node of
-    each host should be; C(network), the addresses with which the swarm is created; C(shared), the shared storage of nodes.
-    """
-    infos, meant = play.infos, play.members("swarm_managers_group")
-    hosts = list(dict.fromkeys([*meant, *play.members("swarm_workers_group")]))
-    addresses = {host: _manager_address(play, host) for host in hosts}
-    managers, short = _managers(play, meant, [host for host in hosts if addresses[host][0]])
+    host: str
+    address: str
+
+
+@dataclasses.dataclass(frozen=True)
+class DesiredNode:
+    """What the inventory specifies for a node. None leaves a setting unchanged."""
+
+    role: str | None
+    availability: str | None
+    labels: dict[str, t.Any]  #: as the user wrote them; None removes a label
+
+    def applied_to(self, node: Node) -> Node:
+        spec = changed_spec(spec_of(node), role=self.role, availability=self.availability, labels=self.labels)
+        return dataclasses.replace(node, role=spec["Role"], availability=spec["Availability"], labels=spec["Labels"])
+
+
+@dataclasses.dataclass(kw_only=True)
+class BootstrapPlan(Plan):
+    first: FirstManager
+    network: NetworkSettings  #: for creating the swarm
+    managers: dict[str, str]  #: the address of each manager, by host
+    joining: dict[str, dict[str, JoinStep]]  #: by role, then by host
+    wanted: dict[str, DesiredNode]  #: by host
+    shared: dict[str, list[str]]  #: the shared volumes, by node ID
+
+
+def plan(play: Play) -> BootstrapPlan:
+    """Decide which host creates the swarm, which hosts join, and how the nodes are configured."""
+    infos = play.infos
+    hosts = list(dict.fromkeys([*play.members("swarm_managers_group"), *play.members("swarm_workers_group")]))
+    selection = select_managers(play, hosts, play.options_for(BootstrapOptions).manager_count)
     clusters = {infos[host].cluster_id for host in hosts if infos[host].state == "manager"}
-    through = fleet.speaker(infos, clusters.pop()) if len(clusters) == 1 else None
-    problems = [*_problems(play, hosts), *([short] if short else [])]
-    problems += [f"{host}: {addresses[host][1]}" for host in managers if addresses[host][1]]
-    missing = [host for host in play.groups.get(play.options["swarm_managers_group"], ()) if host not in play.hosts]
-    if missing and not through:
-        problems.append(
-            f"none of the hosts of this run is in a swarm, and the run leaves out {', '.join(missing)}, which may be "
-            "in one. Run without --limit. For a swarm of its own, put the managers into another group and set "
-            "swarm_managers_group to it"
-        )
+    existing = swarms.api_host(infos, clusters.pop()) if len(clusters) == 1 else None
+    problems = [*_problems(play, hosts), *selection.problems]
+    if not existing:
+        problems += _limit_problems(play)
     if problems:
         raise Refused("bootstrap the swarm", "; ".join(problems), "Nothing was changed")
-    first = through or managers[0]
-    joining: dict[str, Json] = {"manager": {}, "worker": {}}
-    details = []
-    if not through:
-        require_configuration(f"create a swarm on {first}", infos[first])
-    for host in sorted(hosts, key=lambda host: host not in managers):
-        if host != first and infos[host].state == "inactive":
-            role, address = ("manager", addresses[host][0]) if host in managers else ("worker", play.address_of(host))
-            join = plan_join(play, host, infos[first], [], rejoin=False, address=address, attempted=f"let {host} join")
-            joining[role][host] = join.step
-            details += join.lines
-    for host in joining["manager"]:
-        fleet.require_joinable(f"let {host} join", infos[first], infos[host])
-    wanted = {host: _wanted(play, host, is_manager=host in managers) for host in hosts}
-    steps = [] if through else [f"{first} will create a swarm at {addresses[first][0]}"]
-    steps += [f"{host} will join as a {role}" for role in joining for host in joining[role]]
-    steps += [_change_line(node) for node in _changes(infos[first], infos, wanted)]
+
+    first = existing or next(iter(selection.managers))
+    lines = []
+    if not existing:
+        joining.require_configuration(f"create a swarm on {first}", infos[first])
+        lines.append(f"{first} will create a swarm at {selection.addresses[first]}")
+    joins, join_details = _plan_joins(play, hosts, selection.managers, first)
+    wanted = {host: _desired_node(play, host, is_manager=host in selection.managers) for host in hosts}
     workloads = workloads_of(play, infos[first], infos.values())
-    steps += [*details, *_impact_lines(play, workloads, wanted)]
-    network = inventory_network(play, first, addresses[first][0])
-    door = {"host": first, "address": infos[first].raft_address or network.manager_address}
-    shared = {node_id: shared_volumes(workloads, node_id) for node_id, found in workloads.shared.items() if found}
-    return Plan(
-        lines=steps or ["All hosts are as the inventory wants them"],
-        intent="A run without --check does this." if steps and play.check else "",
-        facts={
-            "first": door,
-            "joining": joining,
-            "wanted": wanted,
-            "network": dataclasses.asdict(network),
-            "shared": shared,
-        },
+    lines += [f"{host} will join as a {role}" for role, steps in joins.items() for host in steps]
+    lines += [_describe_update(update) for update in _node_updates(infos[first], infos, wanted)]
+    lines += [*join_details, *_impact_lines(play, workloads, wanted)]
+    network = joining.inventory_network(play, first, selection.addresses[first])
+    return BootstrapPlan(
+        lines=lines or ["The swarm already matches the inventory"],
+        intent="Run without --check to apply this plan." if lines and play.check else "",
+        first=FirstManager(first, infos[first].raft_address or network.manager_address),
+        network=network,
+        managers=selection.managers,
+        joining=joins,
+        wanted=wanted,
+        shared={node_id: shared_volumes(workloads, node_id) for node_id, found in workloads.shared.items() if found},
     )
 
 
-def _impact_lines(play: Play, workloads: Workloads, wanted: t.Mapping[str, Json]) -> list[str]:
+def finish(play: Play) -> FinishPlan:
+    """Set the roles, labels and availability that differ from the inventory."""
+    planned, infos = play.required("plan", BootstrapPlan), play.host_infos("now")
+    updates = _node_updates(infos[planned.first.host], infos, planned.wanted)
+    for update in updates:
+        update.shared_volumes = planned.shared.get(update.id)
+    return FinishPlan(host=planned.first.host, nodes=updates)
+
+
+def report(play: Play) -> Plan:
+    """Report the hosts that have not joined, and the manager layout."""
+    end = delegated_info(play, "end")
+    node_ids = {node.id for node in end.nodes}
+    failures = [
+        f"{host} is not in the swarm: {joining.join_failure(play, host) or play.host_infos('now')[host].why}"
+        for host in play.required("plan", BootstrapPlan).wanted
+        if joining.node_id_after_join(play, host) not in node_ids
+    ]
+    cause = play.outcome("changed", object).cause or end.cause
+    if cause:
+        failures.append(cause)
+    join_lines, join_failures = joining.outcome(play)
+    return Plan(lines=_layout_lines(end, play.site.swarm_zone_label) + join_lines, failures=failures + join_failures)
+
+
+def _layout_lines(view: HostInfo, zone_label: str) -> list[str]:
+    if not view.nodes or not view.quorum:
+        return []
+    reasons = list(quorum.odd_reasons(len(quorum.managers_of(view.nodes))))
+    if zone_label and any(node.labels.get(zone_label) for node in view.nodes):
+        reasons += quorum.zone_reasons(view.nodes, zone_label)
+    return [quorum_line(view), *(f"{reason.message}. {reason.remedy}" for reason in reasons)]
+
+
+def _problems(play: Play, hosts: t.Sequence[str]) -> t.Iterator[str]:
+    """Why the hosts cannot be one swarm as they are."""
+    infos = play.infos
+    yield from filter(None, [swarms.split_reason(infos)])
+    members = [host for host in hosts if infos[host].state != "inactive" and not infos[host].is_silent]
+    clusters = {infos[host].cluster_id for host in members} - {""}
+    if len(clusters) > 1:
+        yield f"the hosts are in {len(clusters)} swarms: {', '.join(sorted(clusters))}"
+    known = {node.id for host in hosts for node in infos[host].nodes}
+    strangers = [host for host in members if infos[host].state == "worker" and infos[host].node_id not in known]
+    if strangers:
+        yield f"{', '.join(strangers)} belong to a swarm that none of the managers is in"
+    for host in hosts:
+        info, address = infos[host], host_of(play.address_of(host))
+        if info.state not in ("manager", "worker", "inactive"):
+            yield f"{host}: {info.why}"
+        elif info.state == "inactive" and info.state_directory.exists:
+            yield f"{host}: its engine is in no swarm, but its disk holds the state of one; restore it, or move it away"
+        elif address and address not in info.own_addresses:
+            yield f"{host}: its address {address} is not an address of this host"
+    if play.options_for(BootstrapOptions).autolock and not play.has_escrow:
+        yield "bootstrap_autolock is set, and no escrow keeps its unlock key; set swarm_escrow_file or swarm_escrow_program"
+
+
+def _limit_problems(play: Play) -> t.Iterator[str]:
+    """A manager outside the run may already have a swarm, so none may be created without it."""
+    missing = [host for host in play.groups.get(play.site.swarm_managers_group, ()) if host not in play.hosts]
+    if missing:
+        yield (
+            f"no host of this run is in a swarm, but the run leaves out {', '.join(missing)}, which may be "
+            "in one. Run without --limit. To create a separate swarm, put its managers into another group and set "
+            "swarm_managers_group to that group"
+        )
+
+
+def _plan_joins(
+    play: Play, hosts: t.Sequence[str], managers: t.Mapping[str, str], first: str
+) -> tuple[dict[str, dict[str, JoinStep]], list[str]]:
+    """Return the joins by role and host, and the lines that describe their effects."""
+    view = play.infos[first]
+    manager_joins: dict[str, JoinStep] = {}
+    worker_joins: dict[str, JoinStep] = {}
+    lines = []
+    for host in sorted(hosts, key=lambda host: host not in managers):
+        if host != first and play.infos[host].state == "inactive":
+            address = managers.get(host, play.address_of(host))
+            join = joining.plan_join(play, host, view, [], rejoin=False, address=address, attempted=f"let {host} join")
+            joins = manager_joins if host in managers else worker_joins
+            joins[host] = join.step
+            lines += join.lines
+    for host in manager_joins:
+        node_changes.require_joinable(f"let {host} join", view, play.infos[host])
+    return {"manager": manager_joins, "worker": worker_joins}, lines
+
+
+def _desired_node(play: Play, host: str, *, is_manager: bool) -> DesiredNode:
+    variables = play.inventory(host)
+    labels = decode(dict[str, t.Any], variables.swarm_labels or {}, f"swarm_labels of {host}")
+    if play.site.swarm_zone_label and variables.swarm_zone:
+        labels[play.site.swarm_zone_label] = variables.swarm_zone
+    availability = None if variables.swarm_availability is None else str(variables.swarm_availability)
+    return DesiredNode("manager" if is_manager else None, availability, labels)
+
+
+def _node_updates(view: HostInfo, infos: HostInfos, wanted: t.Mapping[str, DesiredNode]) -> list[NodeUpdate]:
+    """The settings of listed nodes that differ from the inventory."""
+    nodes = {node.id: node for node in view.nodes}
+    updates = []
+    for host, desired in wanted.items():
+        node = nodes.get(infos[host].node_id)
+        if node is None or (changed := desired.applied_to(node)) == node:
+            continue
+        update = NodeUpdate(node.id, host)
+        if changed.role != node.role:
+            update.role = desired.role
+        if changed.availability != node.availability:
+            update.availability = desired.availability
+        if changed.labels != node.labels:
+            update.labels = desired.labels
+        updates.append(update)
+    return updates
+
+
+def _describe_update(update: NodeUpdate) -> str:
+    parts = ["will be promoted"] if update.role else []
+    if update.availability is not None:
+        parts.append(f"will get availability {update.availability}")
+    if update.labels:
+        parts.append(f"will get labels {', '.join(f'{name}={value}' for name, value in update.labels.items())}")
+    return f"{update.name}: {', '.join(parts)}"
+
+
+def _impact_lines(play: Play, workloads: Workloads, wanted: t.Mapping[str, DesiredNode]) -> list[str]:
     """What drains, promotions and new labels will do to tasks. Raises Refused if one would leave its data behind."""
     if not workloads.services:
         return []
     before = {place.node.id: place for place in workloads.places}
     after = dict(before)
-    for host, parts in wanted.items():
+    for host, desired in wanted.items():
         node_id = play.infos[host].node_id or host
         place = before.get(node_id) or _new_place(host, play.infos[host], like=workloads.places[0])
-        after[node_id] = _changed_place(place, parts)
+        after[node_id] = _changed_place(place, desired)
     future = dataclasses.replace(workloads, places=list(after.values()))
     lines = []
     for node_id, place in before.items():
@@ -112,157 +253,16 @@ def _impact_lines(play: Play, workloads: Workloads, wanted: t.Mapping[str, Json]
     return lines
 
 
-def _new_place(host: str, info: Answer, *, like: Place) -> Place:
+def _new_place(host: str, info: HostInfo, *, like: Place) -> Place:
     """The node that a host will be once it has joined, assuming the platform and the plugins of an existing one."""
-    place = Place.from_api(
-        {"ID": host, "Description": {"Hostname": info.node.get("hostname")}, "Status": {"State": "ready"}}
-    )
+    place = Place.from_api({"ID": host, "Description": {"Hostname": info.hostname}, "Status": {"State": "ready"}})
     platform = {name: value for name, value in like.facts.items() if name.startswith("node.platform.")}
     return dataclasses.replace(like, node=place.node, facts={**place.facts, **platform})
 
 
-def _changed_place(place: Place, parts: Json) -> Place:
+def _changed_place(place: Place, desired: DesiredNode) -> Place:
     """A node as the scheduler will see it when it is what the inventory wants."""
-    spec = changed_spec(spec_of(place.node), **parts)
-    node = dataclasses.replace(place.node, role=spec["Role"], availability=spec["Availability"], labels=spec["Labels"])
+    node = desired.applied_to(place.node)
     facts = {name: value for name, value in place.facts.items() if not name.startswith("node.labels.")}
     labels = {f"node.labels.{name}": value for name, value in node.labels.items()}
     return dataclasses.replace(place, node=node, facts={**facts, **labels, "node.role": node.role})
-
-
-def finish(play: Play) -> Plan:
-    """Promote nodes, and set their labels and availability, where they are not what they should be."""
-    decided, now = play.result("plan"), play.said["now"]
-    first = decided["first"]["host"]
-    changes = _changes(now[first], now, decided["wanted"])
-    for change in changes:
-        if change["id"] in decided.get("shared", ()):
-            change["shared_volumes"] = decided["shared"][change["id"]]
-    return Plan(facts={"host": first, "nodes": changes})
-
-
-def report(play: Play) -> Plan:
-    """Say which hosts are not in the swarm, and how its managers are laid out."""
-    now, end, label = play.said["now"], play.result("end"), play.options["swarm_zone_label"]
-    ids = {node.id for node in end.nodes}
-    answer = Plan()
-    for host in play.result("plan")["wanted"]:
-        joined = play.said["joined"].get(host, Answer())
-        if (joined.get("node_id") or now[host].node_id) not in ids:
-            answer.failures.append(f"{host} is not in the swarm: {joined.cause or now[host].why}")
-    answer.failures += list(filter(None, [play.result("changed").cause or end.cause]))
-    if end.nodes and end["quorum"]:
-        reasons = list(quorum.odd_reasons(len(quorum.managers_of(end.nodes))))
-        if label and any(node.labels.get(label) for node in end.nodes):
-            reasons += quorum.zone_reasons(end.nodes, label)
-        answer.lines = [fleet.quorum_line(end), *(f"{reason.message}. {reason.remedy}" for reason in reasons)]
-    lines, failures = outcome(play)
-    answer.lines += lines
-    answer.failures += failures
-    return answer
-
-
-def _problems(play: Play, hosts: t.Sequence[str]) -> t.Iterator[str]:
-    """Why the hosts cannot be one swarm as they are."""
-    infos = play.infos
-    yield from filter(None, [fleet.split_reason(infos)])
-    members = [host for host in hosts if infos[host].state != "inactive" and not infos[host].is_silent]
-    clusters = {infos[host].cluster_id for host in members} - {""}
-    if len(clusters) > 1:
-        yield f"the hosts are in {len(clusters)} swarms: {', '.join(sorted(clusters))}"
-    known = {node.id for host in hosts for node in infos[host].nodes}
-    strangers = [host for host in members if infos[host].state == "worker" and infos[host].node_id not in known]
-    if strangers:
-        yield f"{', '.join(strangers)} belong to a swarm that none of the managers is in"
-    for host in hosts:
-        info, address = infos[host], host_of(play.address_of(host))
-        if info.state not in ("manager", "worker", "inactive"):
-            yield f"{host}: {info.why}"
-        elif info.state == "inactive" and info.disk.get("exists"):
-            yield f"{host}: its engine is in no swarm, but its disk holds the state of one; restore it, or move it away"
-        elif address and address not in info.own_addresses:
-            yield f"{host}: its address {address} is not an address of this host"
-    if play.options["autolock"] and not play.has_escrow:
-        yield "bootstrap_autolock is set, and no escrow keeps its unlock key; set swarm_escrow_file or swarm_escrow_program"
-
-
-def _manager_address(play: Play, host: str) -> tuple[str, str]:
-    """The address that a host has as a manager, empty when it must not be one there; and why it must not."""
-    info = play.infos[host]
-    kinds = {entry["address"]: entry["kind"] for entry in info.get("addresses") or ()}
-    given = play.address_of(host) or next((word for word in sorted(info.words) if word in kinds), "")
-    address, raft = host_of(given), host_of(info.raft_address)
-    if info.is_silent or (given and address not in kinds):
-        return "", ""  # _problems() has it
-    if not given:
-        return "", "nobody knows its address as a manager; set swarm_advertise_address"
-    if kinds[address] != "permanent" and "address_dynamic" not in play.options["swarm_accepted_findings"]:
-        return "", (
-            f"its address {address} is {kinds[address]}, and that of a manager must never change; make it a static one, or "
-            "add address_dynamic to swarm_accepted_findings where the lease is reserved for good"
-        )
-    if raft in ("", address):
-        return given, ""
-    return given, (
-        f"the managers know it by {raft}, the inventory says {address}; correct the inventory, or let it leave and join "
-        "(quorate.swarm.rejoin_manager)"
-    )
-
-
-def _managers(play: Play, meant: list[str], able: t.Sequence[str]) -> tuple[list[str], str]:
-    """The hosts that should be managers, and why they are not as many as are wanted; empty when they are.
-
-    They are those that are meant, then able workers that are managers already, then some from the zones with the fewest.
-    """
-    wanted = play.options["manager_count"] or len(meant)
-    if not meant:
-        return [], "no host is meant to be a manager"
-    if wanted < len(meant):
-        return meant, f"{wanted} managers are wanted, but {len(meant)} hosts are named as managers"
-    others = [host for host in able if host not in meant]
-    chosen = [*meant, *[host for host in others if play.infos[host].state == "manager"][: wanted - len(meant)]]
-    zones = {host: str(play.variables[host].get("swarm_zone") or "") for host in [*meant, *others]}
-    free: dict[str, list[str]] = collections.defaultdict(list)
-    for host in others:
-        if host not in chosen:
-            free[zones[host]].append(host)
-    chosen += quorum.next_managers(wanted - len(chosen), collections.Counter(zones[host] for host in chosen), free)
-    if len(chosen) < wanted:
-        return chosen, f"{wanted} managers are wanted, and only {len(chosen)} hosts with a fixed address are there"
-    return chosen, ""
-
-
-def _wanted(play: Play, host: str, *, is_manager: bool) -> Json:
-    """What the node of a host should be; None for what does not matter."""
-    variables, label = play.variables[host], play.options["swarm_zone_label"]
-    zone = {label: variables["swarm_zone"]} if label and variables.get("swarm_zone") else {}
-    return {
-        "role": "manager" if is_manager else None,
-        "availability": variables.get("swarm_availability"),
-        "labels": {**(variables.get("swarm_labels") or {}), **zone},
-    }
-
-
-def _changes(view: Answer, infos: Answers, wanted: t.Mapping[str, Json]) -> list[Json]:
-    """What the nodes that a manager sees lack of what they should be, as roles/swarm/tasks/finish.yml takes it."""
-    nodes = {node.id: node for node in view.nodes}
-    changes = []
-    for host, parts in wanted.items():
-        node = nodes.get(infos[host].node_id)
-        if node is None:
-            continue
-        spec = spec_of(node)
-        lacks = {name: part for name, part in parts.items() if changed_spec(spec, **{name: part}) != spec}
-        if lacks:
-            changes.append({"id": node.id, "name": host, **lacks})
-    return changes
-
-
-def _change_line(change: Json) -> str:
-    """A change of a node in words."""
-    parts = ["will be promoted"] if "role" in change else []
-    if "availability" in change:
-        parts.append(f"will get availability {change['availability']}")
-    if "labels" in change:
-        parts.append(f"will get labels {', '.join(f'{name}={value}' for name, value in change['labels'].items())}")
-    return f"{change['name']}: {', '.join(parts)}"

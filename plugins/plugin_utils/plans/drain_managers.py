@@ -1,46 +1,78 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Drain the managers of swarms, so that they only manage."""
+"""Drain the managers of swarms, so that they run no tasks."""
 
 from __future__ import annotations
 
+import dataclasses
+import typing as t
+
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event, impact_of
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils import swarms
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.node_changes import NodeRef, node_refs
+from ansible_collections.quorate.swarm.plugins.plugin_utils.options.drain_managers import DrainManagersOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import SITE_PREFIX, shared_volumes, workloads_of
 
+_ATTEMPTED = "drain managers"
 
-def plan(play: Play) -> Plan:
-    """Give each manager that speaks for its swarm the C(id) and C(name) of those that it drains, one after the other."""
-    attempted, infos, named = "drain managers", play.infos, set(play.options["nodes"])
-    hosts = {info.node_id: host for host, info in infos.items()}
-    answer, found = Plan(facts={"shared": {}}), set()
-    for swarm in fleet.quorate_swarms(attempted, infos).values():
-        targets = []
-        for node in swarm.view.nodes:
-            host = hosts.get(node.id, "")
-            words = named.intersection({node.id, node.hostname, host})
-            if words and not node.manager:
-                raise Refused(attempted, f"{node.name} is not a manager, but it was named", "Nothing was changed")
-            if node.manager and (words or not named):
-                found |= words
-                targets.append(node)
-                containers = infos.get(host, Answer()).get("containers")
-                rest = "its other containers are not known" if containers is None else "no other container runs there"
-                if containers:
-                    rest = f"these containers are not tasks of a swarm, and stay: {', '.join(containers)}"
-                was = "is drained already" if node.availability == "drain" else "will be drained"
-                answer.lines.append(f"{node.name} {was}; {rest}")
-        if targets:
-            workloads = workloads_of(play, swarm.view, swarm.infos.values())
-            impact = impact_of(workloads, [node.id for node in targets], Event.DRAIN)
-            impact.require_data_stays(attempted, prefix=SITE_PREFIX)
-            answer.lines += impact.lines()
-            answer.facts["shared"].update({node.id: shared_volumes(workloads, node.id) for node in targets})
-            answer.steps[str(swarm.host)] = fleet.named(targets)
-    if named - found:
-        names = ", ".join(sorted(named - found))
-        raise Refused(attempted, f"no swarm of this play has a manager {names}", "Nothing was changed")
-    return answer
+
+@dataclasses.dataclass(kw_only=True)
+class DrainPlan(Plan):
+    #: For the API host of each swarm, the managers that it drains, in order.
+    steps: dict[str, list[NodeRef]] = dataclasses.field(default_factory=dict)
+    shared: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: the shared volumes, by node ID
+
+
+def plan(play: Play) -> DrainPlan:
+    """Select the managers to drain, and check that no task would leave its data behind."""
+    requested = set(play.options_for(DrainManagersOptions).nodes)
+    hosts = {info.node_id: host for host, info in play.infos.items()}
+    result, unmatched = DrainPlan(), set(requested)
+    for swarm in swarms.quorate_swarms(_ATTEMPTED, play.infos).values():
+        targets = _select_managers(swarm.view.nodes, requested, hosts)
+        if not targets:
+            continue
+        workloads = workloads_of(play, swarm.view, swarm.infos.values())
+        impact = impact_of(workloads, [node.id for node in targets], Event.DRAIN)
+        impact.require_data_stays(_ATTEMPTED, prefix=SITE_PREFIX)
+        for node in targets:
+            unmatched -= _aliases(node, hosts)
+            result.lines.append(_describe(node, play.infos.get(hosts.get(node.id, ""), HostInfo())))
+            result.shared[node.id] = shared_volumes(workloads, node.id)
+        result.lines += impact.lines()
+        result.steps[str(swarm.host)] = node_refs(targets)
+    if unmatched:
+        names = ", ".join(sorted(unmatched))
+        raise Refused(_ATTEMPTED, f"no swarm of this play has a manager {names}", "Nothing was changed")
+    return result
+
+
+def _aliases(node: Node, hosts: t.Mapping[str, str]) -> set[str]:
+    return {node.id, node.hostname, hosts.get(node.id, "")}
+
+
+def _select_managers(nodes: list[Node], requested: set[str], hosts: t.Mapping[str, str]) -> list[Node]:
+    if not requested:
+        return [node for node in nodes if node.manager]
+    selected = [node for node in nodes if requested & _aliases(node, hosts)]
+    for node in selected:
+        if not node.manager:
+            raise Refused(
+                _ATTEMPTED, f"{node.name} is not a manager", "Nothing was changed. Correct drain_managers_nodes"
+            )
+    return selected
+
+
+def _describe(node: Node, info: HostInfo) -> str:
+    action = "is already drained" if node.availability == "drain" else "will be drained"
+    containers = info.facts.containers
+    if containers is None:
+        return f"{node.name} {action}; its standalone containers are unknown"
+    if containers:
+        return f"{node.name} {action}; these standalone containers will stay: {', '.join(containers)}"
+    return f"{node.name} {action}; it has no standalone containers"

@@ -1,12 +1,11 @@
 ---
 argument_specs:
   main:
-    short_description: Make the hosts of an inventory one swarm
+    short_description: Create a swarm from the hosts of an inventory
     description:
-      - Creates a swarm on the first manager of the inventory, at its fixed address, lets the other managers join one at
-        a time and then the workers, promotes workers where more managers are wanted, and sets labels and availability.
-      - A swarm that is there already is completed. A host that is in it is never taken out or demoted. A second run
-        changes nothing.
+      - Creates a swarm at the static address of the first manager. Joins the other managers one at a time, then the
+        workers. Promotes workers if more managers are requested, and sets labels and availability.
+      - Adds missing hosts to an existing swarm. Never removes or demotes a node. A second run changes nothing.
       - Run it on all managers and workers in one play.
     options:
       # Deprecated names, written from settings/old_names.py by make generate
@@ -31,13 +30,13 @@ argument_specs:
       # End of the deprecated names
       bootstrap_manager_count:
         description:
-          - How many managers there should be. Where it is more than the managers of the inventory, workers become
-            managers, so that the managers are spread over the zones. 0 is as many as the managers of the inventory are.
+          - The number of managers. If it exceeds the managers in the inventory, workers are promoted so that the
+            managers are spread across zones. 0 means the number of managers in the inventory.
         type: int
         default: 0
       bootstrap_autolock:
         description:
-          - Create the swarm with autolock, and put its unlock key into the escrow of the site, such as
-            C(swarm_escrow_file). A swarm that is there already keeps its setting.
+          - Create the swarm with autolock and store its unlock key in the escrow, such as C(swarm_escrow_file). An
+            existing swarm keeps its setting.
         type: bool
         default: false

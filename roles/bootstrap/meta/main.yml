@@ -1,4 +1,4 @@
 --- # written from meta/argument_specs.yml by make generate
 galaxy_info:
-  description: Make the hosts of an inventory one swarm
+  description: Create a swarm from the hosts of an inventory
   standalone: false

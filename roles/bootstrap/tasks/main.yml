@@ -1,22 +1,22 @@
 ---
-- name: Find out the state of every host
+- name: Inspect every host
   quorate.swarm.swarm_info:
     gather: [nodes, identity, addresses, workloads, volumes, start]
   register: __bootstrap_info
   ignore_unreachable: true
-  ignore_errors: true # noqa ignore-errors -- what a host cannot tell is a reason in the plan
+  ignore_errors: true # noqa ignore-errors -- the planner handles failures
 
-- name: Decide who creates the swarm, and who joins it
+- name: Plan the bootstrap
   quorate.swarm.swarm_plan:
     operation: bootstrap
     seen: [__bootstrap_info]
   register: __bootstrap_plan
   run_once: true
 
-- name: Make the hosts one swarm
+- name: Build the swarm
   when: not ansible_check_mode
   block:
-    - name: Create the swarm where there is none
+    - name: Create the swarm if necessary
       quorate.swarm.swarm_member:
         state: manager
         init: true
@@ -36,7 +36,7 @@
         - bootstrap_autolock | bool
         - unlock_key_escrow_tasks | default('', true) | length > 0
 
-    - name: Put its unlock key into the escrow
+    - name: Store the unlock key in the escrow
       quorate.swarm.swarm_unlock_key:
         escrow_cluster_id: "{{ __bootstrap_created.cluster_id }}"
       delegate_to: "{{ __bootstrap_plan.first.host }}"
@@ -51,7 +51,7 @@
         - bootstrap_autolock | bool
         - unlock_key_escrow_tasks | default('', true) | length > 0
 
-    - name: Let the other managers join
+    - name: Join the other managers
       ansible.builtin.include_role: &join
         name: quorate.swarm.swarm
         tasks_from: join.yml
@@ -64,7 +64,7 @@
           cluster_id: "{{ __bootstrap_created.cluster_id }}"
       when: inventory_hostname in __bootstrap_plan.joining.manager
 
-    - name: Let the workers join
+    - name: Join the workers
       ansible.builtin.include_role: *join
       vars:
         swarm_role: worker
@@ -72,7 +72,7 @@
         swarm_through: *through
       when: inventory_hostname in __bootstrap_plan.joining.worker
 
-    - name: Give the nodes their roles, labels and availability
+    - name: Set node roles, labels and availability
       ansible.builtin.include_role:
         name: quorate.swarm.swarm
         tasks_from: finish.yml

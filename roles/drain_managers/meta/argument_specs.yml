@@ -1,13 +1,12 @@
 ---
 argument_specs:
   main:
-    short_description: Drain the managers of swarms, so that they only manage
+    short_description: Drain the managers so that they run no tasks
     description:
-      - Drains one manager after the other, and waits each time until its tasks have stopped and run on other nodes. A
-        drain that does not come true is undone.
-      - Refuses before anything is changed where a service could not run without these managers, or would leave its
-        local data behind.
-      - Run it on all managers in one play. Containers that are not tasks of a swarm are named, and left where they are.
+      - Drains one manager at a time, and waits until its tasks have stopped and run on other nodes. A drain that times
+        out is rolled back.
+      - Refuses, before any change, if a service cannot run without these managers or would leave its local data behind.
+      - Run it on all managers in one play. Standalone containers are reported but not moved.
     options:
       # Deprecated names, written from settings/old_names.py by make generate
       drain_managers_managers_group:
@@ -18,13 +17,13 @@ argument_specs:
         type: raw
       # End of the deprecated names
       drain_managers_nodes:
-        description: The managers, as inventory hosts, node IDs or host names. All managers when it is empty.
+        description: The managers, as inventory hosts, node IDs or host names. Defaults to all managers.
         type: list
         elements: str
         default: []
       drain_managers_allow_stranded:
         description:
-          - Drain them although services have tasks there that no other node may take. These stop.
-          - Running jobs are then waited for only 15 seconds, and go on running there.
+          - Drain the managers even if no other node can run some of their tasks. These tasks stop.
+          - The role then waits only 15 seconds for running jobs, which continue on the drained node.
         type: bool
         default: false

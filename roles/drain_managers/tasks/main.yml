@@ -1,19 +1,19 @@
 ---
-- name: Find out the state of every manager
+- name: Inspect every manager
   quorate.swarm.swarm_info:
     gather: [nodes, identity, containers, workloads]
   register: __drain_managers_info
   ignore_unreachable: true
-  ignore_errors: true # noqa ignore-errors -- a manager may be drained by another one without its own help
+  ignore_errors: true # noqa ignore-errors -- the planner handles failures
 
-- name: Decide which managers are drained, and who does it
+- name: Plan the drains
   quorate.swarm.swarm_plan:
     operation: drain_managers
     seen: [__drain_managers_info]
   register: __drain_managers_plan
   run_once: true
 
-- name: Check that every service has another place
+- name: Check that other nodes can run every service
   quorate.swarm.swarm_node: &drain
     node: "{{ item.id }}"
     availability: drain
@@ -28,7 +28,7 @@
   vars: &targets
     __drain_managers_targets: "{{ __drain_managers_plan.steps[inventory_hostname] | default([]) }}"
 
-- name: Drain one after the other
+- name: Drain one manager at a time
   quorate.swarm.swarm_node: *drain
   loop: "{{ __drain_managers_targets }}"
   loop_control: *label

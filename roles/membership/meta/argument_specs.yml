@@ -1,7 +1,7 @@
 ---
 argument_specs:
   main:
-    short_description: Let a host join or leave a swarm, from one of its managers (deprecated)
+    short_description: Make a host join or leave a swarm, from a manager (deprecated)
     description:
       - Has only the entry points C(join), C(leave) and C(undisturbed). Use M(quorate.swarm.swarm_member) instead.
     options: &options
@@ -46,12 +46,12 @@ argument_specs:
         type: int
         default: 120
   join:
-    short_description: Let a host join the swarm of this manager
+    short_description: Join a host to this manager's swarm
     description:
-      - A member does not join again. A stopped engine has its state put aside, and is started.
+      - An existing member does not rejoin. If the engine is stopped, its state is quarantined and it is started.
     options: *options
   leave:
-    short_description: Take a worker or a demoted manager out of its swarm
+    short_description: Make a worker or a demoted manager leave its swarm
     description:
       - Tasks with local data are held for the host until it joins again. Its entry stays in the node list.
     options:
@@ -62,7 +62,7 @@ argument_specs:
   undisturbed:
     short_description: Wait until no other operation keeps the engine of a host stopped
     description:
-      - Fails if the dead man's switch of the host is still armed in the end. An unreachable host is skipped.
+      - Fails if the host's dead man's switch is still armed after the timeout. An unreachable host is skipped.
     options:
       membership_host: *host
       membership_wait_timeout: *wait_timeout

@@ -1,10 +1,10 @@
 ---
-- name: Plan it
+- name: Prepare the join
   ansible.builtin.include_tasks: plan.yml
   vars:
     __membership_phase: delegated_join
 
-- name: Let the host join
+- name: Join the host
   when: __membership_plan.joining | length > 0
   block:
     - name: Read the join token

@@ -1,5 +1,5 @@
 ---
-- name: Wait until the host knows that it was demoted
+- name: Wait for the demotion to reach the host
   quorate.swarm.swarm_info:
     gather: [identity]
     service_name: "{{ membership_service_name }}"
@@ -11,12 +11,12 @@
   delay: 2
   failed_when: false # the plan refuses a manager
 
-- name: Plan it
+- name: Prepare to leave
   ansible.builtin.include_tasks: plan.yml
   vars:
     __membership_phase: delegated_leave
 
-- name: Let the host leave
+- name: Leave the swarm
   quorate.swarm.swarm_member:
     state: absent
     cluster_id: "{{ membership_cluster_id }}"

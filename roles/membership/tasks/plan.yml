@@ -9,12 +9,12 @@
   ansible.builtin.set_fact:
     __swarm_delegates: ["{{ membership_host }}"] # noqa var-naming[no-role-prefix]
 
-- name: Look at the swarm
+- name: Inspect the swarm
   quorate.swarm.swarm_info:
     gather: [nodes, identity, workloads]
   register: __membership_info
 
-- name: Look at the host
+- name: Inspect the host
   quorate.swarm.swarm_info:
     gather: [identity, addresses, workloads, volumes, start]
     service_name: "{{ membership_service_name }}"
@@ -24,7 +24,7 @@
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the next plan sees the outcome
 
-- name: Decide what the host does
+- name: Plan the membership change
   quorate.swarm.swarm_plan:
     operation: membership
     phase: "{{ __membership_phase }}"

@@ -1,13 +1,12 @@
 ---
 argument_specs:
   main:
-    short_description: Give managers whose hosts have other addresses a raft address of their host
+    short_description: Change a manager's Raft address to the current address of its host
     description:
-      - A manager keeps the address in the raft store with which it joined. Where that is no address of its host any
-        more, this makes it leave and join again at one of them, from another manager. Where it is the only one, another
-        host of the inventory joins first, and it is lent the old address until it has left.
-      - Run it on all managers and workers in one play. A second run changes nothing, and one after an interruption goes
-        on.
+      - A manager keeps the Raft address with which it joined. If its host no longer has that address, this role rejoins
+        it at a current one through another manager. If it is the only manager, a second inventory host joins first, and
+        the old address is added to the moving host until it has left.
+      - Run it on all managers and workers in one play. A second run changes nothing, or resumes an interrupted move.
     options:
       # Deprecated names, written from settings/old_names.py by make generate
       move_manager_host:
@@ -34,18 +33,18 @@ argument_specs:
       # End of the deprecated names
       move_manager_hosts:
         description:
-          - The managers to move, as inventory hosts. By default all that are known by an address that their host does
-            not have of its own.
+          - The inventory hosts to move. Defaults to all managers whose host lacks their Raft address or has it only
+            temporarily.
         type: list
         elements: str
         default: []
       move_manager_confirmed:
-        description: Say yes to the move. Without it nothing is changed.
+        description: Confirm the move. Nothing is changed without confirmation.
         type: bool
         default: false
       move_manager_lost_managers:
         description:
-          - Managers of the inventory to leave alone, by host name or address.
+          - Managers in the inventory to skip, by host name or address.
         type: list
         elements: str
         default: []

@@ -1,4 +1,4 @@
 --- # written from meta/argument_specs.yml by make generate
 galaxy_info:
-  description: Give managers whose hosts have other addresses a raft address of their host
+  description: Change a manager's Raft address to the current address of its host
   standalone: false

@@ -9,27 +9,27 @@
          and (ansible_play_hosts_all | length == 1 or ansible_play_hosts | length > 1) else [] }}
   run_once: true
 
-- name: Look at every host
+- name: Inspect every host
   quorate.swarm.swarm_info:
     gather: [nodes, identity, addresses, workloads, volumes, start]
   register: __move_manager_info
   ignore_unreachable: true
-  ignore_errors: true # noqa ignore-errors -- whether that is an obstacle, the plan says
+  ignore_errors: true # noqa ignore-errors -- the planner handles failures
 
-- name: Look at the hosts outside the play
+- name: Inspect the hosts outside the play
   ansible.builtin.include_role:
     name: quorate.swarm.swarm
     tasks_from: delegated/look.yml
   when: __swarm_delegates | length > 0
 
-- name: Decide which managers move
+- name: Select the managers to move
   quorate.swarm.swarm_plan:
     operation: move_manager
     seen: [__move_manager_info]
   register: __move_manager_plan
   run_once: true
 
-- name: Move one after the other
+- name: Move one manager at a time
   ansible.builtin.include_role:
     name: quorate.swarm.swarm
     tasks_from: move

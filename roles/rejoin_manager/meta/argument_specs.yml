@@ -1,13 +1,12 @@
 ---
 argument_specs:
   main:
-    short_description: Make a broken manager a manager again, with fresh state
+    short_description: Rejoin a broken manager with fresh state
     description:
-      - Takes one manager out of the quorum, and lets it leave its swarm and join it anew, with the labels and the
-        availability that it had. The other managers keep the quorum, and their management API answers all the time.
-      - Run it on all managers in one play. Does nothing until O(rejoin_manager_confirmed=true), but says what it would
-        do.
-      - A second run finds a reachable manager and does nothing. One that was interrupted goes on where it stopped.
+      - Demotes one manager and makes it leave and rejoin its swarm, keeping its labels and availability. The other
+        managers keep the quorum, and their management API stays available.
+      - Run it on all managers in one play. Without O(rejoin_manager_confirmed=true), it only shows the plan.
+      - A second run changes nothing, or resumes an interrupted rejoin.
     options:
       # Deprecated names, written from settings/old_names.py by make generate
       rejoin_manager_managers_group:
@@ -25,10 +24,10 @@ argument_specs:
         type: str
         required: true
       rejoin_manager_confirmed:
-        description: Say yes to it. Without it nothing is changed.
+        description: Confirm the rejoin. Nothing is changed without confirmation.
         type: bool
         default: false
       rejoin_manager_even_if_healthy:
-        description: Also rejoin a host that is a reachable manager. Without it such a host is left as it is.
+        description: Rejoin the host even if it is a reachable manager. By default such a host is not changed.
         type: bool
         default: false

@@ -1,4 +1,4 @@
 --- # written from meta/argument_specs.yml by make generate
 galaxy_info:
-  description: Make a broken manager a manager again, with fresh state
+  description: Rejoin a broken manager with fresh state
   standalone: false

@@ -1,42 +1,42 @@
 ---
-- name: Find out the state of every manager
+- name: Inspect every manager
   quorate.swarm.swarm_info:
     gather: [nodes, identity, addresses, workloads, volumes, start]
   register: __rejoin_manager_info
   ignore_unreachable: true
-  ignore_errors: true # noqa ignore-errors -- what a host cannot tell is a reason in the plan
+  ignore_errors: true # noqa ignore-errors -- the planner handles failures
 
-- name: Decide how it becomes a manager again, and which manager takes it in
+- name: Plan the rejoin
   quorate.swarm.swarm_plan:
     operation: rejoin_manager
     seen: [__rejoin_manager_info]
   register: __rejoin_manager_plan
   run_once: true
 
-- name: Let it join anew
+- name: Rejoin the manager
   when: __rejoin_manager_plan.joining | length > 0
   block:
-    - name: Check that it reaches that manager
+    - name: Check that the host can reach a healthy manager
       ansible.builtin.wait_for:
         host: "{{ __rejoin_manager_plan.reach.host }}"
         port: "{{ __rejoin_manager_plan.reach.port }}"
         timeout: 10
         msg: >-
           Could not rejoin {{ rejoin_manager_host }}: it does not reach {{ __rejoin_manager_plan.through.host }} at
-          {{ __rejoin_manager_plan.through.address }}, and so could leave but not join. Nothing was changed. Repair the
+          {{ __rejoin_manager_plan.through.address }}, so it could not join again. Nothing was changed. Repair the
           network first.
       delegate_to: "{{ rejoin_manager_host }}"
       run_once: true
       check_mode: false
 
-    - name: Check that it was confirmed
+    - name: Require confirmation
       quorate.swarm.swarm_plan:
         operation: rejoin_manager
-        phase: confirm
+        phase: confirmation
         seen: [__rejoin_manager_plan]
       run_once: true
 
-    - name: Hold its tasks
+    - name: Hold the manager's tasks
       ansible.builtin.include_role:
         name: quorate.swarm.swarm
         tasks_from: hold.yml
@@ -44,7 +44,7 @@
         swarm_holding: "{{ __rejoin_manager_plan }}"
       when: __rejoin_manager_plan.holds | length > 0
 
-    - name: Take it out of the quorum
+    - name: Demote the manager
       quorate.swarm.swarm_node:
         node: "{{ item.id }}"
         role: worker
@@ -54,9 +54,9 @@
       register: __rejoin_manager_demoted
       delegate_to: "{{ __rejoin_manager_plan.through.host }}"
       run_once: true
-      ignore_errors: true # noqa ignore-errors -- it is made a manager again then
+      ignore_errors: true # noqa ignore-errors -- the planner handles failures
 
-    - name: Let it leave and join
+    - name: Leave the swarm and join again
       ansible.builtin.include_role:
         name: quorate.swarm.swarm
         tasks_from: join.yml
@@ -68,7 +68,7 @@
         - inventory_hostname == rejoin_manager_host
         - __rejoin_manager_demoted is not failed
 
-    - name: Find out what became of it
+    - name: Verify the rejoin
       ansible.builtin.include_role:
         name: quorate.swarm.swarm
         tasks_from: finish.yml
@@ -78,7 +78,7 @@
         swarm_seen: [__rejoin_manager_plan, __rejoin_manager_demoted]
       when: not ansible_check_mode
   always:
-    - name: Release its tasks if it has not left
+    - name: Release the held tasks if the host has not left
       quorate.swarm.swarm_hold:
         node: "{{ __swarm_finish.release }}"
         state: absent

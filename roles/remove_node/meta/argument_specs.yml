@@ -1,12 +1,12 @@
 ---
 argument_specs:
   main:
-    short_description: Remove a node from its swarm, whether its host is there or gone
+    short_description: Remove a running or lost node from its swarm
     description:
-      - Drains a node, demotes it when it is a manager and the quorum holds without it, lets its host leave, and removes
-        its entry. Where the host cannot be reached, a manager does all that can be done from there.
-      - Run it on all managers and workers in one play. Does nothing until O(remove_node_confirmed=true), but says what
-        it would do. A second run changes nothing.
+      - Drains a node, demotes it if it is a manager and the quorum holds without it, makes its host leave, and removes
+        it from the node list. If the host is unreachable, only the steps on a manager are performed.
+      - Run it on all managers and workers in one play. Without O(remove_node_confirmed=true), it only shows the plan. A
+        second run changes nothing.
     options:
       # Deprecated names, written from settings/old_names.py by make generate
       remove_node_managers_group:
@@ -27,22 +27,22 @@ argument_specs:
         type: str
         required: true
       remove_node_confirmed:
-        description: Say yes to it. Without it nothing is changed.
+        description: Confirm the removal. Nothing is changed without confirmation.
         type: bool
         default: false
       remove_node_force:
         description:
-          - Remove a node whose host cannot be told to leave although it is not down. It goes on running its containers,
-            and takes itself for a member until it leaves.
+          - Remove a node that is not down even if Ansible cannot reach its host. The host keeps running its containers
+            and acts as a member until it leaves.
         type: bool
         default: false
       remove_node_allow_stranded:
-        description: Remove it although services have tasks there that no other node may take. These stop.
+        description: Remove the node even if no other node can run some of its tasks. These tasks stop.
         type: bool
         default: false
       remove_node_drain:
         description:
-          - Drain the node first. With V(false) its tasks stop when it leaves, also those that no other node can run.
+          - Drain the node first. With V(false) its tasks stop when it leaves, even those that no other node can run.
             Tasks with local data are protected either way.
         type: bool
         default: true

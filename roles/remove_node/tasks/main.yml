@@ -1,22 +1,22 @@
 ---
-- name: Find out the state of every host
+- name: Inspect every host
   quorate.swarm.swarm_info:
     gather: [nodes, identity, workloads]
   register: __remove_node_info
   ignore_unreachable: true
-  ignore_errors: true # noqa ignore-errors -- a host that is gone is removed by the others
+  ignore_errors: true # noqa ignore-errors -- the planner handles failures
 
-- name: Decide which node is meant, and which manager removes it
+- name: Plan the removal
   quorate.swarm.swarm_plan:
     operation: remove_node
     seen: [__remove_node_info]
   register: __remove_node_plan
   run_once: true
 
-- name: Remove it
+- name: Remove the node
   when: __remove_node_plan.cluster_id | length > 0
   block:
-    - name: Check that its tasks have another place
+    - name: Check that other nodes can run the tasks
       quorate.swarm.swarm_node: &drain
         node: "{{ item.id }}"
         availability: drain
@@ -30,7 +30,7 @@
       check_mode: true
       changed_when: false
 
-    - name: Check that its host can leave
+    - name: Check that the host can leave
       quorate.swarm.swarm_member: &leave
         state: absent
         cluster_id: "{{ __remove_node_plan.cluster_id }}"
@@ -41,21 +41,21 @@
       changed_when: false
       when: __remove_node_plan.engine_is_down
 
-    - name: Check that it was confirmed
+    - name: Require confirmation
       quorate.swarm.swarm_plan:
         operation: remove_node
-        phase: confirm
+        phase: confirmation
         seen: [__remove_node_plan]
       run_once: true
 
-    - name: Drain it
+    - name: Drain the node
       quorate.swarm.swarm_node: *drain
       loop: "{{ __remove_node_plan.drain }}"
       loop_control: *label
       delegate_to: "{{ __remove_node_plan.through }}"
       run_once: true
 
-    - name: Take it out of the quorum
+    - name: Demote the manager
       quorate.swarm.swarm_node:
         node: "{{ item.id }}"
         role: worker
@@ -65,18 +65,18 @@
       register: __remove_node_demoted
       delegate_to: "{{ __remove_node_plan.through }}"
       run_once: true
-      ignore_errors: true # noqa ignore-errors -- it gets back what it had then
+      ignore_errors: true # noqa ignore-errors -- the planner handles failures
 
-    - name: Let its host leave
+    - name: Leave the swarm
       quorate.swarm.swarm_member: *leave
       register: __remove_node_left
       ignore_unreachable: true
-      ignore_errors: true # noqa ignore-errors -- likewise
+      ignore_errors: true # noqa ignore-errors -- the planner handles failures
       when:
         - inventory_hostname == __remove_node_plan.host
         - __remove_node_demoted is not failed
 
-    - name: Remove its entry
+    - name: Delete the node from the node list
       ansible.builtin.include_role:
         name: quorate.swarm.swarm
         tasks_from: finish.yml

@@ -1,18 +1,18 @@
 ---
-# The end of an operation on nodes. Its plan has two more phases for it: finish says what the nodes should be now that
-# hosts have joined or left, and report says what became of it all, and fails where something did.
-#   swarm_operation  its name
-#   swarm_hosts      the hosts that are looked at
-#   swarm_seen       what it has registered, for its plan
-- name: Look again
+# The last steps of a node operation, after hosts have joined or left. The planner's phase finish lists the node
+# updates, and its phase report shows the result and any failures.
+#   swarm_operation  the operation's name
+#   swarm_hosts      the hosts to inspect
+#   swarm_seen       the registered results that the planner needs
+- name: Inspect the hosts again
   quorate.swarm.swarm_info:
     gather: [nodes, identity]
   register: __swarm_now
   ignore_unreachable: true
-  ignore_errors: true # noqa ignore-errors -- it is a reason in the plan
+  ignore_errors: true # noqa ignore-errors -- the planner handles failures
   when: inventory_hostname in swarm_hosts
 
-- name: Decide what the nodes should be
+- name: Plan the node updates
   quorate.swarm.swarm_plan:
     operation: "{{ swarm_operation }}"
     phase: finish
@@ -20,7 +20,7 @@
   register: __swarm_finish
   run_once: true
 
-- name: Change the nodes
+- name: Update the nodes
   quorate.swarm.swarm_node:
     node: "{{ item.id }}"
     state: "{{ item.state | default(omit) }}"
@@ -36,16 +36,16 @@
   delegate_to: "{{ __swarm_finish.host }}"
   run_once: true
   ignore_unreachable: true
-  ignore_errors: true # noqa ignore-errors -- the report has it
+  ignore_errors: true # noqa ignore-errors -- the planner handles failures
 
-- name: Find out how the swarm is now
+- name: Read the final state of the swarm
   quorate.swarm.swarm_info:
     gather: [nodes]
   register: __swarm_end
   delegate_to: "{{ __swarm_finish.host }}"
   run_once: true
   ignore_unreachable: true
-  ignore_errors: true # noqa ignore-errors -- the report has it
+  ignore_errors: true # noqa ignore-errors -- the planner handles failures
 
 - name: Report
   quorate.swarm.swarm_plan:

@@ -1,10 +1,10 @@
 ---
-# Lets the hosts for which it is included join a swarm as swarm_role, managers one at a time. A plan says
-#   swarm_joining  for each of them: rejoin, replaces (its former nodes), address, perhaps availability and inherits
-#   swarm_through  the manager that takes them in: host, cluster_id and address
+# Joins the hosts that include this file to a swarm as swarm_role, managers one at a time. A plan provides:
+#   swarm_joining  the JoinStep of each host (plugins/plugin_utils/node_steps.py)
+#   swarm_through  the manager to join through: host, cluster_id and address
 #   swarm_joiner   optional: the host that joins instead of this one, by delegation
-# One that cannot join does not keep the others from it: __swarm_joined has what became of each, for a report.
-- name: "Read the token of a {{ swarm_role }}"
+# A failed join does not stop the other hosts. __swarm_joined holds each result for the report.
+- name: "Read the join token for a {{ swarm_role }}"
   ansible.builtin.command:
     argv: [docker, swarm, join-token, --quiet, "{{ swarm_role }}"]
   register: __swarm_token
@@ -41,9 +41,9 @@
          | default('') }}
   throttle: "{{ 1 if swarm_role == 'manager' else 0 }}"
   ignore_unreachable: true
-  ignore_errors: true # noqa ignore-errors -- the report says it
+  ignore_errors: true # noqa ignore-errors -- the planner handles failures
 
-- name: Give the new node the labels and the availability of the former one of its host, and remove that
+- name: Replace the former node, keeping its labels and availability
   quorate.swarm.swarm_node:
     node: "{{ __swarm_joined.node_id }}"
     replaces: "{{ __swarm_step.replaces }}"
@@ -52,7 +52,7 @@
   delegate_to: "{{ swarm_through.host }}"
   when: __swarm_joined.node_id | default('', true) | length > 0
 
-- name: Give the new node the labels and the availability of a removed one
+- name: Apply the labels and availability of a removed node
   quorate.swarm.swarm_node:
     node: "{{ __swarm_joined.node_id }}"
     labels: "{{ __swarm_step.inherits.labels }}"
@@ -76,7 +76,7 @@
         state: absent
       register: __swarm_released
       delegate_to: "{{ swarm_through.host }}"
-      ignore_errors: true # noqa ignore-errors -- the report says it
+      ignore_errors: true # noqa ignore-errors -- the planner handles failures
 
     - name: Reconnect the standalone containers
       quorate.swarm.swarm_member:

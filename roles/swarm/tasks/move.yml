@@ -1,24 +1,24 @@
 ---
-# For a play with all managers and workers. Gives the manager swarm_moved_host a raft address of its host; where it
-# is the only one, a second manager joins before. The host is lent the old address as long as the quorum needs it.
-- name: Note which manager moves
+# Changes the Raft address of swarm_moved_host, in a play with all managers and workers. If it is the only manager,
+# a second one joins first. The host has the old address temporarily, while the quorum needs it.
+- name: Record which manager moves
   ansible.builtin.set_fact:
     __swarm_moving:
       host: "{{ swarm_moved_host }}"
   run_once: true
 
-- name: Look at every host
+- name: Inspect every host
   quorate.swarm.swarm_info: &look
     gather: [nodes, identity, addresses, workloads, volumes, start]
   register: __swarm_info
   ignore_unreachable: true
-  ignore_errors: true # noqa ignore-errors -- whether that is an obstacle, the plan says
+  ignore_errors: true # noqa ignore-errors -- the planner handles failures
 
-- name: Look at the hosts outside the play
+- name: Inspect the hosts outside the play
   ansible.builtin.include_tasks: delegated/look.yml
   when: __swarm_delegates | default([]) | length > 0
 
-- name: Decide what it needs before it can leave
+- name: Plan the preparations for the move
   quorate.swarm.swarm_plan:
     operation: move_manager
     phase: prepare
@@ -26,22 +26,22 @@
   register: __swarm_prepare
   run_once: true
 
-- name: Lend the host the address by which its swarm knows it
+- name: Add the old Raft address temporarily
   quorate.swarm.swarm_address:
     interface: "{{ __swarm_prepare.interface or omit }}"
     prefix: "{{ __swarm_prepare.prefix or omit }}"
-  loop: "{{ __swarm_prepare.lend | list }}"
+  loop: "{{ __swarm_prepare.add_address_on }}"
   delegate_to: "{{ item }}"
   run_once: true
 
 - name: Check that the second manager reaches the first at its old address
   ansible.builtin.wait_for:
     host: "{{ __swarm_prepare.old }}"
-    port: "{{ __swarm_prepare.through.address | regex_search('[0-9]+$') | int }}"
+    port: "{{ __swarm_prepare.port }}"
     timeout: 30
     msg: >-
-      {{ item }} does not reach {{ __swarm_prepare.old }}, which {{ __swarm_prepare.through.host }} has
-      for a while. Joined all the same, it would cost the quorum. Open the way, for example with a route to
+      {{ item }} does not reach {{ __swarm_prepare.old }}, the temporary address of {{ __swarm_prepare.through.host }}.
+      The swarm would lose its quorum if it joined. Fix the network, for example with a route to
       {{ __swarm_prepare.old }} through {{ __swarm_prepare.through.address }}, and run again.
   loop: "{{ __swarm_prepare.joining | list }}"
   delegate_to: "{{ item }}"
@@ -53,7 +53,7 @@
     swarm_holding: "{{ __swarm_prepare }}"
   when: __swarm_prepare.holds | length > 0
 
-- name: Let the second manager join
+- name: Join the second manager
   ansible.builtin.include_tasks: join.yml
   vars:
     swarm_role: manager
@@ -61,7 +61,7 @@
     swarm_through: "{{ __swarm_prepare.through }}"
   when: inventory_hostname in __swarm_prepare.joining
 
-- name: Let a second manager outside the play join
+- name: Join a second manager outside the play
   ansible.builtin.include_tasks: delegated/join.yml
   vars:
     swarm_role: manager
@@ -80,13 +80,13 @@
     await_settled: false
   register: __swarm_info
   ignore_unreachable: true
-  ignore_errors: true # noqa ignore-errors -- likewise
+  ignore_errors: true # noqa ignore-errors -- the planner handles failures
 
-- name: Look again outside the play
+- name: Inspect the hosts outside the play again
   ansible.builtin.include_tasks: delegated/look.yml
   when: __swarm_delegates | default([]) | length > 0
 
-- name: Decide through which manager it moves
+- name: Plan the move
   quorate.swarm.swarm_plan:
     operation: move_manager
     phase: move
@@ -94,13 +94,13 @@
   register: __swarm_move
   run_once: true
 
-- name: Hold its tasks
+- name: Hold the manager's tasks
   ansible.builtin.include_tasks: hold.yml
   vars:
     swarm_holding: "{{ __swarm_move }}"
   when: __swarm_move.holds | length > 0
 
-- name: Take it out of the quorum
+- name: Demote the manager
   quorate.swarm.swarm_node:
     node: "{{ __swarm_move.demote }}"
     role: worker
@@ -108,7 +108,7 @@
   run_once: true
   when: __swarm_move.demote | length > 0
 
-- name: Let it leave, and join at its own address
+- name: Rejoin the manager at its new address
   ansible.builtin.include_tasks: join.yml
   vars:
     swarm_role: manager
@@ -116,7 +116,7 @@
     swarm_through: "{{ __swarm_move.through }}"
   when: inventory_hostname in __swarm_move.joining
 
-- name: Let a moving manager outside the play join
+- name: Rejoin a manager outside the play
   ansible.builtin.include_tasks: delegated/join.yml
   vars:
     swarm_role: manager
@@ -126,28 +126,28 @@
   loop_control:
     loop_var: swarm_joiner
 
-- name: Take the lent address back
+- name: Remove the temporary address
   quorate.swarm.swarm_address:
-    address: "{{ __swarm_move.give_back[item] }}"
+    address: "{{ __swarm_move.remove_addresses[item] }}"
     state: absent
-  loop: "{{ __swarm_move.give_back | list }}"
+  loop: "{{ __swarm_move.remove_addresses | list }}"
   delegate_to: "{{ item }}"
   run_once: true
 
-- name: Look who knows the old address
+- name: Search for uses of the old address
   quorate.swarm.swarm_info:
     gather: [nodes, identity, addresses]
     await_nodes: "{{ __swarm_move.expected }}"
     await_settled: false
   register: __swarm_info
   ignore_unreachable: true
-  ignore_errors: true # noqa ignore-errors -- likewise
+  ignore_errors: true # noqa ignore-errors -- the planner handles failures
 
-- name: Look for the old address outside the play
+- name: Search for the old address outside the play
   ansible.builtin.include_tasks: delegated/look.yml
   when: __swarm_delegates | default([]) | length > 0
 
-- name: Check that it has moved
+- name: Verify the move
   quorate.swarm.swarm_plan:
     operation: move_manager
     phase: verify

@@ -17,7 +17,7 @@ import typing as t
 
 from ...engine.client import Engine
 from ...engine.hold_label import HOLD, Hold, without_hold
-from ...engine.model import Json, Node, Task
+from ...engine.model import Json, Node, Task, is_job
 from ...engine.parking import PARKED
 from ...engine.placement import is_active
 from ...errors import QuorumLost, Unsettled
@@ -67,14 +67,14 @@ def constraints_on(
         texts = [text for text in _constraints(spec) if _node_id(text) in node_ids]
         if texts:
             obstacle = _obstacle(service, tasks, is_pinned=any("==" in text for text in texts))
-            found += [NodeConstraint(service["ID"], spec["Name"], text, _is_job(spec), obstacle) for text in texts]
+            found += [NodeConstraint(service["ID"], spec["Name"], text, is_job(spec), obstacle) for text in texts]
     return found
 
 
 def _obstacle(service: Json, tasks: t.Iterable[Task], *, is_pinned: bool) -> str:
     """What else an update of the service would set off."""
     spec = service["Spec"]
-    if _is_job(spec):
+    if is_job(spec):
         counts = spec["Mode"].get("ReplicatedJob") or {}
         runs_once = (counts.get("TotalCompletions") or counts.get("MaxConcurrent") or 1) == 1
         is_unfinished = any(task.service_id == service["ID"] and is_active(task) for task in tasks)
@@ -145,10 +145,6 @@ def _wait_until_given_up(
 
 def _constraints(spec: Json) -> list[str]:
     return list((spec["TaskTemplate"].get("Placement") or {}).get("Constraints") or ())
-
-
-def _is_job(spec: Json) -> bool:
-    return any(mode.endswith("Job") for mode in spec.get("Mode") or ())
 
 
 def _node_id(constraint: str) -> str | None:

@@ -19,7 +19,6 @@ from ...archive.opened import Opened, open_archive
 from ...engine.model import version_tuple
 from ...engine.survey import Survey, survey
 from ...errors import BadArchive, Refused
-from ...host.temporary_address import Loan
 from ...module import Host
 from ...results.backup_info import ReachedPoint, ReissuedCertificate
 from ...results.forced_cluster import TakenOver
@@ -28,6 +27,7 @@ from ...results.restore import ArchivedManager, CompletedRestore, RestoreResult
 from ...results.steps import steps_taken
 from ...state import facts as state_facts
 from ...state import node_keys
+from ..nodes.temporary_address import Loan
 from .force_new_cluster import ForceNewCluster, fence_decision
 
 

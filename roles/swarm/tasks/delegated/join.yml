@@ -1,9 +1,9 @@
 ---
 # Runs join.yml for swarm_joiner and keeps its results, for hosts outside the play (plugins/plugin_utils/delegation.py).
-- name: Let the host join
+- name: Join the host
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/join.yml"
 
-- name: Keep the results of its join
+- name: Record the results of the join
   ansible.builtin.set_fact:
     __swarm_joined_delegated:
       results: >-

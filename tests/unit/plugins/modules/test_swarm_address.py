@@ -12,7 +12,7 @@ import pytest
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.host import temporary_address
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes import temporary_address
 from ansible_collections.quorate.swarm.plugins.modules import swarm_address
 from ansible_collections.quorate.swarm.tests.unit.conftest import RunModule
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import FakeApi

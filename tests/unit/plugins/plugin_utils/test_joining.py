@@ -7,10 +7,13 @@ from __future__ import annotations
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, Task
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import Place
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.results.info import WorkloadInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import (
     bootstrap,
     bring_nodes_back,
@@ -38,13 +41,9 @@ def swarm(service, task, nodes=tuple(NODES), **hosts):
             "node.hostname": entry["hostname"],
             "node.labels.zone": entry["labels"].get("zone", ""),
         }
-        places.append(Place(Node.from_facts(entry), facts, frozenset(), (0, 0)))
+        places.append(Place(decode(Node, entry), facts, frozenset(), (0, 0)))
     infos = fleet(nodes, **hosts)
-    infos["m1"]["workloads"] = {
-        **Workloads([service], [Task.from_api(task)], places).as_facts(),
-        "containers": [],
-        "shared": [],
-    }
+    infos["m1"]["workloads"] = encode(WorkloadInfo.of(Workloads([service], [Task.from_api(task)], places)))
     return infos
 
 
@@ -54,7 +53,7 @@ def rejoin(infos, **options):
 
 def test_a_task_with_data_is_held():
     plan = rejoin(swarm(database(), RUNNING))
-    assert plan.facts["holds"] == [{"id": "id-m3", "shared_volumes": []}]
+    assert plan.result_fields()["holds"] == [{"id": "id-m3", "shared_volumes": []}]
     assert any("held on its data (volume data)" in line for line in plan.lines)
 
 
@@ -65,13 +64,13 @@ def test_a_task_that_cannot_be_held_is_refused():
 
 def test_an_excluded_node_joins_paused():
     plan = rejoin(swarm(database("node.id!=id-m3"), api_task("db", "m1")))
-    assert plan.facts["joining"]["m3"]["availability"] == "pause"
+    assert plan.result_fields()["joining"]["m3"]["availability"] == "pause"
     assert "m3: will change the constraint node.id!=id-m3 of service db to the new node ID" in plan.lines
 
 
 def test_constraints_on_a_node_that_was_removed_by_hand_are_carried_over():
     infos = swarm(database("node.id==id-m3"), WAITING, NODES[:2], m3=info("m3", "pending"))
-    assert rejoin(infos).facts["joining"]["m3"]["replaces"] == ["id-m3"]
+    assert rejoin(infos).result_fields()["joining"]["m3"]["replaces"] == ["id-m3"]
 
 
 @pytest.mark.parametrize("mode", [None, {"Global": {}}])
@@ -86,7 +85,7 @@ def test_a_volume_named_after_the_node_id_is_refused(mode):
 def test_a_fresh_host_does_not_inherit_a_task_without_its_volume(pin):
     with pytest.raises(Refused, match="service db would start on m3 without the volume data"):
         rejoin(swarm(database(pin), WAITING, m3=info("m3", "inactive", volumes=[])))
-    assert rejoin(swarm(database(pin), WAITING, m3=info("m3", "inactive", volumes=["data"]))).facts["joining"]
+    assert rejoin(swarm(database(pin), WAITING, m3=info("m3", "inactive", volumes=["data"]))).result_fields()["joining"]
 
 
 def test_a_host_that_was_interrupted_after_leaving_still_has_its_directories():
@@ -94,7 +93,7 @@ def test_a_host_that_was_interrupted_after_leaving_still_has_its_directories():
     with pytest.raises(Refused, match="without the bind mount /srv/db"):
         rejoin(infos)
     infos["m3"]["state_directory"]["rejoin"] = {"cluster_id": "blue", "node_id": "id-m3", "network": {}}
-    assert rejoin(infos).facts["joining"]
+    assert rejoin(infos).result_fields()["joining"]
 
 
 def test_a_fresh_worker_is_kept_out_unless_the_service_is_parked():
@@ -102,10 +101,10 @@ def test_a_fresh_worker_is_kept_out_unless_the_service_is_parked():
         nodes = [*NODES[:3], node("w1", role="worker", state="down")]
         infos = swarm(database("node.hostname==w1", **more), WAITING, nodes, w1=info("w1", "inactive", volumes=[]))
         said = {
-            "managers": {"m1": bring_nodes_back.managers(play(infos, **defaults("bring_nodes_back"))).facts},
+            "managers": {"m1": bring_nodes_back.managers(play(infos, **defaults("bring_nodes_back"))).result_fields()},
             "back": {},
         }
-        return bring_nodes_back.workers(play(infos, said=said, **defaults("bring_nodes_back"))).facts
+        return bring_nodes_back.workers(play(infos, said=said, **defaults("bring_nodes_back"))).result_fields()
 
     assert "without the volume data" in decide()["kept_out"]["w1"]
     assert list(decide(labels={"quorate.swarm.parked": "{}"})["joining"]) == ["w1"]
@@ -113,7 +112,7 @@ def test_a_fresh_worker_is_kept_out_unless_the_service_is_parked():
 
 def test_only_problems_of_the_configuration_keep_a_host_from_rejoining():
     problem = {"kind": "raft", "message": "it is broken", "remedy": "Repair it"}
-    assert rejoin(fleet(m3=info("m3", start_problems=[problem]))).facts["joining"]
+    assert rejoin(fleet(m3=info("m3", start_problems=[problem]))).result_fields()["joining"]
     with pytest.raises(Refused, match="it is broken"):
         rejoin(fleet(m3=info("m3", start_problems=[{**problem, "kind": "configuration"}])))
 

@@ -4,12 +4,13 @@
 
 from __future__ import annotations
 
+import dataclasses
 from typing import Any
 
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import bootstrap
 from ansible_collections.quorate.swarm.tests.unit.hosts import NODES, UNREACHABLE, fleet, fragile, info, node, play
 
@@ -29,7 +30,7 @@ def plan(infos: Infos, *, count: int = 0, variables: dict[str, Any] | None = Non
 
 def managers(answer: Plan) -> list[str]:
     """The hosts that should be managers."""
-    return [host for host, wanted in answer.facts["wanted"].items() if wanted["role"]]
+    return [host for host, wanted in answer.result_fields()["wanted"].items() if wanted["role"]]
 
 
 def fresh(*hosts: str, **others: dict[str, Any]) -> Infos:
@@ -38,8 +39,8 @@ def fresh(*hosts: str, **others: dict[str, Any]) -> Infos:
 
 def test_a_new_swarm() -> None:
     answer = plan(fresh("m1", "m2", "w1"))
-    assert answer.facts["first"] == {"host": "m1", "address": "10.0.0.11"}
-    assert answer.facts["joining"] == {
+    assert answer.result_fields()["first"] == {"host": "m1", "address": "10.0.0.11"}
+    assert answer.result_fields()["joining"] == {
         "manager": {"m2": {"rejoin": False, "replaces": [], "address": "10.0.0.12"}},
         "worker": {"w1": {"rejoin": False, "replaces": [], "address": ""}},
     }
@@ -52,8 +53,8 @@ def test_a_new_swarm() -> None:
 
 def test_a_swarm_that_is_complete() -> None:
     answer = plan(fleet(w1=info("w1", "worker")))
-    assert (answer.lines, answer.intent) == (["All hosts are as the inventory wants them"], "")
-    assert answer.facts["first"] == {"host": "m1", "address": "10.0.0.11:2377"}
+    assert (answer.lines, answer.intent) == (["The swarm already matches the inventory"], "")
+    assert answer.result_fields()["first"] == {"host": "m1", "address": "10.0.0.11:2377"}
 
 
 def test_a_swarm_that_would_break_gets_no_manager() -> None:
@@ -65,7 +66,7 @@ def test_a_swarm_that_would_break_gets_no_manager() -> None:
 def test_a_swarm_is_completed_and_nothing_is_created() -> None:
     """Also where the first host of the inventory is not in it yet."""
     answer = plan(fleet(NODES[1:], m1=info("m1", "inactive"), w1=info("w1", "worker")))
-    assert (answer.facts["first"]["host"], answer.lines) == ("m2", ["m1 will join as a manager"])
+    assert (answer.result_fields()["first"]["host"], answer.lines) == ("m2", ["m1 will join as a manager"])
 
 
 def test_nodes_get_what_they_lack() -> None:
@@ -82,8 +83,8 @@ def test_nodes_get_what_they_lack() -> None:
         "m2: will be promoted, will get labels zone=b",
         "w1: will get labels disks=2",
     ]
-    done = play(infos, said={"plan": {"m1": answer.facts}, "now": infos})
-    assert bootstrap.finish(done).facts == {
+    done = play(infos, said={"plan": {"m1": answer.result_fields()}, "now": infos})
+    assert bootstrap.finish(done).result_fields() == {
         "host": "m1",
         "nodes": [
             {"id": "id-m1", "name": "m1", "availability": "drain", "labels": {"old": None, "zone": "a"}},
@@ -99,7 +100,12 @@ def test_workers_become_managers_from_the_emptiest_zone() -> None:
     }
     hosts = ("m1", "w1", "w2", "w3", "w4")
     assert managers(plan(fresh(*hosts), count=3, variables=zones)) == ["m1", "w2", "w4"]
-    assert list(plan(fresh(*hosts), count=5, variables=zones).facts["joining"]["manager"]) == ["w1", "w2", "w3", "w4"]
+    assert list(plan(fresh(*hosts), count=5, variables=zones).result_fields()["joining"]["manager"]) == [
+        "w1",
+        "w2",
+        "w3",
+        "w4",
+    ]
 
 
 def test_a_worker_that_was_made_a_manager_is_counted_first() -> None:
@@ -126,7 +132,7 @@ def test_a_worker_without_a_fixed_address_is_passed_over() -> None:
 @pytest.mark.parametrize(
     ("infos", "options", "words"),
     [
-        (fresh("w1"), {}, "no host is meant to be a manager"),
+        (fresh("w1"), {}, "the managers group has no host in this play"),
         (fresh("m1", m2=UNREACHABLE), {}, "m2: the host cannot be reached"),
         (fresh("m1", m2=info("m2", "locked")), {}, "m2: it is locked (autolock)"),
         (fresh("m1", m2=info("m2", "quorum_lost")), {}, "m2: the quorum is lost"),
@@ -143,8 +149,8 @@ def test_a_worker_without_a_fixed_address_is_passed_over() -> None:
         ),
         (fresh("m1", w1=info("w1", "worker")), {}, "w1 belong to a swarm that none of the managers is in"),
         (fleet(m3=info("m3", node={"id": "id-m1"})), {}, "is used by more than one host"),
-        (fresh("m1", "m2"), {"count": 1}, "1 managers are wanted, but 2 hosts are named as managers"),
-        (fresh("m1", "w1"), {"count": 3}, "3 managers are wanted, and only 2 hosts with a fixed address are there"),
+        (fresh("m1", "m2"), {"count": 1}, "1 managers are requested, but 2 hosts are named as managers"),
+        (fresh("m1", "w1"), {"count": 3}, "3 managers are requested, but only 2 hosts have a static address"),
         (
             fresh("m1"),
             {"variables": {"m1": {"swarm_advertise_address": "10.0.0.99"}}},
@@ -155,11 +161,11 @@ def test_a_worker_without_a_fixed_address_is_passed_over() -> None:
             {"variables": {"w1": {"swarm_advertise_address": "10.0.0.99"}}},
             "w1: its address 10.0.0.99 is not an address of this host",
         ),
-        (fresh("m1"), {"variables": {"m1": {"ansible_host": "m1"}}}, "m1: nobody knows its address as a manager"),
+        (fresh("m1"), {"variables": {"m1": {"ansible_host": "m1"}}}, "m1: its manager address is unknown"),
         (
             fleet(m1=info("m1", addresses=[{"address": "10.0.0.99", "kind": "permanent"}])),
             {"variables": {"m1": {"swarm_advertise_address": "10.0.0.99"}}},
-            "m1: the managers know it by 10.0.0.11, the inventory says 10.0.0.99",
+            "m1: its Raft address is 10.0.0.11, but the inventory has 10.0.0.99",
         ),
         (fresh("m1"), {"autolock": True}, "no escrow keeps its unlock key"),
     ],
@@ -172,7 +178,7 @@ def test_it_refuses(infos: Infos, options: dict[str, Any], words: str) -> None:
 
 def test_no_swarm_is_created_beside_one_that_was_not_looked_for() -> None:
     everyone = play(fresh("m1", "m2"), **OPTIONS)
-    some = Play(**{**vars(everyone), "hosts": ["m2"], "said": {"info": fresh("m2")}})
+    some = dataclasses.replace(everyone, hosts=["m2"], said={"info": fresh("m2")})
     with pytest.raises(Refused, match="the run leaves out m1, which may be in one"):
         bootstrap.plan(some)
 

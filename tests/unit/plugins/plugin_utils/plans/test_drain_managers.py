@@ -10,7 +10,11 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans.drain_managers import plan
-from ansible_collections.quorate.swarm.tests.unit.hosts import UNREACHABLE, fleet, ids, info, node, play, without
+from ansible_collections.quorate.swarm.tests.unit.hosts import UNREACHABLE, fleet, info, node, play, without
+
+
+def ids(nodes):
+    return [node.id for node in nodes]
 
 
 def test_all_managers_of_all_swarms_are_drained() -> None:

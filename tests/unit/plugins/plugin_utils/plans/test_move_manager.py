@@ -10,9 +10,15 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_addresses import (
+    address_traces,
+    own_address,
+    parse_interface,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import move_manager as phases
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plans.move_manager import Step, address_traces, own_address
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plans.move_manager import Step
 from ansible_collections.quorate.swarm.tests.unit import hosts
 
 OLD = {"n1": "10.0.0.11", "n2": "10.0.0.12", "n3": "10.0.0.13"}
@@ -238,7 +244,10 @@ def test_no_address_to_join_with() -> None:
     ],
 )
 def test_own_address(addresses: Any, wanted: str, expected: str) -> None:
-    assert own_address(Answer(addresses=addresses), wanted=wanted, near=OLD["n1"]) == expected
+    assert (
+        own_address(HostInfo({"state": "manager", "addresses": addresses}, partial=True), wanted=wanted, near=OLD["n1"])
+        == expected
+    )
 
 
 # -- what is left ----------------------------------------------------------------------------------------------------
@@ -280,18 +289,18 @@ def test_managers_at_foreign_addresses_are_found() -> None:
         "n4": {"state": "inactive"},
     }
     found = phases.plan(play(infos))
-    assert found.facts["moves"] == ["n1", "n3"]
+    assert found.result_fields()["moves"] == ["n1", "n3"]
     assert f"will make n1 leave its swarm and join it again at {NEW['n1']} instead of {OLD['n1']}" in found.intent
     assert phases.plan(play(HEALTHY)).intent == ""
     assert phases.plan(play(HEALTHY, hosts=["n2"])).lines == [
-        "n2 is known by an address of its own, so there is nothing to do"
+        "n2 already has its Raft address, so there is nothing to do"
     ]
 
 
 def test_hosts_that_cannot_move_are_refused() -> None:
     with pytest.raises(Refused, match="no such host is in the group swarm_managers"):
         phases.plan(play(HEALTHY, hosts=["n7"]))
-    with pytest.raises(Refused, match="Could not move n1 to an address of its own: when another manager joins"):
+    with pytest.raises(Refused, match="Could not move n1 to a new address: when another manager joins"):
         phases.plan(play(hosts.fragile(copy.deepcopy({**HEALTHY, "n1": member("n1", "quorum_lost", raft=OLD["n1"])}))))
     with pytest.raises(Refused, match="n2 is the only manager"):
         phases.plan(play({"n2": member("n2", raft=OLD["n2"], kind="temporary", nodes=[node("n2", OLD["n2"])])}))
@@ -301,40 +310,50 @@ def test_the_only_manager_gets_a_second_one_before_it_moves() -> None:
     gone = {**node("n2", OLD["n2"]), "id": "id-gone", "manager": None, "state": "down"}
     worker = {**node("n3"), "id": "id-w1"}
     me = member("n1", raft=OLD["n1"], nodes=[node("n1", OLD["n1"]), gone, worker])
-    found = phases.prepare(play({"n1": me, "n2": nowhere("n2")}, hosts=["n1"], swarm_interface="eth1/32")).facts
-    assert (found["lend"], found["interface"], found["prefix"], found["old"]) == (["n1"], "eth1", 32, OLD["n1"])
+    found = phases.prepare(
+        play({"n1": me, "n2": nowhere("n2")}, hosts=["n1"], swarm_interface="eth1/32")
+    ).result_fields()
+    assert (found["add_address_on"], found["interface"], found["prefix"], found["old"]) == (
+        ["n1"],
+        "eth1",
+        32,
+        OLD["n1"],
+    )
     assert found["joining"] == {"n2": {"rejoin": False, "replaces": ["id-gone"], "address": ""}}
     assert found["through"] == {"host": "n1", "cluster_id": "blue", "address": f"{NEW['n1']}:2377"}
     assert found["awaited"] == ["id-w1"]
+    assert found["port"] == 2377
 
 
 def test_it_leaves_and_joins_through_another_manager() -> None:
     me = member("n1", "quorum_lost", raft=OLD["n1"], kind="temporary")
-    found = phases.move(play({**HEALTHY, "n1": me}, hosts=["n1"])).facts
+    found = phases.move(play({**HEALTHY, "n1": me}, hosts=["n1"])).result_fields()
     assert found["demote"] == "id-n1"
     assert found["joining"] == {"n1": {"rejoin": True, "replaces": ["id-n1"], "address": NEW["n1"]}}
     assert found["through"] == {"host": "n2", "cluster_id": "blue", "address": f"{NEW['n2']}:2377"}
-    assert found["give_back"] == {"n1": OLD["n1"]}
-    moved = phases.move(play(HEALTHY, hosts=["n2"])).facts
-    assert (moved["demote"], moved["joining"], moved["give_back"]) == ("", {}, {})
+    assert found["remove_addresses"] == {"n1": OLD["n1"]}
+    moved = phases.move(play(HEALTHY, hosts=["n2"])).result_fields()
+    assert (moved["demote"], moved["joining"], moved["remove_addresses"]) == ("", {}, {})
 
 
 def test_what_an_interrupted_move_has_left_is_removed() -> None:
     left = node("n1", OLD["n1"], id="id-before", state="down", role="worker", manager=None)
     me = member("n1", nodes=[*NODES[1:], node("n1", NEW["n1"]), left])
-    found = phases.move(play({**HEALTHY, "n1": me}, hosts=["n1"])).facts
+    found = phases.move(play({**HEALTHY, "n1": me}, hosts=["n1"])).result_fields()
     assert found["joining"] == {"n1": {"rejoin": False, "replaces": ["id-before"], "address": ""}}
     assert (found["through"]["host"], found["demote"]) == ("n1", "")
 
 
 def test_a_prefix_is_a_number() -> None:
     with pytest.raises(Refused, match="Name the interface as eth0 or eth0/32"):
-        phases.place_of({"swarm_interface": "eth0/long"})
+        parse_interface("eth0/long")
 
 
 def test_the_second_manager_is_not_a_lost_one_and_inherits_labels():
     me = member("n1", raft=OLD["n1"], nodes=[node("n1", OLD["n1"]), node("n2")])
     options = {"lost_managers": ["N2"], "former": [node("n3", labels={"zone": "c"})], "worker_timeout": 11}
-    found = phases.prepare(play({"n1": me, "n2": nowhere("n2"), "n3": nowhere("n3")}, hosts=["n1"], **options)).facts
+    found = phases.prepare(
+        play({"n1": me, "n2": nowhere("n2"), "n3": nowhere("n3")}, hosts=["n1"], **options)
+    ).result_fields()
     assert {host: step["inherits"]["labels"] for host, step in found["joining"].items()} == {"n3": {"zone": "c"}}
     assert found["seconds"] == 11

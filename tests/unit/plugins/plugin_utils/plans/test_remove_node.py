@@ -29,13 +29,13 @@ M3 = {"id": "id-m3", "name": "m3 (id-m3)", "role": "manager", "availability": "a
 
 
 def plan(infos: Infos, name: str, *, force: bool = False) -> dict[str, Any]:
-    return remove_node.plan(play(infos, node=name, drain=True, force=force)).facts
+    return remove_node.plan(play(infos, node=name, drain=True, force=force)).result_fields()
 
 
 @pytest.mark.parametrize("name", ["m3", "id-m3"])
 def test_a_manager_that_can_be_reached_has_to_leave(name: str) -> None:
     decided = plan(fleet(), name)
-    assert decided.pop("intent").startswith(
+    assert decided.pop("pending_intent").startswith(
         "m3 (id-m3) will be removed from swarm blue by m1: drained, demoted, its host"
     )
     assert decided == {
@@ -48,7 +48,7 @@ def test_a_manager_that_can_be_reached_has_to_leave(name: str) -> None:
 
 def test_it_is_said_what_would_be_done() -> None:
     answer = remove_node.plan(play(fleet(w1=info("w1", "worker")), node="w1", drain=True, force=False))
-    assert answer.facts["intent"] == (
+    assert answer.pending_intent == (
         "w1 (id-w1) will be removed from swarm blue by m1: drained, its host w1 (it is a worker) told to leave, and "
         "its entry removed."
     )
@@ -60,7 +60,7 @@ def test_a_node_is_removed_by_another_manager() -> None:
 
 @pytest.mark.parametrize("name", ["w1", "id-w1"])
 def test_a_worker_that_is_no_host_of_the_inventory_is_removed_by_force(name: str) -> None:
-    with pytest.raises(Refused, match="it is ready, and no host that can be reached is this node"):
+    with pytest.raises(Refused, match="it is ready, but matches no reachable host"):
         plan(fleet(), name)
     decided = plan(fleet(), name, force=True)
     assert (ids(decided["nodes"]), decided["demote"], decided["host"]) == (["id-w1"], [], "")
@@ -90,7 +90,7 @@ def test_a_node_that_was_removed_without_its_knowledge_still_leaves() -> None:
 @pytest.mark.parametrize(
     ("infos", "words"),
     [
-        ({"m3": info("m3")}, "no other manager of its swarm blue has a quorum, which could remove it"),
+        ({"m3": info("m3")}, "no other manager of its swarm blue has a quorum (there is no other host)"),
         ({"m3": info("m3", "quorum_lost")}, "no manager has a quorum (m3: the quorum is lost)"),
         (fleet(m2=info("m2", node={"id": "id-m1"})), "is used by more than one host"),
         (
@@ -125,7 +125,7 @@ def after(nodes: list[dict[str, Any]], now: dict[str, Any], **said: dict[str, An
 @pytest.mark.parametrize("now", [info("m3", "inactive"), UNREACHABLE])
 def test_a_node_that_has_left_is_removed(now: dict[str, Any]) -> None:
     done = after(without("m3"), now)
-    assert remove_node.finish(done).facts == {
+    assert remove_node.finish(done).result_fields() == {
         "host": "m1",
         "nodes": [{"id": "id-m3", "name": "m3 (id-m3)", "state": "absent", "force": False}],
     }
@@ -136,9 +136,9 @@ def test_a_node_that_has_left_is_removed(now: dict[str, Any]) -> None:
 def test_a_node_that_could_not_leave_gets_back_what_it_had() -> None:
     failed = {"m3": {"failed": True, "msg": "Could not leave: the disk is full."}}
     tried = after(NODES, info("m3", "worker"), left=failed)
-    assert remove_node.finish(tried).facts["nodes"] == [M3]
+    assert remove_node.finish(tried).result_fields()["nodes"] == [M3]
     assert remove_node.report(tried).failures == [
-        "Could not remove m3 (id-m3): Could not leave: the disk is full. It is what it was before."
+        "Could not remove m3 (id-m3): Could not leave: the disk is full. It has its previous role and availability."
     ]
 
 
@@ -148,11 +148,11 @@ def test_a_node_that_stays_in_the_list_is_removed_by_the_next_run() -> None:
     (problem,) = remove_node.report(
         after([*without("m3"), node("m3", role="worker")], {}, changed={"m1": failed})
     ).failures
-    assert "it is ready, not down. When the cause is repaired, run again" in problem
+    assert "it is ready, not down. Fix the cause, and run again" in problem
 
 
 def test_without_a_drain_a_running_node_still_has_to_be_reachable():
-    decided = remove_node.plan(play(fleet(), node="m3", drain=False, force=False)).facts
+    decided = remove_node.plan(play(fleet(), node="m3", drain=False, force=False)).result_fields()
     assert (decided["drain"], decided["demote"]) == ([], [M3])
     with pytest.raises(Refused, match="remove_node_force"):
         remove_node.plan(play(fleet(m3=UNREACHABLE), node="m3", drain=False, force=False))

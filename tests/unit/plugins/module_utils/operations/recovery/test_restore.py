@@ -30,8 +30,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import (
     TimedOut,
     WrongKey,
 )
-from ansible_collections.quorate.swarm.plugins.module_utils.host.temporary_address import Loan
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.backups.backup import Backup
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.temporary_address import Loan
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery import force_new_cluster
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery import restore as module
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery.fence import Peer

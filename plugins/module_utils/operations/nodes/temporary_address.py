@@ -20,12 +20,12 @@ import socket
 import typing as t
 from pathlib import Path
 
-from ..errors import Refused
-from ..file_names import KNOWN_MANAGERS
-from ..operations.recovery.fence import probe
-from ..wait import wait_for
-from .addresses import ENGINE_INTERFACES, HostAddress
-from .daemon import Runner, command, has_systemd, leave_behind
+from ...errors import Refused
+from ...file_names import KNOWN_MANAGERS
+from ...host.addresses import ENGINE_INTERFACES, HostAddress
+from ...host.daemon import Runner, command, has_systemd, leave_behind
+from ...wait import wait_for
+from ..recovery.fence import probe
 
 #: Seconds for which the address stays in any case, because the manager with it is only being started.
 HOLD = 900

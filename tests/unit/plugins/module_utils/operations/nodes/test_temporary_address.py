@@ -12,9 +12,9 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import DaemonFailed, Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.host import temporary_address
 from ansible_collections.quorate.swarm.plugins.module_utils.host.addresses import HostAddress
-from ansible_collections.quorate.swarm.plugins.module_utils.host.temporary_address import (
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes import temporary_address
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.temporary_address import (
     Loan,
     placement,
     require_free,

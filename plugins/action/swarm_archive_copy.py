@@ -12,11 +12,15 @@ import typing as t
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.quorate.swarm.plugins.action.swarm_info import stay_user
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import ENCRYPTED
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, failure
-from ansible_collections.quorate.swarm.plugins.plugin_utils.copies import PLACES, allows_become, place_options, stage
+from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_copy import ArchiveCopyResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.ansible_internals import keep_remote_tmp
+from ansible_collections.quorate.swarm.plugins.plugin_utils.become import stay_user
+from ansible_collections.quorate.swarm.plugins.plugin_utils.copies import PLACES, allows_become, place_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.staging import stage
 
 Json = t.Dict[str, t.Any]
 
@@ -51,9 +55,10 @@ class ActionModule(ActionBase):
             result.update(answer)
         if kept or result.get("failed"):
             return result
-        self._connection._shell.tmpdir = None  # so that Ansible does not remove it
+        keep_remote_tmp(self)
         folder = os.path.dirname(archive)
-        return {**result, "path": archive, "folder": folder if "ansible-tmp-" in os.path.basename(folder) else ""}
+        is_temporary = "ansible-tmp-" in os.path.basename(folder)
+        return {**result, **encode(ArchiveCopyResult(path=archive, folder=folder if is_temporary else ""))}
 
 
 def decrypted(archive: str, identity: str) -> str:

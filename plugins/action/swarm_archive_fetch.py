@@ -9,21 +9,27 @@ gives the file to whoever logs in, and the connection streams it.
 
 from __future__ import annotations
 
+import dataclasses
 import os
 import typing as t
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.quorate.swarm.plugins.action.swarm_info import stay_user
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.choice import is_latest, is_path
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import ENCRYPTED, cluster_of_name
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.places import PLACE_ARGUMENTS
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import unquoted
-from ansible_collections.quorate.swarm.plugins.plugin_utils.copies import PLACES, place_options, stage
+from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import FetchedArchive
+from ansible_collections.quorate.swarm.plugins.plugin_utils.ansible_internals import keep_remote_tmp
+from ansible_collections.quorate.swarm.plugins.plugin_utils.become import stay_user
+from ansible_collections.quorate.swarm.plugins.plugin_utils.copies import PLACES, place_options
+from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.presentation import printable
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.staging import stage
 
 Json = t.Dict[str, t.Any]
 
@@ -38,8 +44,11 @@ class ActionModule(ActionBase):
         here = self._task.delegate_to or task_vars["inventory_hostname"]
         to, archive = options.pop("to", ""), unquoted(options.get("archive"))
         if archive and self._task.check_mode:
-            named = {"name": os.path.basename(archive), "cluster_id": cluster_of_name(archive)}
-            return {**result, **named, "source": archive, "path": archive, "remote_src": True, "checksum": ""}
+            name, cluster_id = os.path.basename(archive), cluster_of_name(archive)
+            predicted = FetchedArchive(
+                name=name, source=archive, cluster_id=cluster_id, path=archive, checksum="", remote_src=True
+            )
+            return {**result, **encode(predicted)}
         try:
             options = self._with_place(options, archive, task_vars)
             if here == "localhost" or self._connection.transport.rpartition(".")[2] == "local":
@@ -52,17 +61,16 @@ class ActionModule(ActionBase):
         answer.pop("invocation", None)  # since ansible-core 2.22 it has the passwords
         if not archive or answer.get("failed"):
             return {**result, **answer}
+        found = decode(FetchedArchive, answer)
         if is_latest(os.path.basename(archive)):
-            self._display.display(
-                printable(f"  The latest archive of swarm {answer['cluster_id']} is {answer['name']}")
-            )
-        path = answer["path"]
-        answer["remote_src"] = to == here and not path.endswith(ENCRYPTED)
-        if answer["remote_src"] and path.startswith(options["folder"]):
-            self._connection._shell.tmpdir = None  # so that Ansible does not remove it
-        elif here != "localhost" and not answer["remote_src"]:
-            answer["path"] = self._fetched(path, answer["checksum"])
-        return {**result, **answer}
+            self._display.display(printable(f"  The latest archive of swarm {found.cluster_id} is {found.name}"))
+        path = found.path
+        stays_on_host = to == here and not path.endswith(ENCRYPTED)
+        if stays_on_host and path.startswith(options["folder"]):
+            keep_remote_tmp(self)
+        elif here != "localhost" and not stays_on_host:
+            path = self._fetched(path, found.checksum)
+        return {**result, **answer, **encode(dataclasses.replace(found, path=path, remote_src=stays_on_host))}
 
     def _fetched(self, path: str, checksum: str) -> str:
         """Bring a file to the controller, once for all its copies. Returns its path there."""

@@ -102,6 +102,7 @@ from ..module_utils.archive.retention import KEEP
 from ..module_utils.host.files import remove_leftovers, told_as
 from ..module_utils.module import Host, run
 from ..module_utils.operations.backups.store_archive import store_archive
+from ..module_utils.results.archive_copy import ArchiveCopyResult
 
 ARGUMENTS: dict[str, t.Any] = {
     "archive": {"type": "path", "required": True},
@@ -115,12 +116,12 @@ ARGUMENTS: dict[str, t.Any] = {
 }
 
 
-def copy(host: Host) -> dict[str, t.Any]:
+def copy(host: Host) -> ArchiveCopyResult:
     params, archive = host.params, Path(host.params["archive"])
     with told_as(f"copy {archive.name}"):
         if not any(params[option] for option in ONE_PLACE[0]):
             remove_leftovers(archive.parent)  # the action plugin has brought it, and says where it is
-            return {"changed": False}
+            return ArchiveCopyResult()
         return store_archive(host, place_of(params, os.environ), archive)
 
 

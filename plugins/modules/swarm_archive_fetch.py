@@ -114,6 +114,7 @@ from ..module_utils.errors import CopyFailed
 from ..module_utils.host.files import new_file, remove_leftovers, told_as
 from ..module_utils.module import Host, run
 from ..module_utils.parsing.text import unquoted
+from ..module_utils.results.archive_fetch import ArchiveListing, FetchedArchive
 
 REPOSITORY = "the restic repository"
 ARGUMENTS: dict[str, t.Any] = {
@@ -136,9 +137,9 @@ def encrypt(host: Host, archive: Path, target: Path) -> None:
             "Install age on this host, or run quorate.swarm.prepare with -e prepare_programs=age",
         )
     words = [word for recipient in host.params["recipients"] for word in ("--recipient", recipient)]
-    status, dummy, said = host.run(["age", "--encrypt", *words, "--output", str(target), str(archive)])
+    status, dummy, stderr = host.run(["age", "--encrypt", *words, "--output", str(target), str(archive)])
     if status:
-        raise CopyFailed(f"encrypt {archive}", said.strip(), "Correct the recipients")
+        raise CopyFailed(f"encrypt {archive}", stderr.strip(), "Correct the recipients")
 
 
 def transfer_name(archive: Path) -> str:
@@ -170,7 +171,7 @@ def transferable(host: Host, archive: Path, folder: Path) -> Path:
     return path
 
 
-def hand_out(host: Host, archive: Path, source: str) -> dict[str, t.Any]:
+def hand_out(host: Host, archive: Path, source: str) -> FetchedArchive:
     """Give an archive to the user who logs in."""
     folder = Path(host.params["folder"])
     path = transferable(host, archive, folder)
@@ -179,25 +180,23 @@ def hand_out(host: Host, archive: Path, source: str) -> dict[str, t.Any]:
     cluster = cluster_of_name(archive.name)
     if not cluster and (manifest := describe(archive, quick=True).manifest):
         cluster = manifest["cluster"]["id"]
-    return {
-        "changed": False,
-        "name": archive.name,
-        "source": source,
-        "cluster_id": cluster,
-        "path": str(path),
-        "checksum": Directory(path.parent).read(path.name),
-    }
+    return FetchedArchive(
+        name=archive.name,
+        source=source,
+        cluster_id=cluster,
+        path=str(path),
+        checksum=Directory(path.parent).read(path.name),
+    )
 
 
-def listing(host: Host) -> dict[str, t.Any]:
+def listing(host: Host) -> ArchiveListing:
     directory = host.params["directory"] or ""
     renamed = renamed_archives(Path(directory)) if directory else {}
-    return {
-        "changed": False,
-        "archives": [str(Path(directory, name)) for name in place_of(host.params, os.environ).archives()],
-        "renamed": {str(Path(directory, name)): original for name, original in renamed.items()},
-        "place": directory or REPOSITORY,
-    }
+    return ArchiveListing(
+        archives=[str(Path(directory, name)) for name in place_of(host.params, os.environ).archives()],
+        renamed={str(Path(directory, name)): original for name, original in renamed.items()},
+        place=directory or REPOSITORY,
+    )
 
 
 def from_repository(host: Host, wanted: str) -> Path:
@@ -209,7 +208,7 @@ def from_repository(host: Host, wanted: str) -> Path:
     return path
 
 
-def fetch(host: Host) -> dict[str, t.Any]:
+def fetch(host: Host) -> FetchedArchive | ArchiveListing:
     params, wanted = host.params, unquoted(host.params["archive"])
     with told_as(f"fetch {wanted}" if wanted else "list the archives"):
         if not wanted:

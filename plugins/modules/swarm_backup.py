@@ -164,6 +164,7 @@ import typing as t
 from ..module_utils.argspec import DAEMON, DEAD_MAN, DOCKER, ESCROW, VOLUMES, WAIT
 from ..module_utils.module import Host, run
 from ..module_utils.operations.backups.backup import Backup
+from ..module_utils.results.backup import BackupResult
 
 ARGUMENTS: dict[str, t.Any] = {
     "directory": {"type": "path", "default": "/var/backups/quorate-swarm"},
@@ -177,11 +178,11 @@ ARGUMENTS: dict[str, t.Any] = {
 }
 
 
-def back_up(host: Host) -> dict[str, t.Any]:
+def back_up(host: Host) -> BackupResult:
     backup = Backup(host)
     host.daemon.claim()
     archive = backup.prepare()
-    return {"changed": True, **({"archive": str(archive)} if host.check else backup.run())}
+    return BackupResult(archive=str(archive)) if host.check else backup.run()
 
 
 def main() -> None:

@@ -191,6 +191,7 @@ from ..module_utils.host.data_root import state_directory
 from ..module_utils.host.packages import package_manager
 from ..module_utils.module import Host, run
 from ..module_utils.operations.backups import check
+from ..module_utils.results.backup_info import BackupInfo
 from ..module_utils.state.directory import StateDir
 from ..module_utils.state.node_keys import parse_unlock_keys
 
@@ -204,7 +205,7 @@ ARGUMENTS: dict[str, t.Any] = {
 }
 
 
-def look(host: Host) -> dict[str, t.Any]:
+def inspect(host: Host) -> BackupInfo:
     params, archive = host.params, host.params["archive"]
     how: dict[str, t.Any] = {"unlock_keys": parse_unlock_keys(params["unlock_keys"]), "at": params["at"]}
     verify: check.Verify | None = None
@@ -219,11 +220,11 @@ def look(host: Host) -> dict[str, t.Any]:
         verify = functools.partial(check.contents_of, **how, level=params["level"], folder=folder)
     listed = [describe(Path(archive))] if archive else list_archives(Path(params["directory"]))[: params["newest"]]
     entries = [check.entry_of(entry, verify, allow_foreign=bool(archive)) for entry in listed]
-    return {"changed": False, "archives": entries, "directory": None if archive else params["directory"]}
+    return BackupInfo(archives=entries, directory=None if archive else params["directory"])
 
 
 def main() -> None:
-    run(look, {**DAEMON, **DOCKER, **ESCROW, **UNLOCK_KEYS, **WAIT, **ARGUMENTS})
+    run(inspect, {**DAEMON, **DOCKER, **ESCROW, **UNLOCK_KEYS, **WAIT, **ARGUMENTS})
 
 
 if __name__ == "__main__":

@@ -120,6 +120,7 @@ from ..module_utils.archive.retention import KEEP
 from ..module_utils.host.files import told_as
 from ..module_utils.module import Host, run
 from ..module_utils.operations.backups.store_archive import store_archive
+from ..module_utils.results.restic_archive import ResticArchiveResult
 
 ARGUMENTS: dict[str, t.Any] = {
     "archive": {"type": "path", "required": True},
@@ -130,19 +131,22 @@ ARGUMENTS: dict[str, t.Any] = {
 }
 
 
-def store(host: Host) -> dict[str, t.Any]:
+def store(host: Host) -> ResticArchiveResult:
     host.warn("quorate.swarm.swarm_restic_archive is deprecated. Use quorate.swarm.swarm_archive_copy instead.")
     restic, archive = repository_of(host.params, prune=host.params["prune"]), Path(host.params["archive"])
     with told_as(f"store {archive}"):
         result = store_archive(host, restic, archive)
-        if not host.check:
-            result["size"] = archive.stat().st_size
+        size = None if host.check else archive.stat().st_size
     snapshots = restic.snapshots_of(archive.name)
     was_there = snapshots and archive.name not in restic.stored
-    result["snapshot"] = snapshots[-1] if snapshots else ""
-    result["forgotten"] = [snapshot for name in result.pop("removed") for snapshot in restic.snapshots_of(name)]
-    result["diff"] = {"before": archive.name if was_there else "", "after": archive.name}
-    return result
+    return ResticArchiveResult(
+        changed=result.changed,
+        snapshot=snapshots[-1] if snapshots else "",
+        forgotten=[snapshot for name in result.removed or () for snapshot in restic.snapshots_of(name)],
+        checksum=result.checksum,
+        size=size,
+        diff={"before": archive.name if was_there else "", "after": archive.name},
+    )
 
 
 def main() -> None:

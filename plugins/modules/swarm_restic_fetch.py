@@ -98,6 +98,7 @@ from ..module_utils.archive.restic_options import ONE_REPOSITORY, RESTIC_ARGUMEN
 from ..module_utils.errors import CopyFailed
 from ..module_utils.host.files import new_file
 from ..module_utils.module import Host, run
+from ..module_utils.results.restic_fetch import ResticFetchResult, StoredArchive
 
 ARGUMENTS: dict[str, t.Any] = {
     "archive": {"type": "str"},
@@ -106,7 +107,7 @@ ARGUMENTS: dict[str, t.Any] = {
 }
 
 
-def write(host: Host, restic: Restic, target: Path) -> dict[str, t.Any]:
+def write(host: Host, restic: Restic, target: Path, archives: list[StoredArchive]) -> ResticFetchResult:
     """Write the archive with the name of the target, unless the target has that content already."""
     before = host.module.sha256(str(target)) or ""
     checksum = restic.read(target.name) if before else ""
@@ -117,23 +118,19 @@ def write(host: Host, restic: Restic, target: Path) -> dict[str, t.Any]:
                 checksum = restic.read(target.name, file)
         except OSError as error:
             raise CopyFailed(f"write {target}", str(error), "Free some space or correct dest") from error
-    result = {"changed": changed, "path": str(target), "diff": {"before": before, "after": checksum or "present"}}
-    if checksum:
-        result["checksum"] = checksum
-    return result
+    diff = {"before": before, "after": checksum or "present"}
+    return ResticFetchResult(changed=changed, archives=archives, path=str(target), checksum=checksum or None, diff=diff)
 
 
-def fetch(host: Host) -> dict[str, t.Any]:
+def fetch(host: Host) -> ResticFetchResult:
     host.warn("quorate.swarm.swarm_restic_fetch is deprecated. Use quorate.swarm.swarm_archive_fetch instead.")
     restic, wanted = repository_of(host.params), host.params["archive"]
     names = [name for name in restic.archives() if host.params["cluster_id"] in ("", cluster_of_name(name))]
     archives = [
-        {"name": name, "created": time_of_name(name), "snapshot": snapshot}
-        for name in names
-        for snapshot in restic.snapshots_of(name)
+        StoredArchive(name, time_of_name(name), snapshot) for name in names for snapshot in restic.snapshots_of(name)
     ]
     if not host.params["dest"]:
-        return {"changed": False, "archives": archives, "path": None}
+        return ResticFetchResult(changed=False, archives=archives, path=None)
     if not names or (wanted and wanted not in names):
         raise CopyFailed(
             f"fetch {wanted or 'the newest archive'} from the restic repository",
@@ -142,7 +139,7 @@ def fetch(host: Host) -> dict[str, t.Any]:
         )
     if not wanted and len(set(map(cluster_of_name, names))) > 1:
         host.warn(f"The repository has archives of several swarms; the newest is {names[0]}. Set cluster_id to choose.")
-    return {"archives": archives, **write(host, restic, Path(host.params["dest"], wanted or names[0]))}
+    return write(host, restic, Path(host.params["dest"], wanted or names[0]), archives)
 
 
 def main() -> None:

@@ -9,8 +9,11 @@ import dataclasses
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event, Impact, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import quorum_health, stop_reasons
-from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Play
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.options.backup import BackupOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import Swarm, describe_states
 from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import SITE_PREFIX, shared_volumes, workloads_of
 
 
@@ -18,7 +21,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import SIT
 class Choice:
     """How one swarm is backed up."""
 
-    swarm: fleet.Swarm  #: its host is the manager that is backed up, its problem why none is
+    swarm: Swarm  #: its host is the manager that is backed up, its problem why none is
     method: str = ""  #: C(cold) or C(hot)
     reason: str = ""  #: why C(auto) has chosen a hot backup
     peer: str = ""  #: the manager that makes a leader step down first
@@ -29,7 +32,7 @@ class Choice:
 @dataclasses.dataclass(frozen=True)
 class _Candidate:
     host: str
-    info: Answer
+    info: HostInfo
     impact: Impact
 
     @property
@@ -39,7 +42,7 @@ class _Candidate:
     @property
     def leads_others(self) -> bool:
         """Whether the API of other managers would hang while it is stopped."""
-        return bool(self.info.node.get("is_leader")) and self.info["quorum"]["managers"] > 1
+        return leads_others(self.info)
 
     @property
     def hot_rank(self) -> tuple[object, ...]:
@@ -52,35 +55,51 @@ class _Candidate:
         return bool(self.info.unstartable), harm, self.leads_others, tasks, self.hot_rank
 
 
-def choose(swarm: fleet.Swarm, play: Play) -> Choice:
+def possible_managers(infos: HostInfos) -> HostInfos:
+    """Return the hosts that are, or may be, managers."""
+    return {host: info for host, info in infos.items() if info.state not in ("worker", "inactive")}
+
+
+def leads_others(info: HostInfo) -> bool:
+    """Whether the host is the leader of a swarm with several managers."""
+    return info.is_leader and info.quorum is not None and info.quorum.managers > 1
+
+
+def choose(swarm: Swarm, play: Play) -> Choice:
     """Choose among the managers that the user has named in this swarm, or else among all."""
-    able = [host for host, info in swarm.infos.items() if info.state == "manager"]
-    named = [host for host in play.options["hosts"] if host in swarm.infos]
-    bad = {host: swarm.infos[host] for host in named if host not in able}
-    if swarm.problem or bad:
-        return Choice(dataclasses.replace(swarm, host=None, problem=swarm.problem or fleet.unable(bad)))
+    options = play.options_for(BackupOptions)
+    managers = [host for host, info in swarm.infos.items() if info.state == "manager"]
+    named = [host for host in options.hosts if host in swarm.infos]
+    unusable = {host: swarm.infos[host] for host in named if host not in managers}
+    if swarm.problem or unusable:
+        return Choice(dataclasses.replace(swarm, host=None, problem=swarm.problem or describe_states(unusable)))
     workloads = workloads_of(play, swarm.view, swarm.infos.values())
     candidates = [
         _Candidate(host, swarm.infos[host], impact_of(workloads, [swarm.infos[host].node_id], Event.RESTART))
-        for host in named or able
+        for host in named or managers
     ]
     stoppable, reason = candidates, ""
-    if play.options["method"] == "auto":
-        objections = [_objection(each, swarm, play, has_peer=len(able) > 1) for each in candidates]
+    if options.method == "auto":
+        objections = [_objection(each, swarm, options, has_peer=len(managers) > 1) for each in candidates]
         stoppable = [each for each, objection in zip(candidates, objections) if not objection]
         reason = "; ".join(dict.fromkeys(objections))
-    if play.options["method"] == "hot" or not stoppable:
+    if options.method == "hot" or not stoppable:
         chosen = min(candidates, key=lambda each: each.hot_rank)
         return Choice(dataclasses.replace(swarm, host=chosen.host), "hot", reason)
-    if play.options["leader"] == "refuse":
-        stoppable = [each for each in stoppable if not each.leads_others] or stoppable
-    chosen = min(stoppable, key=lambda each: each.cold_rank)
-    steps_down = chosen.leads_others and play.options["leader"] == "step_down"
-    peer = next((host for host in able if host != chosen.host and steps_down), "")
+    return _choose_cold(swarm, stoppable, managers, workloads, options.leader)
+
+
+def _choose_cold(
+    swarm: Swarm, candidates: list[_Candidate], managers: list[str], workloads: Workloads, leader: str
+) -> Choice:
+    if leader == "refuse":
+        candidates = [each for each in candidates if not each.leads_others] or candidates
+    chosen = min(candidates, key=lambda each: each.cold_rank)
+    peer = ""
+    if chosen.leads_others and leader == "step_down":
+        peer = next((host for host in managers if host != chosen.host), "")
     return Choice(
-        dataclasses.replace(
-            swarm, host=chosen.host, problem=_refusal(chosen, play.options["leader"], has_peer=bool(peer))
-        ),
+        dataclasses.replace(swarm, host=chosen.host, problem=_refusal(chosen, leader, has_peer=bool(peer))),
         "cold",
         peer=peer,
         impact=tuple(chosen.impact.lines()),
@@ -88,20 +107,20 @@ def choose(swarm: fleet.Swarm, play: Play) -> Choice:
     )
 
 
-def _objection(candidate: _Candidate, swarm: fleet.Swarm, play: Play, *, has_peer: bool) -> str:
+def _objection(candidate: _Candidate, swarm: Swarm, options: BackupOptions, *, has_peer: bool) -> str:
     """Why C(auto) does not stop a manager; empty when it may."""
     host, info = candidate.host, candidate.info
     health = quorum_health(info.nodes)
-    is_allowed = play.options["allow_control_plane_outage"] and health.reachable == health.managers <= 2
+    is_allowed = options.allow_control_plane_outage and health.reachable == health.managers <= 2
     if any(stop_reasons(info.nodes, [info.node_id])) and not is_allowed:
         return "it is the only manager" if health.managers == 1 else "stopping a manager would cost the quorum"
-    if not info.get("workloads") or not swarm.view.get("workloads"):
+    if not info.facts.workloads or not swarm.view.facts.workloads:
         return f"the workloads of {host} could not be read"
     if candidate.impact.interrupted:
         return f"stopping {host} would interrupt {', '.join(candidate.impact.interrupted)}"
     if candidate.impact.effects and candidate.availability == "pause":
         return f"{host} is paused, and would not get its tasks back"
-    return _refusal(candidate, play.options["leader"], has_peer=has_peer)
+    return _refusal(candidate, options.leader, has_peer=has_peer)
 
 
 def _refusal(candidate: _Candidate, leader: str, *, has_peer: bool) -> str:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.plugin_utils.metrics import MetricsFile
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan
 
 
@@ -51,4 +52,4 @@ class BackupReport(Plan):
     good: bool
     swarms: list[SwarmBackup]
     retry: list[str]  #: the hosts to which another run can be limited
-    metrics: list[dict[str, str]] = dataclasses.field(default_factory=list)
+    metrics: list[MetricsFile] = dataclasses.field(default_factory=list)

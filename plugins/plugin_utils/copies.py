@@ -5,24 +5,19 @@
 
 from __future__ import annotations
 
-import glob
-import os
+import dataclasses
 import re
-import shutil
-import tempfile
-import time
 import typing as t
 
-from ansible import constants as C
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import ENCRYPTED
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic import without_credentials
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.retention import KEEP, keep_rules
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import OMIT_NONE
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Json, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json, Play
 
 #: What a copy can have, beside C(host) and C(become): for a directory, and for a restic repository.
 _OF_DIRECTORIES = frozenset({"directory", "recipients", *KEEP})
@@ -34,17 +29,15 @@ PLACES = frozenset({"directory", "repository", "repository_file", "environment"}
 _RECIPIENT = re.compile(r"age1[0-9a-z]{58}|ssh-(ed25519|rsa) [A-Za-z0-9+/=]+( .*)?")
 
 
-def stage(name: str = "") -> str:
-    """Make a folder on the controller for an archive on its way, or find the one of that name. Ansible removes it in the end."""
-    # What a killed run has left is removed after a day, because another run may be at work in it.
-    for left in glob.glob(os.path.join(os.path.dirname(C.DEFAULT_LOCAL_TMP), "ansible-local-*", "quorate-swarm-*")):
-        if os.path.getmtime(left) < time.time() - 86400:
-            shutil.rmtree(left, ignore_errors=True)
-    if not name:
-        return tempfile.mkdtemp(prefix="quorate-swarm-", dir=C.DEFAULT_LOCAL_TMP)
-    folder = os.path.join(C.DEFAULT_LOCAL_TMP, f"quorate-swarm-{name}")
-    os.makedirs(folder, mode=0o700, exist_ok=True)
-    return folder
+@dataclasses.dataclass(frozen=True)
+class Destination:
+    """A validated entry of swarm_copies, without its secrets."""
+
+    place: int  #: its index in swarm_copies
+    host: str  #: empty for the host that has the archive
+    recipients: list[str]
+    target: str  #: its description, for messages and metrics
+    become: bool | None = dataclasses.field(default=None, metadata=OMIT_NONE)  #: only if the entry sets it
 
 
 def described(copy: t.Any) -> Json:
@@ -72,22 +65,18 @@ def place_options(copy: t.Any) -> Json:
     return options
 
 
-def copy_plan(play: Play) -> list[Json]:
-    """Say where each copy of swarm_copies goes, without any secret. Raises Refused when one of them makes no sense.
-
-    Returns: for each C(place) (its number), C(host) (empty for the host that has the archive), C(recipients), and C(target),
-        its place in words. C(become) is there only if the entry sets it.
-    """
+def copy_plan(play: Play) -> list[Destination]:
+    """Return the destinations in swarm_copies. Raises Refused if an entry is invalid."""
     hosts = ("", "localhost", *play.groups["all"])
-    plan = [_planned(number, copy, hosts) for number, copy in enumerate(play.options["swarm_copies"])]
-    targets = [entry["target"] for entry in plan]
+    plan = [_destination(number, copy, hosts) for number, copy in enumerate(play.site.swarm_copies)]
+    targets = [entry.target for entry in plan]
     for target in targets:
         if targets.count(target) > 1:
             raise Refused("see where the copies go", f"{target} is named twice", "Name each place once")
     return plan
 
 
-def _planned(number: int, copy: t.Any, hosts: t.Container[str]) -> Json:
+def _destination(number: int, copy: t.Any, hosts: t.Container[str]) -> Destination:
     def refused(cause: str, remedy: str) -> Refused:
         return Refused(f"see where copy {number + 1} goes", cause, remedy)
 
@@ -95,10 +84,10 @@ def _planned(number: int, copy: t.Any, hosts: t.Container[str]) -> Json:
         raise refused("it is neither a path nor a dictionary", "Correct swarm_copies")
     given = described(copy)
     host, directory = given.pop("host", ""), str(given.get("directory", ""))
-    planned: Json = {"place": number, "host": host}
+    become = None
     if given.pop("become", None) is not None:
         try:
-            planned["become"] = allows_become(copy) and host != "localhost"
+            become = allows_become(copy) and host != "localhost"
         except TypeError:
             raise refused(f"become is {described(copy)['become']!r}", "Set become to true or false") from None
     kind, known = ("directory", _OF_DIRECTORIES) if directory else ("restic repository", _OF_RESTIC)
@@ -118,7 +107,7 @@ def _planned(number: int, copy: t.Any, hosts: t.Container[str]) -> Json:
             raise refused(cause, "Give the line that age-keygen -y prints, never the identity itself")
     where = {"": "", "localhost": " on the controller"}.get(host, f" on {host}")
     target = directory or _repository(given, refused)
-    return {**planned, "recipients": recipients, "target": f"{target}{where}"}
+    return Destination(place=number, host=host, recipients=recipients, target=f"{target}{where}", become=become)
 
 
 def _repository(given: Json, refused: t.Callable[[str, str], Refused]) -> str:
@@ -137,35 +126,3 @@ def _repository(given: Json, refused: t.Callable[[str, str], Refused]) -> str:
         raise refused("its repository has a password in it, which would be shown", remedy)
     of_file = f"of {given['repository_file']}" if "repository_file" in given else "of the environment"
     return f"restic repository {repository or of_file}"
-
-
-def copies_made(play: Play, archives: t.Mapping[str, str]) -> dict[str, list[Json]]:
-    """Say what became of the copies of the archive of each host: for each its C(target), and its C(problem) or None.
-
-    C(to) is C(controller), C(host) or C(restic), and C(path) is the copy in a directory.
-    The play has the registered results of roles/swarm/tasks/copy.yml.
-    """
-    copies = copy_plan(play)
-    return {host: [_made(play, host, archive, copy) for copy in copies] for host, archive in archives.items()}
-
-
-def _made(play: Play, host: str, archive: str, copy: Json) -> Json:
-    made = {"to": "restic", "target": copy["target"], "path": "", "problem": _problem(play, host, archive, copy)}
-    directory = described(play.options["swarm_copies"][copy["place"]]).get("directory")
-    if directory:
-        made["to"] = "controller" if copy["host"] == "localhost" else "host"
-        made["path"] = os.path.join(directory, os.path.basename(archive)) + (ENCRYPTED if copy["recipients"] else "")
-    return made
-
-
-def _problem(play: Play, host: str, archive: str, copy: Json) -> str | None:
-    for name in ("copies_taken", "copies_made"):
-        results = play.said[name].get(host, Answer()).get("results")
-        result = Answer(results[copy["place"]]) if results else Answer(unreachable=True)
-        if result.cause:
-            cause = re.sub(r"^Could not [^:]*: ", "", result.cause)
-            return (
-                f"Could not copy {os.path.basename(archive)} to {copy['target']}: {cause}. It is kept as {archive} on {host}; "
-                f"correct the cause, and run quorate.swarm.copy_archive with copy_archive_host={host}."
-            )
-    return None

@@ -13,10 +13,9 @@ import shutil
 import typing as t
 from pathlib import Path
 
-from ..errors import CopyFailed
 from ..host.files import chunks_of, new_file, sha256_of
 from .restic import Restic, environment_of
-from .retention import archive_copies, superseded_copies
+from .retention import archive_copies
 
 #: doc_fragments/place.py. Ansible masks a value with no_log wherever it sees it, also where C(20) is a part of a path;
 #: C(GOGC=20) is in no path.
@@ -73,25 +72,3 @@ def place_of(params: t.Mapping[str, t.Any], environment: t.Mapping[str, str]) ->
     if params["directory"]:
         return Directory(Path(params["directory"]))
     return Restic(environment_of(params, environment), timeout=params["timeout"])
-
-
-def keep(place: Place, archive: Path, checksum: str, rules: t.Mapping[str, int]) -> dict[str, t.Any]:
-    """Keep an archive, prove it, and remove those that no rule keeps. Returns the result of swarm_archive_copy.
-
-    Raises:
-        CopyFailed: It could not be stored, or came back as another one. Nothing was removed then.
-    """
-    changed = not place.has(archive.name, checksum)
-    if changed:
-        place.store(archive)
-    names, found = place.archives(), place.read(archive.name)
-    if found != checksum:
-        raise CopyFailed(
-            f"prove the copy of {archive.name}",
-            f"what was read back has SHA-256 {found}, and the archive has {checksum}",
-            "Look at the storage; of a restic repository, run restic check --read-data",
-        )
-    removed = superseded_copies(names, archive.name, rules)
-    if removed:
-        place.remove(removed)
-    return {"changed": changed or bool(removed), "checksum": found, "removed": removed}

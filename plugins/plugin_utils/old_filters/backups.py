@@ -10,14 +10,16 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.archive import retention
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
-from ansible_collections.quorate.swarm.plugins.plugin_utils import backup_choice, copies, fleet
+from ansible_collections.quorate.swarm.plugins.plugin_utils import backup_choice, copies
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.old_filters.plays import (
     Addresses,
     Infos,
     other_host,
     play_of,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Info, Json, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import Swarm, api_host, strays, swarms_of
 
 
 def backup_plan(
@@ -27,23 +29,21 @@ def backup_plan(
     hosts = parse_list(named)
     # The choice for a hot backup needs no workloads, which this filter is not given.
     play = play_of("backup", infos, addresses, hosts=hosts, method="hot")
-    managers = {host: info for host, info in play.infos.items() if info.state not in ("worker", "inactive")}
-    found = fleet.swarms_of(managers)
+    found = swarms_of(backup_choice.possible_managers(play.infos))
     swarms = [_chosen(swarm, play, leader) for swarm in found]
-    strays = fleet.strays(play.infos, found)
+    problems = strays(play.infos, found)
     others = []
     for host in sorted({*infos, *hosts}.difference(*(swarm["hosts"] for swarm in swarms))):
-        info = play.infos.get(host, Answer(state="absent"))
-        others.append(other_host(host, info, f"it was named, but {info.why}" if host in hosts else strays.get(host)))
+        info = play.infos.get(host, HostInfo({"state": "absent"}, partial=True))
+        others.append(other_host(host, info, f"it was named, but {info.why}" if host in hosts else problems.get(host)))
     return {"swarms": swarms, "others": others}
 
 
-def _chosen(found: fleet.Swarm, play: Play, leader: str) -> Json:
+def _chosen(found: Swarm, play: Play, leader: str) -> Json:
     swarm = backup_choice.choose(found, play).swarm
-    is_leader = bool(swarm.view.node.get("is_leader"))
     peer, problem = None, swarm.problem
-    if is_leader and swarm.view["quorum"]["managers"] > 1 and leader != "stop":
-        peer = fleet.speaker({host: info for host, info in swarm.infos.items() if host != swarm.host}, swarm.cluster_id)
+    if backup_choice.leads_others(swarm.view) and leader != "stop":
+        peer = api_host({host: info for host, info in swarm.infos.items() if host != swarm.host}, swarm.cluster_id)
         if leader == "refuse":
             problem = f"{swarm.host} is the leader; set backup_leader to step_down or stop to take it"
         elif not peer:
@@ -52,7 +52,7 @@ def _chosen(found: fleet.Swarm, play: Play, leader: str) -> Json:
         "cluster_id": swarm.cluster_id,
         "host": swarm.host,
         "node_id": swarm.view.node_id or None,
-        "is_leader": is_leader,
+        "is_leader": swarm.view.is_leader,
         "peer": peer,
         "hosts": [host for host, info in swarm.infos.items() if info.cluster_id],
         "problem": problem or None,
@@ -64,7 +64,7 @@ def archive_copies(paths: t.Iterable[str]) -> list[str]:
     return retention.archive_copies(paths)
 
 
-def copy_plan(wanted: t.Sequence[Info], *, hosts: t.Sequence[str]) -> list[Json]:
+def copy_plan(wanted: t.Sequence[Json], *, hosts: t.Sequence[str]) -> list[Json]:
     """Each copy, checked and without its secrets."""
     destinations = [_destination(number, copy) for number, copy in enumerate(wanted, 1)]
     planned = copies.copy_plan(play_of("backup", {host: {} for host in hosts}, swarm_copies=destinations))
@@ -72,18 +72,18 @@ def copy_plan(wanted: t.Sequence[Info], *, hosts: t.Sequence[str]) -> list[Json]
         {
             "index": index,
             "to": copy["to"],
-            "host": plan["host"],
+            "host": plan.host,
             "become": True if copy.get("become") is None else copy["become"],
             "directory": copy.get("directory") or "",
-            "recipients": plan["recipients"],
+            "recipients": plan.recipients,
             "keep": retention.keep_rules(copy),
-            "target": plan["target"],
+            "target": plan.target,
         }
         for index, (copy, plan) in enumerate(zip(wanted, planned))
     ]
 
 
-def _destination(number: int, copy: Info) -> Json:
+def _destination(number: int, copy: Json) -> Json:
     attempted, kind = f"see where copy {number} goes", copy.get("to")
     if kind not in ("controller", "host", "restic"):
         raise Refused(attempted, f"its to is {kind!r}", "Set it to controller, host or restic")

@@ -5,65 +5,69 @@
 
 from __future__ import annotations
 
+import dataclasses
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.results.backup import BackupResult
+from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchiveInfo
+from ansible_collections.quorate.swarm.plugins.module_utils.results.rebalance import RebalanceResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backup_results import BackupStats, CopyResult, SwarmBackup
+from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.old_filters.plays import Infos
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Info, Json, part
+from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import (
     backup,
-    bring_nodes_back,
     rebalance,
     verify_backup,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import Baseline, status_lines
+from ansible_collections.quorate.swarm.plugins.plugin_utils.reporting import report_swarms
+from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import Swarm
+
+T = t.TypeVar("T")
 
 
-def backup_result(plan: Info, outcomes: Infos) -> Json:
+def backup_result(plan: Json, outcomes: Infos) -> Json:
     """The outcome of a backup as values."""
-    swarms, retry = [], []
-    for swarm in plan["swarms"]:
-        outcome = outcomes.get(swarm["host"]) or {}
-        made = _made(outcome)
-        failure = swarm["problem"] or made.get("msg")
-        problem = failure or made["problem"]
-        if failure:
-            retry += swarm["hosts"]
-        swarms.append(
-            {
-                **part(swarm, "cluster_id", "host"),
-                **part({} if failure else made, "archive", "checksum", "size", "downtime"),
-                "good": not problem,
-                "problem": problem,
-                "collected": outcome.get("collected") or None,
-            }
-        )
+    entries: list[SwarmBackup] = []
+    retry: list[str] = []
+    for swarm in _swarms(plan):
+        outcome = outcomes.get(swarm.host or "") or {}
+        made = _backup_outcome(outcome)
+        if swarm.problem or made.value is None:
+            entry = SwarmBackup(swarm.cluster_id, swarm.host, good=False, problem=swarm.problem or made.message)
+            retry += swarm.infos
+        else:
+            entry = backup.swarm_backup(swarm, made.value, made.value.copies)
+        entries.append(dataclasses.replace(entry, collected=outcome.get("collected") or None))
     retry += [other["host"] for other in plan["others"] if other["problem"]]
-    good = bool(swarms) and not retry and all(swarm["good"] for swarm in swarms)
-    return {"good": good, "swarms": swarms, "retry": retry}
+    good = bool(entries) and not retry and all(entry.good for entry in entries)
+    return dict(encode(BackupStats(good, entries, retry)))
 
 
-def backup_report(plan: Info, outcomes: Infos) -> Json:
+def backup_report(plan: Json, outcomes: Infos) -> Json:
     """The outcome of a backup as lines."""
-    made = {swarm["host"]: _made(outcomes.get(swarm["host"]) or {}) for swarm in plan["swarms"]}
-    return _report(plan, made, _described, "nothing to back up")
+    made = {swarm["host"]: _backup_outcome(outcomes.get(swarm["host"]) or {}) for swarm in plan["swarms"]}
+    failed = [host for host, each in made.items() if each.value and any(copy.problem for copy in each.value.copies)]
+    return _report(plan, made, lambda each: backup.describe_backup(each, each.copies), "nothing to back up", failed)
 
 
-def _described(made: Answer) -> str:
-    line = backup._success(made)
-    return line if made["steps"] else line.replace(", 0 s in all", "")
+@dataclasses.dataclass(frozen=True)
+class _CopiedBackup(BackupResult):
+    copies: list[CopyResult] = dataclasses.field(default_factory=list)
 
 
-def _made(outcome: Info) -> Answer:
-    """An old outcome in the form that the report of the role backup takes."""
+def _backup_outcome(outcome: t.Mapping[str, t.Any]) -> Outcome[_CopiedBackup]:
     if outcome.get("problem") or not outcome.get("result"):
-        return Answer(failed=True, msg=outcome.get("problem") or "it was not backed up")
-    result, copies = outcome["result"], outcome.get("copies") or []
+        return Outcome(_CopiedBackup, {"failed": True, "msg": outcome.get("problem") or "it was not backed up"})
     steps = [{"seconds": float(outcome["seconds"])}] if outcome.get("seconds") else []
-    problem = " ".join(copy["problem"] for copy in copies if copy["problem"])
-    return Answer(result, msg="", steps=steps, copies=copies, problem=problem)
+    return Outcome(_CopiedBackup, {**outcome["result"], "steps": steps, "copies": outcome.get("copies")}, partial=True)
 
 
-def backup_table(result: Info) -> list[str]:
+def backup_table(result: Json) -> list[str]:
     """The result of backup_result() as a table, failed swarms last."""
     rows = [["SWARM", "MANAGER", "ARCHIVE", "SIZE", "DOWN", "RESULT"]]
     for swarm in sorted(result["swarms"], key=lambda swarm: not swarm["good"]):
@@ -79,67 +83,76 @@ def backup_table(result: Info) -> list[str]:
     return ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
 
 
-def rebalance_report(plan: Info, outcomes: Infos) -> Json:
+def rebalance_report(plan: Json, outcomes: Infos) -> Json:
     """The outcome of a rebalance as lines."""
-    answers = {host: Answer(each) for host, each in outcomes.items() if each.get("failed") or "services" in each}
-    for answer in answers.values():
-        if answer.cause and rebalance._spreads(answer):
-            answer["msg"] = f"{answer.cause}. Before that: {rebalance._spreads(answer)}"
-    return _report(plan, answers, rebalance._spreads, "nothing to rebalance")
+    results = {
+        host: rebalance.with_progress(Outcome(RebalanceResult, each, partial=True))
+        for host, each in outcomes.items()
+        if each.get("failed") or "services" in each
+    }
+    return _report(plan, results, rebalance.summarize, "nothing to rebalance")
 
 
-def _report(plan: Info, outcomes: dict[str, Answer], describe: t.Callable[[Answer], str], idle: str) -> Json:
-    swarms = [
-        fleet.Swarm(each["cluster_id"], {host: Answer() for host in each["hosts"]}, each["host"], each["problem"] or "")
+def _swarms(plan: Json) -> list[Swarm]:
+    return [
+        Swarm(each["cluster_id"], {host: HostInfo() for host in each["hosts"]}, each["host"], each["problem"] or "")
         for each in plan["swarms"]
     ]
-    report = fleet.outcome_of({}, swarms, outcomes, describe)
+
+
+def _report(
+    plan: Json,
+    outcomes: t.Mapping[str, Outcome[T]],
+    describe: t.Callable[[T], str],
+    idle: str,
+    failed_later: t.Sequence[str] = (),
+) -> Json:
+    swarms = _swarms(plan)
+    report = report_swarms({}, swarms, outcomes, describe)
     lines = report.lines
-    failures = [
-        line
-        for swarm, line in zip(swarms, lines)
-        if line in report.failures or outcomes[str(swarm.host)].get("problem")
-    ]
+    failures = [line for swarm, line in zip(swarms, lines) if line in report.failures or swarm.host in failed_later]
     for other in plan["others"]:
         if other["problem"]:
             failures.append(f"host {other['host']}: FAILED: {other['problem']}")
             lines.append(failures[-1])
         elif other["state"] in ("worker", "inactive"):
-            lines.append(f"host {other['host']}: {idle}, {Answer(other).why}")
+            lines.append(f"host {other['host']}: {idle}, {HostInfo(other, partial=True).why}")
     if not swarms and not failures:
         return {"lines": lines + report.failures, "failures": report.failures}
     return {"lines": lines, "failures": failures}
 
 
-def swarm_report(swarm: Info, *, before: Info | None = None) -> list[str]:
+def swarm_report(swarm: Json, *, before: Json | None = None) -> list[str]:
     """The objects and nodes of a swarm, compared with an earlier inventory."""
     quorum = swarm["quorum"]
     return [
-        *bring_nodes_back.stand(Answer(swarm), before)[:-1],
+        *status_lines(HostInfo(swarm, partial=True), Baseline.from_variable(before or {}))[:-1],
         f"quorum: {quorum['reachable']} of {quorum['managers']} managers reachable, majority {quorum['majority']}, "
         f"{quorum['can_lose']} may fail",
         *(f"{reason['message']}: {reason['remedy']}" for reason in quorum["reasons"]),
     ]
 
 
-def verify_report(archives: t.Iterable[Info], *, level: str) -> list[str]:
+def verify_report(archives: t.Iterable[Json], *, level: str) -> list[str]:
     """A summary, and a line for each archive."""
-    entries = list(archives)
-    lines = [f"{sum(entry['good'] for entry in entries)} of {len(entries)} archives good at level {level}"]
-    return lines + [verify_backup._line({**entry, "host": ""}).replace(" on : ", ": ", 1) for entry in entries]
+    results = [_verification("", entry) for entry in archives]
+    lines = [f"{result.path}: {verify_backup.verdict(result)}" for result in results]
+    return [verify_backup.headline(results, level), *lines]
 
 
 def verify_result(results: Infos) -> Json:
     """The archives that all hosts have verified, as one result."""
     archives = [
-        {
-            **part(entry, "good", "problem"),
-            "host": host,
-            "archive": entry["path"],
-            "cluster_id": Answer(entry["manifest"] or {}).cluster_id or None,
-            "level": result["level"],
-        }
+        verify_backup.ArchiveStats.of(_verification(host, entry), result["level"])
         for host, result in results.items()
         for entry in result["archives"]
     ]
-    return {"good": bool(archives) and all(archive["good"] for archive in archives), "archives": archives}
+    return dict(encode(verify_backup.VerifyStats.of(archives)))
+
+
+def _verification(host: str, entry: Json) -> verify_backup.Verification:
+    if boot := entry.get("boot"):  # these filters only count the objects, so they accept items of any form
+        inventory: Json = {kind: [{}] * len(items) for kind, items in boot.get("inventory", {}).items()}
+        entry = {**entry, "boot": {**boot, "inventory": inventory}}
+    info = decode(ArchiveInfo, entry, partial=True)
+    return verify_backup.Verification(host, info.path, info.problem, info)

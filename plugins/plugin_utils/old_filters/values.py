@@ -11,7 +11,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Info
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import schedule
 
 
@@ -20,18 +20,18 @@ def name_list(names: object) -> list[str]:
     return parse_list(names)
 
 
-def host_addresses(variables: Info) -> list[str]:
+def host_addresses(variables: Json) -> list[str]:
     """The names and addresses by which a swarm may know a host."""
     names = ("inventory_hostname", "ansible_host", "swarm_advertise_address")
     return list(dict.fromkeys(str(variables[name]) for name in names if variables.get(name)))
 
 
-def needs_become(variables: Info) -> bool:
+def needs_become(variables: Json) -> bool:
     """Whether a task that is delegated to this host needs privilege escalation."""
     return variables["inventory_hostname"] != "localhost" and bool(boolean(variables.get("ansible_become", True)))
 
 
-def time_spent(steps: t.Iterable[Info], seconds: float | str) -> str:
+def time_spent(steps: t.Iterable[Json], seconds: float | str) -> str:
     """The duration of a run and of its longer steps, in one line."""
     longer = ", ".join(f"{step['step']} {step['seconds']:.0f} s" for step in steps if step["seconds"] >= 0.5)
     return f"{float(seconds):.0f} s in all" + (f", of which {longer}" if longer else "")
@@ -39,9 +39,9 @@ def time_spent(steps: t.Iterable[Info], seconds: float | str) -> str:
 
 def cron_fields(text: str) -> dict[str, str]:
     """The five fields of a cron schedule, by the names of ansible.builtin.cron."""
-    if not schedule._CRONTAB.fullmatch(text):
+    if not schedule.CRONTAB.fullmatch(text):
         raise Refused("write the schedule", f"{text!r} is not five fields of a crontab", "Use a form such as 0 2 * * *")
-    return dict(zip(schedule._FIELDS, text.split()))
+    return dict(zip(("minute", "hour", "day", "month", "weekday"), text.split()))
 
 
 def schedule_command(words: t.Iterable[object], style: str) -> str:

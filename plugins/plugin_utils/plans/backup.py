@@ -5,104 +5,171 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backup_choice import Choice, choose
-from ansible_collections.quorate.swarm.plugins.plugin_utils.copies import copies_made, copy_plan
-from ansible_collections.quorate.swarm.plugins.plugin_utils.metrics import metrics_of_backup
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Json, Plan, Play, part
+import dataclasses
+import typing as t
 
-#: Entry points of the role swarm whose settings this plan reads, beside those of all operations.
+from ansible_collections.quorate.swarm.plugins.module_utils.results.backup import BackupResult
+from ansible_collections.quorate.swarm.plugins.module_utils.results.steps import total_seconds
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backup_choice import Choice, choose, possible_managers
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backup_results import (
+    BackupReport,
+    BackupStats,
+    CopyResult,
+    SwarmBackup,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.copies import Destination, copy_plan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.copy_outcomes import copy_results
+from ansible_collections.quorate.swarm.plugins.plugin_utils.metrics import MetricsFile, backup_metrics
+from ansible_collections.quorate.swarm.plugins.plugin_utils.options.backup import BackupOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.reporting import report_swarms
+from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import Swarm, strays, swarms_of
+
+#: The entry points of the role swarm whose settings this planner needs in addition to the common ones.
 SETTINGS = ("copy",)
 
 
-def plan(play: Play) -> Plan:
-    """Give the manager that is backed up in each swarm the ID of that swarm.
+@dataclasses.dataclass(frozen=True)
+class Handover:
+    """A leader that steps down before its backup."""
 
-    C(handovers) are leaders that step down first, C(leader) is what to do with one that has not: in check mode, none has.
-    C(copies) is where the archives are copied, C(methods) how each manager is backed up.
-    """
-    handovers: list[Json] = []
-    methods: dict[str, str] = {}
-    leader = "stop" if play.check or play.options["leader"] == "stop" else "refuse"
-    answer = Plan(facts={"handovers": handovers, "methods": methods, "leader": leader, "copies": copy_plan(play)})
+    host: str
+    node: str  #: its node ID
+    peer: str  #: the manager that demotes and promotes it
+    shared: list[str]  #: its shared storage
+
+
+@dataclasses.dataclass(kw_only=True)
+class BackupPlan(Plan):
+    steps: dict[str, str] = dataclasses.field(default_factory=dict)  #: the cluster ID of each selected manager
+    methods: dict[str, str] = dataclasses.field(default_factory=dict)  #: C(cold) or C(hot), for each of them
+    handovers: list[Handover] = dataclasses.field(default_factory=list)
+    leader: t.Literal["refuse", "stop"]  #: what to do with a leader that has not stepped down; in check mode, none has
+    copies: list[Destination]
+
+
+def plan(play: Play) -> BackupPlan:
+    """Select the manager and the method for each swarm."""
+    may_stop_leader = play.check or play.options_for(BackupOptions).leader == "stop"
+    result = BackupPlan(leader="stop" if may_stop_leader else "refuse", copies=copy_plan(play))
     for choice in _choices(play):
         swarm = choice.swarm
         if swarm.problem or not swarm.host:
             continue
-        answer.steps[swarm.host], methods[swarm.host] = swarm.cluster_id, choice.method
-        line = f"swarm {swarm.cluster_id}: will make a {choice.method} backup of {swarm.host}"
+        result.steps[swarm.host] = swarm.cluster_id
+        result.methods[swarm.host] = choice.method
         if choice.peer:
-            node, shared = swarm.view.node_id, list(choice.shared)
-            handovers.append({"host": swarm.host, "node": node, "peer": choice.peer, "shared": shared})
-            line += ", after it has handed over the leadership"
-        answer.lines += [f"{line}, because {choice.reason}" if choice.reason else line, *choice.impact]
-    return answer
-
-
-def report(play: Play) -> Plan:
-    """Report what became of each swarm and of the copies, and to which hosts another run may be limited."""
-    infos, swarms = _managers(play), [choice.swarm for choice in _choices(play)]
-    handed = {entry["item"]["host"]: Answer(entry) for entry in play.result("handed_over").get("results", ())}
-    outcomes = {**play.said["made"], **{host: entry for host, entry in handed.items() if entry.cause}}
-    copies = copies_made(play, {host: made["archive"] for host, made in outcomes.items() if "archive" in made})
-    for host, outcome in outcomes.items():
-        made = copies.get(host, [])
-        problem = " ".join(copy["problem"] for copy in made if copy["problem"])
-        outcomes[host] = Answer(outcome, copies=made, problem=problem)
-    answer = fleet.outcome_of(infos, swarms, outcomes, _success)
-    results, metrics = [], []
-    retry: list[str] = []
-    for swarm, line in zip(swarms, answer.lines):
-        outcome, failed = outcomes.get(swarm.host or "", Answer()), line in answer.failures
-        problem = line.partition(": FAILED: ")[2] if failed else outcome["problem"]
-        entry: Json = {"cluster_id": swarm.cluster_id, "host": swarm.host, "good": not problem, "problem": problem}
-        entry["collected"] = _collected(outcome)
-        results.append({**entry, **part({} if failed else outcome, "archive", "checksum", "size", "downtime")})
-        if failed:
-            retry += swarm.infos
-        elif problem:
-            answer.failures.append(line)
-        if not failed and outcome.get("checksum") and play.options["swarm_metrics_directory"]:
-            metrics.append(metrics_of_backup(outcome))
-    retry += [host for host, problem in fleet.strays(infos, swarms).items() if problem]
-    for host in play.options["hosts"]:
-        if not any(host in swarm.infos for swarm in swarms):
-            why = play.infos.get(host, Answer(state="absent")).why
-            answer.failures.append(f"host {host}: FAILED: it was named, but {why}")
-    answer.stats = {"good": not answer.failures, "swarms": results, "retry": retry}
-    answer.facts = {**answer.stats, "metrics": metrics}
-    if retry:
-        answer.failures.append(f"To back up these swarms only, run the same command with --limit '{','.join(retry)}'")
-    return answer
-
-
-def _collected(outcome: Answer) -> str | None:
-    """The path of the first good copy in a directory of the controller."""
-    copies = outcome.get("copies") or ()
-    return next((copy["path"] for copy in copies if copy["to"] == "controller" and not copy["problem"]), None)
-
-
-def _managers(play: Play) -> dict[str, Answer]:
-    """What the hosts have said that are, or may be, managers."""
-    return {host: info for host, info in play.infos.items() if info.state not in ("worker", "inactive")}
+            result.handovers.append(Handover(swarm.host, swarm.view.node_id, choice.peer, list(choice.shared)))
+        result.lines += [_announcement(choice), *choice.impact]
+    return result
 
 
 def _choices(play: Play) -> list[Choice]:
-    return [choose(swarm, play) for swarm in fleet.swarms_of(_managers(play))]
+    return [choose(swarm, play) for swarm in swarms_of(possible_managers(play.infos))]
 
 
-def _success(outcome: Answer) -> str:
-    if not outcome.get("checksum"):
-        return f"would be written to {outcome['archive']}"
+def _announcement(choice: Choice) -> str:
+    line = f"swarm {choice.swarm.cluster_id}: will make a {choice.method} backup of {choice.swarm.host}"
+    if choice.peer:
+        line += ", after it has handed over the leadership"
+    if choice.reason:
+        line += f", because {choice.reason}"
+    return line
+
+
+def report(play: Play) -> BackupReport:
+    """Report the backup and the copies of each swarm, and the hosts to which a retry can be limited."""
+    infos, swarms = possible_managers(play.infos), [choice.swarm for choice in _choices(play)]
+    outcomes = _outcomes(play)
+    backups = {host: outcome.value for host, outcome in outcomes.items() if outcome.value}
+    copies = {backup.archive: copy_results(play, host, backup.archive) for host, backup in backups.items()}
+    summary = report_swarms(infos, swarms, outcomes, lambda backup: describe_backup(backup, copies[backup.archive]))
+    result = BackupReport(lines=summary.lines, failures=summary.failures, good=False, swarms=[], retry=[])
+    for swarm, line in zip(swarms, summary.lines):
+        backup = backups.get(swarm.host or "")
+        if swarm.problem or backup is None:
+            problem = line.partition(": FAILED: ")[2]
+            result.swarms.append(SwarmBackup(swarm.cluster_id, swarm.host, good=False, problem=problem))
+            result.retry += swarm.infos
+            continue
+        entry = swarm_backup(swarm, backup, copies[backup.archive])
+        result.swarms.append(entry)
+        result.metrics += _metrics(play, backup, copies[backup.archive])
+        if not entry.good:
+            result.failures.append(line)
+    result.retry += [host for host, problem in strays(infos, swarms).items() if problem]
+    result.failures += _unusable_named_hosts(play, swarms)
+    result.good = not result.failures
+    result.stats = BackupStats(result.good, result.swarms, result.retry)
+    if result.retry:
+        limit = ",".join(result.retry)
+        result.failures.append(f"To back up these swarms only, run the same command with --limit '{limit}'")
+    return result
+
+
+def _outcomes(play: Play) -> dict[str, Outcome[BackupResult]]:
+    """Return the outcome on each selected manager. A failed handover replaces it, because that is the root cause."""
+    outcomes = dict(play.outcomes("made", BackupResult))
+    for handover in play.outcome("handed_over", object).items:
+        if handover.cause:
+            outcomes[handover.loop_item(Handover).host] = Outcome(BackupResult, {"failed": True, "msg": handover.cause})
+    return outcomes
+
+
+def _unusable_named_hosts(play: Play, swarms: t.Sequence[Swarm]) -> t.Iterator[str]:
+    for host in play.options_for(BackupOptions).hosts:
+        if not any(host in swarm.infos for swarm in swarms):
+            why = play.infos[host].why if host in play.infos else "it is not a manager of this play"
+            yield f"host {host}: FAILED: it was named, but {why}"
+
+
+def swarm_backup(swarm: Swarm, backup: BackupResult, copies: t.Sequence[CopyResult]) -> SwarmBackup:
+    """Summarize a backup that was written. It is good if all copies succeeded too."""
+    problem = _copy_problems(copies)
+    return SwarmBackup(
+        cluster_id=swarm.cluster_id,
+        host=swarm.host,
+        good=not problem,
+        problem=problem,
+        collected=next((copy.path for copy in copies if copy.to == "controller" and not copy.problem), None),
+        archive=backup.archive,
+        checksum=backup.checksum,
+        size=backup.size,
+        downtime=backup.downtime,
+    )
+
+
+def _copy_problems(copies: t.Sequence[CopyResult]) -> str:
+    return " ".join(copy.problem for copy in copies if copy.problem)
+
+
+def _metrics(play: Play, backup: BackupResult, copies: t.Sequence[CopyResult]) -> t.Iterator[MetricsFile]:
+    if backup.manifest and play.site.swarm_metrics_directory:
+        yield backup_metrics(
+            cluster_id=backup.manifest.cluster.id,
+            created=backup.manifest.created,
+            size=backup.size,
+            seconds=total_seconds(backup.steps),
+            downtime=backup.downtime,
+            copied=[(copy.target, not copy.problem) for copy in copies],
+        )
+
+
+def describe_backup(backup: BackupResult, copies: t.Sequence[CopyResult]) -> str:
+    """Describe a backup and its copies in one line."""
+    if not backup.checksum:
+        return f"would be written to {backup.archive}"
     parts = [
-        f"{outcome['archive']} ({outcome['size'] / 1e6:.2f} MB, sha256 {outcome['checksum'][:16]}…)",
-        f"engine down for {outcome['downtime']:.1f} s" if outcome["downtime"] else "engine not stopped",
-        *(f"{gap['name']} down for {gap['seconds']} s" for gap in outcome.get("interrupted") or ()),
-        f"{sum(step['seconds'] for step in outcome['steps']):.0f} s in all",
+        f"{backup.archive} ({(backup.size or 0) / 1e6:.2f} MB, sha256 {backup.checksum[:16]}…)",
+        f"engine down for {backup.downtime:.1f} s" if backup.downtime else "engine not stopped",
+        *(f"{outage.name} down for {outage.seconds} s" for outage in backup.interrupted or ()),
     ]
-    copied = [copy["target"] for copy in outcome["copies"] if not copy["problem"]]
-    if copied:
+    if backup.steps:
+        parts.append(f"{total_seconds(backup.steps):.0f} s in all")
+    if copied := [copy.target for copy in copies if not copy.problem]:
         parts.append(f"copied to {' and '.join(copied)}")
-    if outcome["removed"]:
-        parts.append(f"{len(outcome['removed'])} older removed")
-    return ", ".join(parts) + (f"; FAILED afterwards: {outcome['problem']}" if outcome["problem"] else "")
+    if backup.removed:
+        parts.append(f"{len(backup.removed)} older removed")
+    line, problem = ", ".join(parts), _copy_problems(copies)
+    return f"{line}; FAILED afterwards: {problem}" if problem else line

@@ -1,65 +1,89 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Copy an archive to the places where new ones are copied, for instance when one of them was down."""
+"""Copy an existing archive to the destinations in swarm_copies, for example after one of them was down."""
 
 from __future__ import annotations
 
+import dataclasses
+
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.copies import copies_made, copy_plan
+from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import BackupInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backup_results import CopyResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.copies import Destination, copy_plan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.copy_outcomes import copy_results
+from ansible_collections.quorate.swarm.plugins.plugin_utils.options.copy_archive import CopyArchiveOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.presentation import printable
 
-#: Entry points of the role swarm whose settings this plan reads, beside those of all operations.
+#: The entry points of the role swarm whose settings this planner needs in addition to the common ones.
 SETTINGS = ("copy",)
+_ATTEMPTED = "copy an archive"
 
 
-def plan(play: Play) -> Plan:
-    """Give each host its archive. C(copies) is where they are copied."""
-    attempted, copies = "copy an archive", copy_plan(play)
+@dataclasses.dataclass(kw_only=True)
+class CopyPlan(Plan):
+    steps: dict[str, str] = dataclasses.field(default_factory=dict)  #: the archive of each host
+    copies: list[Destination]
+
+
+@dataclasses.dataclass(kw_only=True)
+class CopyReport(Plan):
+    steps: dict[str, list[CopyResult]] = dataclasses.field(default_factory=dict)  #: each host's C(copy_archive_result)
+    problems: list[str]  #: not in C(failures), because the role sets its result before it fails
+
+
+def plan(play: Play) -> CopyPlan:
+    """Select the archive of each host."""
+    copies = copy_plan(play)
     if not copies:
-        raise Refused(attempted, "no place is named", "Set swarm_copies")
-    answer, targets = Plan(facts={"copies": copies}), " and ".join(copy["target"] for copy in copies)
-    for host, info in play.infos.items():
-        if info.cause:
-            raise Refused(attempted, f"{host}: {info.cause}")
-        if not info["archives"]:
-            remedy = "Run quorate.swarm.backup first, or set swarm_backup_directory or copy_archive_archive"
-            raise Refused(attempted, f"there is none in {play.options['swarm_backup_directory']} on {host}", remedy)
-        archive = info["archives"][0]
-        if not archive["good"]:
-            raise Refused(attempted, archive["problem"], "Choose another one by copy_archive_archive")
-        answer.steps[host] = archive["path"]
-        answer.lines.append(f"Will copy {archive['path']} from {host} to {targets}")
-    return answer
+        raise Refused(_ATTEMPTED, "no place is named", "Set swarm_copies")
+    archives, targets = _archives(play), " and ".join(copy.target for copy in copies)
+    lines = [f"Will copy {archive} from {host} to {targets}" for host, archive in archives.items()]
+    return CopyPlan(lines=lines, steps=archives, copies=copies)
 
 
-def report(play: Play) -> Plan:
-    """Report what became of each copy. The step of each host is its C(copy_archive_result)."""
-    return _outcome(play, {host: info["archives"][0]["path"] for host, info in play.infos.items()})
+def report(play: Play) -> CopyReport:
+    """Report the outcome of each copy."""
+    return _report(play, _archives(play))
 
 
-def delegated_plan(play: Play) -> Plan:
-    """For the entry point C(copies), which each host runs by itself: C(copies) is where its archive goes."""
-    if not play.options["archive"]:
-        raise Refused("copy an archive", "no archive is named", "Set copy_archive_archive")
-    return Plan(facts={"copies": copy_plan(play)})
+def delegated_plan(play: Play) -> CopyPlan:
+    """Plan for the entry point C(copies), which each host runs by itself."""
+    if not play.options_for(CopyArchiveOptions).archive:
+        raise Refused(_ATTEMPTED, "no archive is named", "Set copy_archive_archive")
+    return CopyPlan(copies=copy_plan(play))
 
 
-def delegated_report(play: Play) -> Plan:
+def delegated_report(play: Play) -> CopyReport:
     """Report for the entry point C(copies)."""
-    answer = _outcome(play, dict.fromkeys(play.hosts, str(play.options["archive"])))
-    answer.lines += answer.facts["problems"]
-    return answer
+    result = _report(play, dict.fromkeys(play.hosts, play.options_for(CopyArchiveOptions).archive))
+    result.lines += result.problems
+    return result
 
 
-def _outcome(play: Play, archives: dict[str, str]) -> Plan:
-    """C(problems) are not failures of the plan, because the role sets its result before it fails."""
-    results = copies_made(play, archives)
-    made = [copy for copies in results.values() for copy in copies]
+def _archives(play: Play) -> dict[str, str]:
+    """Return the path of each host's archive. Raises Refused if one is missing or damaged."""
+    paths = {}
+    for host, outcome in play.outcomes("info", BackupInfo).items():
+        if outcome.value is None:
+            raise Refused(_ATTEMPTED, f"{host}: {outcome.cause}")
+        if not outcome.value.archives:
+            remedy = "Run quorate.swarm.backup first, or set swarm_backup_directory or copy_archive_archive"
+            raise Refused(_ATTEMPTED, f"there is none in {play.site.swarm_backup_directory} on {host}", remedy)
+        archive = outcome.value.archives[0]
+        if not archive.good:
+            raise Refused(_ATTEMPTED, archive.problem or "", "Select another archive with copy_archive_archive")
+        paths[host] = archive.path
+    return paths
+
+
+def _report(play: Play, archives: dict[str, str]) -> CopyReport:
+    results = {host: copy_results(play, host, archive) for host, archive in archives.items()}
+    copies = [copy for of_host in results.values() for copy in of_host]
     verb = "would be copied" if play.check else "copied"
-    return Plan(
-        lines=[f"{verb} to {copy['target']}" for copy in made if not copy["problem"]],
+    return CopyReport(
+        lines=[f"{verb} to {copy.target}" for copy in copies if not copy.problem],
         steps=results,
-        facts={"problems": [printable(copy["problem"]) for copy in made if copy["problem"]]},
+        problems=[printable(copy.problem) for copy in copies if copy.problem],
     )

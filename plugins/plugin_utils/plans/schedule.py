@@ -11,9 +11,10 @@ import re
 import shlex
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import OMIT_NONE
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Info, Json, Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import options_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.options.schedule import ScheduleOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
 
 #: Seconds of random delay for a timer that fires at most once an hour. A more frequent one would skip runs with it.
 RANDOM_DELAY = 900
@@ -47,9 +48,63 @@ WantedBy=timers.target
 _PLAIN = re.compile(r"[A-Za-z0-9@_./:=,+-]+")
 #: The options that cron cannot honour.
 _OF_SYSTEMD = ("environment_file", "random_delay", "on_failure")
-_FIELDS = ("minute", "hour", "day", "month", "weekday")
-#: As many fields. No calendar of systemd has five words.
-_CRONTAB = re.compile(r"\s*([A-Za-z0-9*/,-]+\s+){4}[A-Za-z0-9*/,-]+\s*")
+#: The five time fields of a crontab. No systemd calendar expression has five words.
+CRONTAB = re.compile(r"\s*([A-Za-z0-9*/,-]+\s+){4}[A-Za-z0-9*/,-]+\s*")
+
+
+@dataclasses.dataclass(frozen=True)
+class UnitFile:
+    path: str
+    text: str
+
+
+@dataclasses.dataclass(frozen=True)
+class CronJob:
+    """The options of ansible.builtin.cron."""
+
+    job: str
+    minute: str
+    hour: str
+    day: str
+    month: str
+    weekday: str
+
+
+@dataclasses.dataclass
+class ScheduleStep:
+    """What to install and remove on one host."""
+
+    lock: str | None = dataclasses.field(default=None, metadata=OMIT_NONE)  #: the path of the lock file
+    units: list[UnitFile] | None = dataclasses.field(default=None, metadata=OMIT_NONE)
+    job: CronJob | None = dataclasses.field(default=None, metadata=OMIT_NONE)
+    removes: list[t.Literal["timer", "job"]] = dataclasses.field(default_factory=list)
+
+
+@dataclasses.dataclass(kw_only=True)
+class SchedulePlan(Plan):
+    steps: dict[str, ScheduleStep] = dataclasses.field(default_factory=dict)
+
+
+@dataclasses.dataclass(frozen=True)
+class _CommandResult:
+    """The result of ansible.builtin.command, also for a program that is not installed."""
+
+    rc: int | None = None
+    stdout: str = ""
+    stderr: str = ""
+    msg: str = ""
+
+
+@dataclasses.dataclass(frozen=True)
+class _Stat:
+    exists: bool
+
+
+@dataclasses.dataclass(frozen=True)
+class _StatResult:
+    """The result of ansible.builtin.stat."""
+
+    stat: _Stat
 
 
 @dataclasses.dataclass(frozen=True)
@@ -59,167 +114,174 @@ class _ControlHost:
     has_cron: bool
     has_timer: bool
     has_inventory: bool
-    calendar: Info  #: the result of C(systemd-analyze calendar)
+    calendar: _CommandResult  #: the result of C(systemd-analyze calendar)
     locks: str  #: the flock commands of the schedules that are installed
 
 
-def plan(play: Play) -> Plan:
-    """Say for each host what it gets, C(units) of systemd or a C(job) of cron, and what it C(removes), if that is there."""
-    answer = Plan()
-    for name, paths in play.said["paths"].items():
-        systemd, cron, timer, inventory = (entry["stat"]["exists"] for entry in paths["results"])
-        calendar, locks = play.said["calendar"][name], play.said["locks"][name].get("stdout", "")
-        host = _ControlHost(name, systemd, cron, timer, inventory, calendar, locks)
-        step: Json = {}
-        if play.options["state"] == "present":
-            step, lines = _installation(play.options, host)
-            answer.lines += [f"{name}: {line}" for line in lines]
-        is_obsolete = {
-            "timer": host.has_systemd and host.has_timer and "units" not in step,
-            "job": host.has_cron and "job" not in step,
-        }
-        answer.steps[name] = {**step, "removes": [kind for kind, found in is_obsolete.items() if found]}
-    return answer
+def plan(play: Play) -> SchedulePlan:
+    """Decide for each host whether to install a timer or a cron job, and what to remove."""
+    options, result = play.options_for(ScheduleOptions), SchedulePlan()
+    for host in _control_hosts(play):
+        step = ScheduleStep()
+        if options.state == "present":
+            step, lines = _installation(options, host)
+            result.lines += [f"{host.name}: {line}" for line in lines]
+        if host.has_systemd and host.has_timer and step.units is None:
+            step.removes.append("timer")
+        if host.has_cron and step.job is None:
+            step.removes.append("job")
+        result.steps[host.name] = step
+    return result
 
 
-def _installation(options: Info, host: _ControlHost) -> tuple[Json, list[str]]:
+def _control_hosts(play: Play) -> t.Iterator[_ControlHost]:
+    for name, paths in play.outcomes("paths", _StatResult).items():
+        if paths.cause:
+            raise Refused("plan the schedule", f"{name}: {paths.cause}", "Fix that host, or exclude it with --limit")
+        systemd, cron, timer, inventory = (item.read_as(_StatResult).stat.exists for item in paths.items)
+        calendar = play.outcome("calendar", _CommandResult, name).read_as(_CommandResult)
+        locks = play.outcome("locks", _CommandResult, name).read_as(_CommandResult)
+        yield _ControlHost(name, systemd, cron, timer, inventory, calendar, locks.stdout)
+
+
+def _installation(options: ScheduleOptions, host: _ControlHost) -> tuple[ScheduleStep, list[str]]:
     """The step that installs the schedule, and the lines that announce it. Raises Refused."""
-    playbook, is_crontab = options["playbook"], bool(_CRONTAB.fullmatch(options["calendar"]))
-    by_cron = options["method"] == "cron" or (options["method"] == "auto" and (is_crontab or not host.has_systemd))
-    for cause, remedy in _nonsense(options, host, by_cron=by_cron):
+    playbook, is_crontab = options.playbook, bool(CRONTAB.fullmatch(options.calendar))
+    by_cron = options.method == "cron" or (options.method == "auto" and (is_crontab or not host.has_systemd))
+    for cause, remedy in _option_problems(options, host, by_cron=by_cron):
         raise Refused(f"schedule {playbook}", cause, remedy)
-    step: Json = {"lock": _lock(options)}
+    step = ScheduleStep(lock=_lock(options))
     command = _command(options, host)
     if by_cron:
-        when = options["calendar" if is_crontab else "cron"]
-        step["job"] = _job(options, command, when)
+        when = options.calendar if is_crontab else options.cron
+        step.job = _job(options, command, when)
         runner, unused = "cron", ["cron" if is_crontab else "calendar", *_OF_SYSTEMD]
         lines = [f"cron will run {playbook} at {when}"]
     else:
         delay = _random_delay(options, host)
-        step["units"] = _units(options, command, delay)
-        found = re.search(r"Next elapse: (.*)", host.calendar["stdout"])
-        when = (found[1] if found else options["calendar"]) + (f", up to {delay} s later" if delay else "")
+        step.units = _units(options, command, delay)
+        found = re.search(r"Next elapse: (.*)", host.calendar.stdout)
+        when = (found[1] if found else options.calendar) + (f", up to {delay} s later" if delay else "")
         runner, unused = "the timer", ["cron"]
-        lines = [f"{options['name']}.timer will run {playbook} next at {when}"]
-    known = options_of("schedule")
-    ignored = [f"schedule_{name}" for name in unused if options[name] != known[f"schedule_{name}"].get("default")]
+        lines = [f"{options.name}.timer will run {playbook} next at {when}"]
+    defaults = ScheduleOptions()
+    ignored = [f"schedule_{name}" for name in unused if getattr(options, name) != getattr(defaults, name)]
     if ignored:
         lines.append(f"{runner} will ignore {', '.join(ignored)}; see schedule_method")
     return step, lines
 
 
-def _random_delay(options: Info, host: _ControlHost) -> int:
-    if options["random_delay"] is not None:
-        return int(options["random_delay"])
-    has_fixed_minute = re.search(r"Normalized form: .*:\d\d:\d\d( |$)", host.calendar["stdout"], re.MULTILINE)
+def _random_delay(options: ScheduleOptions, host: _ControlHost) -> int:
+    if options.random_delay is not None:
+        return options.random_delay
+    has_fixed_minute = re.search(r"Normalized form: .*:\d\d:\d\d( |$)", host.calendar.stdout, re.MULTILINE)
     return RANDOM_DELAY if has_fixed_minute else 0
 
 
-def _nonsense(options: Info, host: _ControlHost, *, by_cron: bool) -> t.Iterator[tuple[str, str]]:
+def _option_problems(options: ScheduleOptions, host: _ControlHost, *, by_cron: bool) -> t.Iterator[tuple[str, str]]:
     """What no unit or crontab can have, or what could not run: each cause with what to do."""
-    inventory = options["inventory"]
-    if not re.fullmatch(r"[A-Za-z0-9_.-]+", options["name"]):
-        yield f"{options['name']} is not the name of a unit", "Set schedule_name to letters and dashes"
+    inventory = options.inventory
+    if not re.fullmatch(r"[A-Za-z0-9_.-]+", options.name):
+        yield f"{options.name} is not the name of a unit", "Set schedule_name to letters and dashes"
     if not inventory.startswith("/") or not host.has_inventory:
         remedy = "Set schedule_inventory to its absolute path"
         yield f"there is no inventory {inventory or '(it is not given)'} on {host.name}", remedy
-    if not re.fullmatch(r"/.+|[a-z0-9_]+[.][a-z0-9_]+[.][a-z0-9_]+", options["playbook"]):
+    if not re.fullmatch(r"/.+|[a-z0-9_]+[.][a-z0-9_]+[.][a-z0-9_]+", options.playbook):
         cause = "it is neither the full name of a playbook, such as quorate.swarm.backup, nor an absolute path"
         yield cause, "Set schedule_playbook"
-    if not re.fullmatch(r"[a-z_][a-z0-9_.-]*[$]?", options["user"]):
-        yield f"{options['user']} is not the name of a user", "Set schedule_user"
-    for unit in options["on_failure"]:
+    if not re.fullmatch(r"[a-z_][a-z0-9_.-]*[$]?", options.user):
+        yield f"{options.user} is not the name of a user", "Set schedule_user"
+    for unit in options.on_failure:
         if not re.fullmatch(r"[A-Za-z0-9@%:_.-]+[.][a-z]+", unit):
             yield f"{unit} is not the name of a unit, such as notify@%n.service", "Set schedule_on_failure"
-    for word in (*_command(options, host), *_environment(options), options["directory"], options["environment_file"]):
+    for word in (*_command(options, host), *_environment(options), options.directory, options.environment_file):
         if not word.isprintable():
             yield f"{word!r} has a control character in it", "Give it without line breaks"
-    for name in ("directory", "environment_file"):
-        if options[name] and not options[name].startswith(("/", "-/")):  # to systemd, "-" makes a path optional
-            yield f"{options[name]} is a relative path", f"Set schedule_{name} to an absolute path on {host.name}"
-    for name in ("timeout", "lock_timeout", "random_delay"):
-        if (options[name] or 0) < 0:
+    for name, path in (("directory", options.directory), ("environment_file", options.environment_file)):
+        if path and not path.startswith(("/", "-/")):  # to systemd, "-" makes a path optional
+            yield f"{path} is a relative path", f"Set schedule_{name} to an absolute path on {host.name}"
+    durations = {"timeout": options.timeout, "lock_timeout": options.lock_timeout, "random_delay": options.random_delay}
+    for name, seconds in durations.items():
+        if (seconds or 0) < 0:
             yield f"schedule_{name} is negative", "Set it to a number of seconds"
     if by_cron:
-        if not _CRONTAB.fullmatch(options["cron"]):
-            yield f"{options['cron']!r} is not five fields of a crontab", "Set schedule_cron, such as 0 2 * * *"
+        if not CRONTAB.fullmatch(options.cron):
+            yield f"{options.cron!r} is not five fields of a crontab", "Set schedule_cron, such as 0 2 * * *"
     elif not host.has_systemd:
         yield f"systemd does not run on {host.name}", "Set schedule_method to cron"
-    elif host.calendar.get("rc") != 0:
-        yield str(host.calendar.get("stderr") or host.calendar.get("msg")).strip(), "Set schedule_calendar"
+    elif host.calendar.rc != 0:
+        yield (host.calendar.stderr or host.calendar.msg).strip(), "Set schedule_calendar"
 
 
-def _lock(options: Info) -> str:
+def _lock(options: ScheduleOptions) -> str:
     """The file that runs with this inventory lock. Whoever can read a file can lock it, and many read an inventory."""
-    folder, name = posixpath.split(options["inventory"])
-    return posixpath.join(folder, f".{name}.{options['user']}.lock")
+    folder, name = posixpath.split(options.inventory)
+    return posixpath.join(folder, f".{name}.{options.user}.lock")
 
 
-def _locks_inventory(options: Info, host: _ControlHost) -> bool:
+def _locks_inventory(options: ScheduleOptions, host: _ControlHost) -> bool:
     """Whether the inventory is locked too. Where an installed schedule does so, runs must go on excluding each other."""
-    if options["lock_inventory"] is not None:
-        return bool(options["lock_inventory"])
-    spellings = (_in_exec_start([options["inventory"]]), in_crontab([options["inventory"]]))
+    if options.lock_inventory is not None:
+        return options.lock_inventory
+    spellings = (_in_exec_start([options.inventory]), in_crontab([options.inventory]))
     return any(re.search(rf"--timeout \d+ {re.escape(path)} ", host.locks) for path in spellings)
 
 
-def _command(options: Info, host: _ControlHost) -> list[str]:
+def _command(options: ScheduleOptions, host: _ControlHost) -> list[str]:
     """The command. Open files of ansible-playbook that outlive it, such as those of ssh, do not hold the lock."""
-    flock = ["flock", "--close", "--timeout", str(options["lock_timeout"])]
+    flock = ["flock", "--close", "--timeout", str(options.lock_timeout)]
     locks = [*flock, _lock(options)]
     if _locks_inventory(options, host):
-        locks += [*flock, options["inventory"]]
+        locks += [*flock, options.inventory]
     return [
         *locks,
-        options["program"],
+        options.program,
         "-i",
-        options["inventory"],
-        options["playbook"],
-        *map(str, options["arguments"]),
+        options.inventory,
+        options.playbook,
+        *map(str, options.arguments),
     ]
 
 
-def _directory(options: Info) -> str:
-    return str(options["directory"] or posixpath.dirname(options["inventory"]))
+def _directory(options: ScheduleOptions) -> str:
+    return str(options.directory or posixpath.dirname(options.inventory))
 
 
-def _environment(options: Info) -> list[str]:
-    return [f"{name}={value}" for name, value in sorted(options["environment"].items())]
+def _environment(options: ScheduleOptions) -> list[str]:
+    return [f"{name}={value}" for name, value in sorted(options.environment.items())]
 
 
-def _units(options: Info, command: list[str], random_delay: int) -> list[dict[str, str]]:
+def _units(options: ScheduleOptions, command: list[str], random_delay: int) -> list[UnitFile]:
     """The files of the service and the timer."""
     environment = [f"Environment={in_unit([variable])}\n" for variable in _environment(options)]
-    if options["environment_file"]:
-        environment.append(f"EnvironmentFile={options['environment_file'].replace('%', '%%')}\n")
+    if options.environment_file:
+        environment.append(f"EnvironmentFile={options.environment_file.replace('%', '%%')}\n")
     service = SERVICE.format(
-        playbook=options["playbook"],
-        inventory=in_unit([options["inventory"]]),
-        on_failure="".join(f"OnFailure={unit}\n" for unit in options["on_failure"]),
-        user=options["user"],
+        playbook=options.playbook,
+        inventory=in_unit([options.inventory]),
+        on_failure="".join(f"OnFailure={unit}\n" for unit in options.on_failure),
+        user=options.user,
         directory=_directory(options).replace("%", "%%"),
         environment="".join(environment),
         command=_in_exec_start(command),
-        timeout=options["timeout"],
+        timeout=options.timeout,
     )
-    when = options["calendar"]
+    when = options.calendar
     timer = TIMER.format(
-        playbook=options["playbook"],
+        playbook=options.playbook,
         description=in_unit([when]),
         calendar=when,
         random_delay=f"RandomizedDelaySec={random_delay}\n" if random_delay else "",
-        persistent=str(options["persistent"]).lower(),
+        persistent=str(options.persistent).lower(),
     )
-    path = f"/etc/systemd/system/{options['name']}"
-    return [{"path": f"{path}.service", "text": service}, {"path": f"{path}.timer", "text": timer}]
+    path = f"/etc/systemd/system/{options.name}"
+    return [UnitFile(f"{path}.service", service), UnitFile(f"{path}.timer", timer)]
 
 
-def _job(options: Info, command: list[str], when: str) -> dict[str, str]:
-    """The options of ansible.builtin.cron."""
-    run = ["env", *_environment(options), "timeout", str(options["timeout"]), *command]
+def _job(options: ScheduleOptions, command: list[str], when: str) -> CronJob:
+    run = ["env", *_environment(options), "timeout", str(options.timeout), *command]
     job = f"{in_crontab(['cd', _directory(options)])} && {in_crontab(run)}"
-    return {"job": job, **dict(zip(_FIELDS, when.split()))}
+    return CronJob(job, *when.split())
 
 
 def _in_exec_start(words: t.Sequence[str]) -> str:

@@ -5,82 +5,194 @@
 
 from __future__ import annotations
 
+import dataclasses
+import typing as t
+
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.choice import newest_first
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import cluster_of_name
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.metrics import verify_metrics
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import NO_ANSWER, Answer, Info, Plan, Play, part
+from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import ArchiveListing
+from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import (
+    ArchiveInfo,
+    BackupInfo,
+    DrillResult,
+)
+from ansible_collections.quorate.swarm.plugins.module_utils.results.steps import total_seconds
+from ansible_collections.quorate.swarm.plugins.plugin_utils.metrics import (
+    MetricsFile,
+    VerifiedArchive,
+    verification_metrics,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.options.verify_backup import VerifyBackupOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
 
 
-def plan(play: Play) -> Plan:
-    """Give each host the archives that it verifies, the newest first."""
-    answer, wanted = Plan(), play.options["swarm_archive"]
+@dataclasses.dataclass(frozen=True)
+class Verification:
+    """The outcome for one archive on one host."""
+
+    host: str
+    path: str  #: as it was requested, not that of a temporary copy
+    problem: str | None
+    info: ArchiveInfo | None = None  #: None if a task failed, such as the transfer
+
+    @property
+    def good(self) -> bool:
+        return self.info is not None and self.info.good
+
+    def to_json(self) -> dict[str, t.Any]:
+        found = encode(self.info) if self.info else {"good": False, "manifest": None, "problem": self.problem}
+        return {**found, "host": self.host, "path": self.path}
+
+
+@dataclasses.dataclass(frozen=True)
+class ArchiveStats:
+    host: str
+    archive: str
+    cluster_id: str | None
+    level: str
+    good: bool
+    problem: str | None
+
+    @classmethod
+    def of(cls, result: Verification, level: str) -> ArchiveStats:
+        manifest = result.info.manifest if result.info else None
+        cluster_id = manifest.cluster.id if manifest else ""
+        return cls(result.host, result.path, cluster_id or None, level, result.good, result.problem)
+
+
+@dataclasses.dataclass(frozen=True)
+class VerifyStats:
+    good: bool
+    archives: list[ArchiveStats]
+
+    @classmethod
+    def of(cls, archives: list[ArchiveStats]) -> VerifyStats:
+        return cls(bool(archives) and all(archive.good for archive in archives), archives)
+
+
+@dataclasses.dataclass(kw_only=True)
+class VerifyPlan(Plan):
+    steps: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: each host's archives, newest first
+
+
+@dataclasses.dataclass(kw_only=True)
+class KeysPlan(Plan):
+    escrow_cluster_id: str  #: the swarm whose escrowed keys are tried, or C(any)
+
+
+@dataclasses.dataclass(kw_only=True)
+class VerifyReport(Plan):
+    """The variable C(verify_backup_result)."""
+
+    stats: VerifyStats | None = None
+    good: bool
+    level: str
+    archives: list[Verification]
+    metrics: list[MetricsFile]
+
+
+def plan(play: Play) -> VerifyPlan:
+    """Select the archives that each host verifies."""
+    steps = {}
     for host in play.hosts:
-        listed = play.said["listed"].get(host, Answer(archives=[wanted]))
-        if listed == NO_ANSWER:
-            continue  # the role is not run there
-        if listed.cause:
-            raise Refused("list the archives", f"{host}: {listed.cause}")
-        archives = newest_first(listed["archives"], listed.get("renamed") or {})
-        answer.steps[host] = _newest(archives, play.options["newest"])
-        if not answer.steps[host]:
-            cause = f"there is none in {listed['place']} on {play.options['swarm_archive_on'] or host}"
-            remedy = "Set swarm_backup_directory, swarm_archive_on or swarm_archive"
-            raise Refused("verify archives", cause, remedy)
-    return answer
+        listing = play.outcome("listed", ArchiveListing, host)
+        if host not in play.outcomes("listed", ArchiveListing):  # it skipped the listing: an archive is named
+            steps[host] = [play.site.swarm_archive]
+        elif not listing.skipped:  # otherwise the role does not run on this host
+            steps[host] = _select(play, host, listing)
+    return VerifyPlan(steps=steps)
 
 
-def _newest(originals: dict[str, str], count: int) -> list[str]:
-    """The first so many archives of each swarm; all of them for 0."""
+def _select(play: Play, host: str, outcome: Outcome[ArchiveListing]) -> list[str]:
+    """Return the newest archives of each swarm. Raises Refused if there are none."""
+    listing = outcome.value
+    if listing is None:
+        raise Refused("list the archives", f"{host}: {outcome.cause}")
     by_swarm: dict[str, list[str]] = {}
-    for path, original in originals.items():
-        by_swarm.setdefault(cluster_of_name(original), []).append(path)
-    return [path for archives in by_swarm.values() for path in archives[: count or None]]
+    for path, original_name in newest_first(listing.archives, listing.renamed).items():
+        by_swarm.setdefault(cluster_of_name(original_name), []).append(path)
+    limit = play.options_for(VerifyBackupOptions).newest or None
+    selected = [path for archives in by_swarm.values() for path in archives[:limit]]
+    if not selected:
+        cause = f"there is none in {listing.place} on {play.site.swarm_archive_on or host}"
+        raise Refused("verify archives", cause, "Set swarm_backup_directory, swarm_archive_on or swarm_archive")
+    return selected
 
 
-def report(play: Play) -> Plan:
-    """Report which archives are good, and what came back from them."""
-    level = play.options["level"]
-    found = {host: archives for host, archives in play.said["found"].items() if archives != NO_ANSWER}
-    archives = [{**entry, "host": host, "path": path} for host in found for path, entry in found[host].items()]
-    answer = Plan(failures=[_line(entry) for entry in archives if not entry["good"]])
-    good = len(archives) - len(answer.failures)
-    answer.lines = [f"{good} of {len(archives)} archives good at level {level}"]
-    for entry in archives:
-        answer.lines.append(_line(entry))
-        answer.lines += (entry.get("point") or {}).get("summary", [])
-        answer.lines += [f"Warning: {warning}" for warning in entry.get("warnings") or ()]
-    shown = [
-        {
-            **part(entry, "host", "good", "problem"),
-            "archive": entry["path"],
-            "cluster_id": ((entry["manifest"] or {}).get("cluster") or {}).get("id"),
-            "level": level,
-        }
-        for entry in archives
-    ]
-    answer.stats = {"good": good == len(archives) > 0, "archives": shown}
-    answer.facts = {"good": answer.stats["good"], "level": level, "archives": archives}
-    wanted = play.options["swarm_metrics_directory"]
-    answer.facts["metrics"] = verify_metrics(archives, level, play.now) if wanted else []
-    return answer
+def host_keys(play: Play) -> KeysPlan:
+    """Select the unlock keys for one archive. Without a manifest its swarm is unknown, so all keys are tried."""
+    manifest = play.required("manifest", BackupInfo).archives[0].manifest
+    return KeysPlan(escrow_cluster_id=manifest.cluster.id if manifest else "any")
 
 
-def _line(entry: Info) -> str:
-    boot, where = entry.get("boot"), f"{entry['path']} on {entry['host']}"
-    if not entry["good"]:
-        return f"{where}: NOT GOOD: {entry['problem']}"
-    if not boot:
-        return f"{where}: good"
-    counts = {kind: len(boot["inventory"][kind]) for kind in ("services", "networks", "secrets", "configs")}
-    parts = [f"{count} {kind[:-1] if count == 1 else kind}" for kind, count in counts.items()]
-    parts.append("no container")
-    if boot["key"] == "proven":
-        parts.append("unlock key proven")
-    if boot["certificate_reissued"]:
-        parts.append(f"node certificate issued again, it had expired at {boot['certificate_reissued']['expired']}")
-    seconds = sum(step["seconds"] for step in boot["steps"])
-    return (
-        f"{where}: swarm {boot['cluster_id']} came back on engine {boot['engine_version']} "
-        f"in {seconds:.0f} s: {', '.join(parts)}"
+def report(play: Play) -> VerifyReport:
+    """Report which archives are good, and what each test restore produced."""
+    level, results = play.options_for(VerifyBackupOptions).level, list(_verifications(play))
+    lines, failures = [headline(results, level)], []
+    for result in results:
+        line = f"{result.path} on {result.host}: {verdict(result)}"
+        lines += [line, *_notes(result)]
+        if not result.good:
+            failures.append(line)
+    stats = VerifyStats.of([ArchiveStats.of(result, level) for result in results])
+    metrics = _metrics(results, level, play.now) if play.site.swarm_metrics_directory else []
+    return VerifyReport(
+        lines=lines, failures=failures, stats=stats, good=stats.good, level=level, archives=results, metrics=metrics
     )
+
+
+def _verifications(play: Play) -> t.Iterator[Verification]:
+    for host, outcome in play.outcomes("found", BackupInfo).items():
+        for item in outcome.items:
+            info = item.value.archives[0] if item.value else None
+            yield Verification(host, item.loop_item(str), info.problem if info else item.message, info)
+
+
+def headline(results: t.Sequence[Verification], level: str) -> str:
+    return f"{sum(result.good for result in results)} of {len(results)} archives good at level {level}"
+
+
+def verdict(result: Verification) -> str:
+    if not result.good:
+        return f"NOT GOOD: {result.problem}"
+    return _describe_drill(result.info.boot) if result.info and result.info.boot else "good"
+
+
+def _describe_drill(drill: DrillResult) -> str:
+    counts = {
+        "service": len(drill.inventory.services),
+        "network": len(drill.inventory.networks),
+        "secret": len(drill.inventory.secrets),
+        "config": len(drill.inventory.configs),
+    }
+    parts = [f"{count} {kind}{'' if count == 1 else 's'}" for kind, count in counts.items()]
+    parts.append("no container")
+    if drill.key == "proven":
+        parts.append("unlock key proven")
+    if drill.certificate_reissued:
+        parts.append(f"node certificate issued again, it had expired at {drill.certificate_reissued.expired}")
+    return (
+        f"swarm {drill.cluster_id} came back on engine {drill.engine_version} "
+        f"in {total_seconds(drill.steps):.0f} s: {', '.join(parts)}"
+    )
+
+
+def _notes(result: Verification) -> list[str]:
+    if result.info is None:
+        return []
+    point = result.info.point.summary if result.info.point else []
+    return [*point, *(f"Warning: {warning}" for warning in result.info.warnings or ())]
+
+
+def _metrics(results: t.Sequence[Verification], level: str, now: float) -> list[MetricsFile]:
+    """A hand-made backup has no creation time, so it produces no metrics."""
+    verified = []
+    for result in results:
+        info = result.info
+        if info and info.good and info.manifest and info.manifest.created:
+            seconds = total_seconds(info.boot.steps) if info.boot else None
+            verified.append(VerifiedArchive(info.manifest.cluster.id, info.manifest.created, seconds))
+    return verification_metrics(verified, level, now)

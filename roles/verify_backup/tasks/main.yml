@@ -13,12 +13,15 @@
   register: __verify_backup_plan
   run_once: true
 
+- name: Reset the results
+  ansible.builtin.set_fact:
+    __verify_backup_found: {results: []} # in the form of a registered loop
+
 - name: Verify one after the other
   ansible.builtin.include_tasks: one.yml
   loop: "{{ __verify_backup_plan.steps[inventory_hostname] }}"
   loop_control:
     loop_var: swarm_fetched
-    index_var: __verify_backup_number
 
 - name: Report which archives are good
   quorate.swarm.swarm_plan:

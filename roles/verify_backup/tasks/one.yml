@@ -14,26 +14,34 @@
         level: manifest
       register: __verify_backup_manifest
 
+    - name: Select the unlock keys
+      quorate.swarm.swarm_plan:
+        operation: verify_backup
+        phase: host_keys
+        seen: [__verify_backup_manifest]
+      register: __verify_backup_keys
+
     - name: Verify the archive
       quorate.swarm.swarm_backup_info:
         archive: "{{ swarm_archive_here.path }}"
         level: "{{ verify_backup_level }}"
         at: "{{ verify_backup_at or omit }}"
-        # Without a manifest the swarm is not known yet, so all keys of the escrow are tried.
-        escrow_cluster_id: "{{ (__verify_backup_manifest.archives[0].manifest or {}).cluster.id | default('any') }}"
+        escrow_cluster_id: "{{ __verify_backup_keys.escrow_cluster_id }}"
       register: __verify_backup_info
-  rescue:
-    - name: Note why it could not be verified
-      ansible.builtin.set_fact:
-        __verify_backup_info:
-          archives: [{good: false, manifest: null, problem: "{{ ansible_failed_result.msg }}"}]
-  always:
-    - name: Note what was found
-      ansible.builtin.set_fact:
-        __verify_backup_found: >-
-          {{ {swarm_fetched: __verify_backup_info.archives[0]} if __verify_backup_number == 0
-             else __verify_backup_found | combine({swarm_fetched: __verify_backup_info.archives[0]}) }}
 
+    - name: Record the result
+      ansible.builtin.set_fact:
+        __verify_backup_found:
+          results: >-
+            {{ __verify_backup_found.results + [{'item': swarm_fetched, 'archives': __verify_backup_info.archives}] }}
+  rescue:
+    - name: Record the failure
+      ansible.builtin.set_fact:
+        __verify_backup_found:
+          results: >-
+            {{ __verify_backup_found.results
+               + [{'item': swarm_fetched, 'failed': true, 'msg': ansible_failed_result.msg}] }}
+  always:
     - name: Remove it from this host
       ansible.builtin.include_role:
         name: quorate.swarm.swarm

@@ -12,7 +12,12 @@ import time
 from simulated_swarm import Json
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive import manifest as manifest_module
-from simulated.call import STEPS, Call, Failed
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.results.backup import BackupResult
+from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchiveInfo, BackupInfo
+from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest import Manifest
+from ansible_collections.quorate.swarm.plugins.module_utils.results.steps import Step
+from simulated.call import Call, Failed
 from simulated.facts import FAR, fingerprint, inventory_of, root_ca_of
 
 
@@ -29,7 +34,7 @@ def swarm_backup(call: Call) -> Json:
     name = manifest_module.archive_name(cluster=cluster, node=host["node"], created=created)
     archive = f"{options['directory']}/{name}"
     if call.check:
-        return {"changed": True, "archive": archive}
+        return encode(BackupResult(archive=archive))
     key = fingerprint(swarm["key"])
     manifest = {
         "schema": 1,
@@ -55,17 +60,17 @@ def swarm_backup(call: Call) -> Json:
     file.parent.mkdir(parents=True, exist_ok=True)
     file.write_text(json.dumps({"manifest": manifest, "swarm": swarm}))
     world.changes += 1
-    return {
-        "changed": True,
-        "archive": archive,
-        "checksum": hashlib.sha256(file.read_bytes()).hexdigest(),
-        "size": file.stat().st_size,
-        "manifest": manifest,
-        "downtime": 0.5 if options["method"] == "cold" else 0.0,
-        "interrupted": [],
-        "removed": [],
-        "steps": STEPS,
-    }
+    result = BackupResult(
+        archive=archive,
+        checksum=hashlib.sha256(file.read_bytes()).hexdigest(),
+        size=file.stat().st_size,
+        manifest=Manifest.from_json(manifest),
+        downtime=0.5 if options["method"] == "cold" else 0.0,
+        interrupted=[],
+        removed=[],
+        steps=[Step("all", 0.1)],
+    )
+    return encode(result)
 
 
 def read_archive(call: Call, archive: str) -> Json:
@@ -82,21 +87,21 @@ def swarm_backup_info(call: Call) -> Json:
     if not found:
         found = sorted((f"{directory}/{file.name}" for file in call.path(directory).glob("swarm_*")), reverse=True)
         found = found[: options["newest"]]
-    archives: list[Json] = []
-    for path in found:
-        answer: Json = {"path": path, "size": 0, "good": True, "problem": None, "error": None, "manifest": None}
-        try:
-            content = read_archive(call, path)
-            deep, by_hand = options["level"] in ("raft", "boot"), "made_by_hand" in content
-            answer.update(size=call.path(path).stat().st_size, manifest=None if by_hand else content["manifest"])
-            if deep and content["swarm"]["key"] not in ("", *(options["unlock_keys"] or ())):
-                raise Failed(
-                    "Could not open it: none of the keys does. Give the right one in unlock_keys.", "wrong_key"
-                )
-            if by_hand and not deep:
-                raise Failed("Could not read the archive: it has no manifest.", "bad_archive")
-            answer["manifest"] = content["manifest"]
-        except Failed as error:
-            answer.update(good=False, problem=str(error), error=error.answer["error"])
-        archives.append(answer)
-    return {"changed": False, "archives": archives, "directory": directory}
+    return encode(BackupInfo(archives=[_inspect(call, path) for path in found], directory=directory))
+
+
+def _inspect(call: Call, path: str) -> ArchiveInfo:
+    size, manifest = 0, None
+    try:
+        content = read_archive(call, path)
+        deep, by_hand = call.options["level"] in ("raft", "boot"), "made_by_hand" in content
+        size, manifest = call.path(path).stat().st_size, None if by_hand else Manifest.from_json(content["manifest"])
+        if deep and content["swarm"]["key"] not in ("", *(call.options["unlock_keys"] or ())):
+            raise Failed("Could not open it: none of the keys does. Give the right one in unlock_keys.", "wrong_key")
+        if by_hand and not deep:
+            raise Failed("Could not read the archive: it has no manifest.", "bad_archive")
+    except Failed as error:
+        return ArchiveInfo(path, size, good=False, problem=str(error), error=error.answer["error"], manifest=manifest)
+    return ArchiveInfo(
+        path, size, good=True, problem=None, error=None, manifest=Manifest.from_json(content["manifest"])
+    )

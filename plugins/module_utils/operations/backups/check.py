@@ -9,6 +9,7 @@ It may be one that somebody made by hand. What is wrong with it is raised as ope
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import shutil
 import tempfile
 import typing as t
@@ -19,12 +20,14 @@ from ...archive.listing import Listed
 from ...archive.opened import Opened, naming_the_archive, open_archive
 from ...errors import SwarmError
 from ...host.disk import require_room
+from ...results.backup_info import ArchiveInfo, RaftMember, ReachedPoint, ReissuedCertificate, UncommittedChange
+from ...results.manifest import Inventory, Manifest
 from ...state.directory import StateDir
 from ...state.inventory import inventory_of_store, uncommitted_facts
 from .drill import Drill, folder_beside
 
 #: Verifies an archive, and tells what is known of it then.
-Verify = t.Callable[[Path], t.Dict[str, t.Any]]
+Verify = t.Callable[[Path], ArchiveInfo]
 #: What each level adds to the one before it, in order.
 LEVELS = ("manifest", "files", "raft", "boot")
 #: Bytes that the packages of an engine take, packed and unpacked.
@@ -38,44 +41,35 @@ _UNKNOWN = (
 )
 
 
-def entry_of(listed: Listed, verify: Verify | None, *, allow_foreign: bool) -> dict[str, t.Any]:
+def entry_of(listed: Listed, verify: Verify | None, *, allow_foreign: bool) -> ArchiveInfo:
     """Describe one archive as swarm_backup_info does, with what its verification tells, where there is one."""
     problem = listed.problem
-    found: dict[str, t.Any] = {"manifest": listed.manifest}
     if verify is not None and (problem is None or (listed.is_foreign and allow_foreign)):
         try:
-            found.update(verify(listed.path))
-            problem = None
+            return dataclasses.replace(verify(listed.path), path=str(listed.path), size=listed.size)
         except SwarmError as error:
             problem = error
-    found["manifest"] = {name: value for name, value in (found["manifest"] or {}).items() if name != "files"} or None
-    return {
-        "path": str(listed.path),
-        "size": listed.size,
-        "good": problem is None,
-        "problem": str(problem) if problem else None,
-        "error": problem.kind if problem else None,
-        **found,
-    }
+    return ArchiveInfo(
+        path=str(listed.path),
+        size=listed.size,
+        good=problem is None,
+        problem=str(problem) if problem else None,
+        error=problem.kind if problem else None,
+        manifest=Manifest.without_files(listed.manifest) if listed.manifest else None,
+    )
 
 
 def contents_of(
     path: Path, *, level: str, unlock_keys: t.Collection[bytes], folder: Path, at: str | None = None
-) -> dict[str, t.Any]:
+) -> ArchiveInfo:
     """Verify an archive at the level C(files) or C(raft), and tell what that level knows of it.
 
     For C(raft), the folder is a private one on a file system with room for its state, and C(at) is as for open_archive().
     """
     if level == "files":
-        archive = verification.verify(path, allow_missing_manifest=True)
-        result: dict[str, t.Any] = {"manifest": archive.manifest}
-        if not archive.manifest:
-            result["unknown"] = list(_UNKNOWN)
-        if archive.warnings:
-            result["warnings"] = archive.warnings
-        return result
+        return _files_info(verification.verify(path, allow_missing_manifest=True))
     with opened(path, unlock_keys=unlock_keys, at=at, folder=folder) as found:
-        return _told(found)
+        return _raft_info(found)
 
 
 def boot(
@@ -86,14 +80,14 @@ def boot(
     wait_timeout: int,
     at: str | None = None,
     unpack: t.Callable[[Path], None] | None = None,
-) -> dict[str, t.Any]:
+) -> ArchiveInfo:
     """Verify an archive at the level C(boot): let its swarm come back, and tell what came, beside what C(raft) tells.
 
     That is done in a private folder beside a state directory, which need not exist. Another engine than that of this host is
     unpacked there first.
     """
     with folder_beside(place) as folder, opened(path, unlock_keys=unlock_keys, at=at, folder=folder) as found:
-        told, root = _told(found), None
+        info, root = _raft_info(found), None
         if unpack:
             root = folder / "engine"
             root.mkdir()
@@ -108,10 +102,25 @@ def boot(
             wait_timeout=wait_timeout,
             root=root,
         )
-        return {**told, "boot": {**drill.run(), "certificate_reissued": found.reissued}}
+        reissued = ReissuedCertificate(**found.reissued) if found.reissued else None
+        return dataclasses.replace(info, boot=dataclasses.replace(drill.run(), certificate_reissued=reissued))
 
 
-def _told(found: Opened) -> dict[str, t.Any]:
+def _files_info(archive: verification.ArchiveFacts) -> ArchiveInfo:
+    """Describe an archive that passed the level C(files)."""
+    return ArchiveInfo(
+        path=str(archive.path),
+        size=archive.size,
+        good=True,
+        problem=None,
+        error=None,
+        manifest=Manifest.without_files(archive.manifest) if archive.manifest else None,
+        unknown=None if archive.manifest else list(_UNKNOWN),
+        warnings=archive.warnings or None,
+    )
+
+
+def _raft_info(found: Opened) -> ArchiveInfo:
     """What the level C(raft) knows."""
     facts, contents, warnings = found.facts, found.contents, list(found.facts.warnings)
     if found.reissued:
@@ -121,17 +130,18 @@ def _told(found: Opened) -> dict[str, t.Any]:
     volumes = ", ".join(sorted(volume.name for volume in contents.of_kind("volumes")))
     if volumes:
         warnings.append(f"the archive has the definitions of these cluster volumes, but not their data: {volumes}")
-    return {
-        "manifest": found.manifest,
-        "unknown": [] if found.archive.manifest else list(_UNKNOWN),
-        "inventory": inventory_of_store(contents, sizes=True),
-        "managers": [{"id": member.node_id, "address": member.address} for member in contents.members],
-        "uncommitted": uncommitted_facts(contents),
-        "unlock_key_is_current": facts.key_is_current,
-        "restorable_until": facts.root_ca_expires if contents.cluster.root_ca_key else facts.certificate_expires,
-        "warnings": warnings,
-        **({"point": found.point.as_dict()} if found.point else {}),
-    }
+    return dataclasses.replace(
+        _files_info(found.archive),
+        manifest=Manifest.without_files(found.manifest),
+        unknown=[] if found.archive.manifest else list(_UNKNOWN),
+        inventory=Inventory.from_json(inventory_of_store(contents, sizes=True)),
+        managers=[RaftMember(member.node_id, member.address) for member in contents.members],
+        uncommitted=[UncommittedChange(**change) for change in uncommitted_facts(contents)],
+        unlock_key_is_current=facts.key_is_current,
+        restorable_until=facts.root_ca_expires if contents.cluster.root_ca_key else facts.certificate_expires,
+        warnings=warnings,
+        point=ReachedPoint.of(found.point) if found.point else None,
+    )
 
 
 @contextlib.contextmanager

@@ -26,6 +26,9 @@ from ...file_names import DOCKER_STATE, NODE_KEY
 from ...host.critical import Steps
 from ...raft.cut import forget_others
 from ...raft.store import RaftContents
+from ...results.backup_info import DrillResult
+from ...results.forced_cluster import TakenOver
+from ...results.steps import steps_taken
 from ...state.directory import StateDir
 from ...state.facts import StateFacts
 from ...state.node_keys import parse_node_key, raft_keys, unlock_key_text
@@ -88,14 +91,11 @@ class Drill:
             alive=self._private.require_running,
         )
 
-    def run(self, look: t.Callable[[Engine], None] | None = None) -> dict[str, t.Any]:
+    def run(self, look: t.Callable[[Engine], None] | None = None) -> DrillResult:
         """Let the swarm come back, and remove every trace of it.
 
         Args:
             look: Called with the engine while the swarm is there, instead of a proof of the unlock key.
-
-        Returns: what LoneManager.take_over() does, and C(engine_version), C(key) (what was proven of the unlock key),
-        C(containers) (how many there were) and C(steps).
 
         Raises:
             SwarmError: The swarm does not come back, with the reason.
@@ -120,16 +120,22 @@ class Drill:
                 self._require_cluster_volumes()
                 if facts.sealed:
                     with self._steps.step("restart and unlock"):
-                        self._prove_key()
-            return {
-                **result,
-                "engine_version": private.engine.version()["Version"],
-                "key": "proven" if facts.sealed and not look else "not_needed",
-                "containers": self._require_nothing_ran(),
-                "steps": self._steps.taken,
-            }
+                        self._verify_key()
+            return DrillResult(
+                engine_version=private.engine.version()["Version"],
+                cluster_id=result.cluster_id,
+                node_id=result.node_id,
+                address=result.address,
+                autolock=result.autolock,
+                key="proven" if facts.sealed and not look else "not_needed",
+                inventory=result.inventory,
+                difference=result.difference,
+                containers=self._require_nothing_ran(),
+                certificate_reissued=None,
+                steps=steps_taken(self._steps),
+            )
 
-    def _take_over(self) -> dict[str, t.Any]:
+    def _take_over(self) -> TakenOver:
         """Force a new cluster and compare it with the archive, also when the swarm has an external CA.
 
         After it has forced the cluster, the engine writes the unchanged settings back. Only that write needs the
@@ -169,7 +175,7 @@ class Drill:
             content = json.dumps({**state, "LocalAddr": host_of(own)})
             (self._copy / DOCKER_STATE).write_text(content, encoding="utf-8")
 
-    def _prove_key(self) -> None:
+    def _verify_key(self) -> None:
         """Kill and start the engine: it has to be locked, reject another key, and accept the archive's."""
         engine = self._private.engine
 

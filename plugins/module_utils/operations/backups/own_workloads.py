@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import time
-import typing as t
 
 from ...engine.impact import Event, impact_of
 from ...engine.model import Node
@@ -14,6 +13,7 @@ from ...engine.storage import Policy
 from ...engine.workload import read_workloads
 from ...errors import SwarmError
 from ...module import Host
+from ...results.backup import Interruption
 from ..hosts.standalone import remember_containers, start_containers
 from ..workloads.hold import REPORTED, hold, release
 from ..workloads.outage import wait_until_running
@@ -24,14 +24,14 @@ class OwnWorkloads:
 
     Attributes:
         impact: What a stop will do to them.
-        interrupted: After resume(), C(name) and C(seconds) of each outage.
+        interrupted: The outages, after resume().
     """
 
     def __init__(self, host: Host, node: Node) -> None:
         self._host, self._node = host, node
         workloads = read_workloads(host.engine, Policy.from_options(host.params), here=node.id)
         self.impact = impact_of(workloads, [node.id], Event.RESTART)
-        self.interrupted: list[dict[str, t.Any]] = []
+        self.interrupted: list[Interruption] = []
         self._stopped_at: float | None = None
 
     @property
@@ -63,7 +63,8 @@ class OwnWorkloads:
             release(engine, self._node.id, timeout=timeout, grace=REPORTED if began else 0)
         if began:
             ran = [task for effect in self.impact.effects for task in effect.tasks if task.state == "running"]
-            self.interrupted = wait_until_running(engine, ran, timeout=timeout, began=began)
+            outages = wait_until_running(engine, ran, timeout=timeout, began=began)
+            self.interrupted = [Interruption(**outage) for outage in outages]
             names = [name for dummy, name in self.impact.containers if name not in containers.removed]
-            self.interrupted += [{"name": name, "seconds": round(containers_back - began, 1)} for name in names]
+            self.interrupted += [Interruption(name, round(containers_back - began, 1)) for name in names]
         containers.require_started()

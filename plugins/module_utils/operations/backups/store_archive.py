@@ -8,11 +8,12 @@ from __future__ import annotations
 import typing as t
 from pathlib import Path
 
-from ...archive.places import Place, keep
-from ...archive.retention import archive_copies, keep_rules
+from ...archive.places import Place
+from ...archive.retention import archive_copies, keep_rules, superseded_copies
 from ...errors import CopyFailed, Refused
 from ...host.files import remove_leftovers
 from ...module import Host
+from ...results.archive_copy import ArchiveCopyResult
 
 
 def checksum_of(host: Host, archive: Path) -> str:
@@ -35,11 +36,33 @@ def checksum_of(host: Host, archive: Path) -> str:
     return found or ""
 
 
-def store_archive(host: Host, place: Place, archive: Path) -> dict[str, t.Any]:
+def store_archive(host: Host, place: Place, archive: Path) -> ArchiveCopyResult:
     """Store and verify the archive, and apply retention. Takes the options and returns the result of swarm_archive_copy."""
     rules, checksum = keep_rules(host.params), checksum_of(host, archive)
     made = place.prepare(initialize=host.params["initialize"], check_mode=host.check)
     if host.check:
-        return {"changed": made or archive.name not in place.archives(), "removed": []}
+        return ArchiveCopyResult(changed=made or archive.name not in place.archives(), removed=[])
     remove_leftovers(archive.parent)
-    return keep(place, archive, checksum, rules)
+    return _store(place, archive, checksum, rules)
+
+
+def _store(place: Place, archive: Path, checksum: str, rules: t.Mapping[str, int]) -> ArchiveCopyResult:
+    """Keep an archive, prove it, and remove those that no rule keeps. Returns the result of swarm_archive_copy.
+
+    Raises:
+        CopyFailed: It could not be stored, or came back as another one. Nothing was removed then.
+    """
+    changed = not place.has(archive.name, checksum)
+    if changed:
+        place.store(archive)
+    names, found = place.archives(), place.read(archive.name)
+    if found != checksum:
+        raise CopyFailed(
+            f"prove the copy of {archive.name}",
+            f"what was read back has SHA-256 {found}, and the archive has {checksum}",
+            "Look at the storage; of a restic repository, run restic check --read-data",
+        )
+    removed = superseded_copies(names, archive.name, rules)
+    if removed:
+        place.remove(removed)
+    return ArchiveCopyResult(changed=changed or bool(removed), checksum=found, removed=removed)

@@ -39,6 +39,18 @@ REWORDED = {
     "to come back, which stays in the escrow; run this again then": "from the escrow to come back; run this again afterwards",
     "No permission.": "No permission",
     "tells another key": "reports a different key",
+    "this swarm was judged": "this swarm was checked",
+    "What is not as it should be, by severity": "Number of findings, by severity",
+    "a manager that was asked has a leader": "any queried manager sees a leader",
+    " ends, in seconds since": " expires, in seconds since",
+    "Free space where the state directory of this node is": "Free space for the state directory of this node",
+    "in this place was read back and found to be the same": "at this destination was read back and verified",
+    "was last found to be good": "last passed verification",
+    "the archive was made that was found to be good": "the last verified archive was created",
+    "the swarm last came back from an archive in a drill": "the last restore drill succeeded",
+    "sees another leader, or others reachable, than": "disagrees about the leader or the reachable managers with",
+    "and the others reach it": "but it is listed as reachable",
+    "and the others do not reach it": "but is listed as unreachable",
 }
 #: Calls whose old result was corrected on purpose.
 CORRECTED = {
@@ -81,7 +93,7 @@ def test_the_result_is_the_old_one(call):
         assert new.keys() == old.keys()
         assert new.get("problem") or new.get("reasons")
     else:
-        assert without_wording(new) == without_wording(old)
+        assert without_wording(reworded(new)) == without_wording(reworded(old))
 
 
 def test_every_old_filter_has_a_recorded_result():

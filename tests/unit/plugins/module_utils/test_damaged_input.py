@@ -122,7 +122,7 @@ def test_archive(form, lay_out, tmp_path):
         path.write_bytes(data)
         return check.contents_of(path, level="raft", unlock_keys=[], folder=tmp_path)
 
-    assert read(sound)["managers"]
+    assert read(sound).managers
     never_crashes(lambda rng: read(sound[:start] + damage(sound[start:], rng)))
     assert sorted(os.listdir(tmp_path)) == ["archive.zip", "swarm"]
 

@@ -14,8 +14,10 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive import writing
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import EngineError, Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchiveInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.state import facts as state_facts
 from ansible_collections.quorate.swarm.plugins.modules import swarm_backup_info as module
+from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
 from ansible_collections.quorate.swarm.tests.unit import real_states
 from ansible_collections.quorate.swarm.tests.unit.conftest import RunModule
 from ansible_collections.quorate.swarm.tests.unit.fake_host import KEY, UNLOCK_KEY
@@ -193,11 +195,11 @@ def test_level_boot_lets_each_archive_come_back(
 ) -> None:
     asked: list[Any] = []
 
-    def boot(path: Path, **how: Any) -> dict[str, Any]:
+    def boot(path: Path, **how: Any) -> ArchiveInfo:
         asked.append((path, how["unlock_keys"], how["place"].path, how["wait_timeout"]))
         if path == archives[0]:
             raise EngineError("let it come back", "it does not")
-        return {"manifest": FACTS, "boot": {"key": "proven"}}
+        return decode(ArchiveInfo, {"good": True, "manifest": FACTS, "boot": {"key": "proven"}}, partial=True)
 
     monkeypatch.setattr(module, "require_programs", lambda: None)
     monkeypatch.setattr(module.check, "boot", boot)
@@ -211,7 +213,7 @@ def test_level_boot_lets_each_archive_come_back(
     )
     *good, bad = result["archives"]
     assert asked == [(path, [KEY], tmp_path / "swarm", 7) for path in reversed(archives)]
-    assert [entry["boot"] for entry in good] == [{"key": "proven"}] * 2
+    assert [entry["boot"]["key"] for entry in good] == ["proven"] * 2
     assert (bad["good"], bad["error"], "it does not" in bad["problem"]) == (False, "engine_error", True)
     assert UNLOCK_KEY not in str(result)
 
@@ -228,9 +230,9 @@ def test_another_engine_is_unpacked_for_the_drill(
         def unpack(self, packages: list[str], folder: Path) -> None:
             asked.append((packages, folder))
 
-    def boot(path: Path, **how: Any) -> dict[str, Any]:
+    def boot(path: Path, **how: Any) -> ArchiveInfo:
         how["unpack"](tmp_path)
-        return {"manifest": FACTS}
+        return decode(ArchiveInfo, {"good": True, "manifest": FACTS}, partial=True)
 
     monkeypatch.setattr(module, "require_programs", lambda: None)
     monkeypatch.setattr(module, "package_manager", Manager)

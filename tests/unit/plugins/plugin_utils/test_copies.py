@@ -13,8 +13,10 @@ from typing import Any
 import pytest
 from ansible import constants as C
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils import copies as module
+from ansible_collections.quorate.swarm.plugins.plugin_utils.staging import stage
 from ansible_collections.quorate.swarm.tests.unit.hosts import play
 
 RECIPIENT = "age1" + "q" * 58
@@ -23,7 +25,7 @@ STORE = {"host": "store", "directory": "/srv/a"}
 
 
 def plan(*copies: Any) -> list[dict[str, Any]]:
-    return module.copy_plan(play({"m1": {}, "store": {}}, swarm_copies=list(copies)))
+    return encode(module.copy_plan(play({"m1": {}, "store": {}}, swarm_copies=list(copies))))
 
 
 def test_a_copy_to_a_host() -> None:
@@ -106,7 +108,7 @@ def test_what_a_killed_run_has_left_on_the_controller_is_removed_a_day_later(
     for folder in left[1:]:
         os.utime(folder, (time.time() - 90_000,) * 2)
     monkeypatch.setattr(C, "DEFAULT_LOCAL_TMP", str(new))
-    assert Path(module.stage()).parent == new
+    assert Path(stage()).parent == new
     assert sorted(old.iterdir()) == [left[2], left[0]]
 
 

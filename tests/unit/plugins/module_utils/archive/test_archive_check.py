@@ -15,6 +15,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive import writing
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, Refused, WrongKey
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.backups import check as module
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.history import history
@@ -74,7 +75,7 @@ def tar(state: RealState, path: Path, mode: str, name: str) -> Path:
 
 
 def verified(path: Path, folder: Path, unlock_keys: list[bytes], level: str = "raft") -> dict[str, Any]:
-    found = module.contents_of(path, level=level, unlock_keys=unlock_keys, folder=folder)
+    found = encode(module.contents_of(path, level=level, unlock_keys=unlock_keys, folder=folder))
     assert list(folder.iterdir()) == []
     return found
 
@@ -109,7 +110,7 @@ def test_it_is_told_as_it_was_at_a_moment(folder: Path, tmp_path: Path, monkeypa
     path = tar(state, tmp_path / "by-hand.tar", "w", "swarm")
 
     def secrets(at: str) -> list[str]:
-        found = module.contents_of(path, level="raft", unlock_keys=keys(state), folder=folder, at=at)
+        found = encode(module.contents_of(path, level="raft", unlock_keys=keys(state), folder=folder, at=at))
         return [entry["name"] for entry in found["inventory"]["secrets"]]
 
     whole = secrets("")
@@ -135,7 +136,7 @@ def test_manifest_of_a_longer_log(state: RealState, folder: Path, tmp_path: Path
     error = refused(path, folder, keys(state))
     assert "its raft store is not what its manifest says" in str(error)
     assert ", and 1000 by the manifest" in str(error)
-    assert module.contents_of(path, level="files", unlock_keys=[], folder=folder)["manifest"]
+    assert module.contents_of(path, level="files", unlock_keys=[], folder=folder).manifest
 
 
 def test_sealed_archive_and_its_keys(state: RealState, folder: Path, tmp_path: Path) -> None:

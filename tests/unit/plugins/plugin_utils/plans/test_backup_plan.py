@@ -10,7 +10,8 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backup_results import BackupReport
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import backup
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_service
 from ansible_collections.quorate.swarm.tests.unit.hosts import NODES, UNREACHABLE, fleet, info, node, play
@@ -47,7 +48,9 @@ def taken(infos: dict[str, Any], **options: Any) -> list[str]:
     return list(backup.plan(play_of(infos, **options)).steps)
 
 
-def told(infos: dict[str, Any], made: dict[str, Any], *, copies: Any = None, handed: Any = (), **options: Any) -> Plan:
+def told(
+    infos: dict[str, Any], made: dict[str, Any], *, copies: Any = None, handed: Any = (), **options: Any
+) -> BackupReport:
     """The report, when the managers have said this about their backup, and the tasks of the copies that."""
     of_copies = {name: {"m2": {"results": copies}} if copies else {} for name in ("copies_taken", "copies_made")}
     said = {"info": infos, "made": made, "handed_over": {"m1": {"results": handed}} if handed else {}, **of_copies}
@@ -81,14 +84,14 @@ def test_named_hosts_are_taken_in_their_swarms_only() -> None:
 def test_a_leader_that_is_named_steps_down_first(check: bool, leader: str) -> None:
     """In check mode the leadership is not handed over, so the module has to accept a leader."""
     answer = backup.plan(play_of(fleet(), hosts=["m1"], check=check))
-    assert (answer.steps, answer.facts["leader"]) == ({"m1": "blue"}, leader)
-    assert [entry["peer"] for entry in answer.facts["handovers"]] == ["m2"]
-    assert backup.plan(play_of(fleet())).facts["handovers"] == []
+    assert (answer.steps, answer.leader) == ({"m1": "blue"}, leader)
+    assert [entry.peer for entry in answer.handovers] == ["m2"]
+    assert backup.plan(play_of(fleet())).handovers == []
 
 
 def test_a_hot_backup_does_nothing_to_a_leader() -> None:
     answer = backup.plan(play_of(fleet(), hosts=["m1"], method="hot"))
-    assert (answer.steps, answer.facts["handovers"]) == ({"m1": "blue"}, [])
+    assert (answer.steps, answer.handovers) == ({"m1": "blue"}, [])
 
 
 @pytest.mark.parametrize(
@@ -117,8 +120,8 @@ def test_a_swarm_that_cannot_be_backed_up_is_a_failure(infos: Any, options: Any,
     answer = told({**infos, "r1": LEADING}, {"r1": MADE}, **options)
     assert f"FAILED: {problem}" in answer.failures[0]
     assert answer.stats
-    assert [swarm["good"] for swarm in answer.stats["swarms"]] == [False, True]
-    assert answer.stats["retry"] == list(infos)
+    assert [swarm.good for swarm in answer.stats.swarms] == [False, True]
+    assert answer.stats.retry == list(infos)
     assert answer.failures[-1].endswith(f"run the same command with --limit '{','.join(infos)}'")
 
 
@@ -144,10 +147,10 @@ def test_copies_that_make_no_sense_are_refused_before_anything_is_done() -> None
 def test_a_backup_is_one_line(made: dict[str, Any], line: str) -> None:
     answer = told(fleet(w1=info("w1", "worker")), {"m2": made}, swarm_metrics_directory="/srv/metrics")
     assert (answer.lines, answer.failures) == ([f"swarm blue on m2: {line}"], [])
-    assert len(answer.facts["metrics"]) == ("checksum" in made)
+    assert len(answer.metrics) == ("checksum" in made)
     assert answer.stats
-    assert answer.stats["good"]
-    assert answer.stats["swarms"][0]["archive"] == "/srv/a.tar.gz"
+    assert answer.stats.good
+    assert answer.stats.swarms[0].archive == "/srv/a.tar.gz"
 
 
 def test_a_copy_that_failed_is_a_failure_that_names_the_archive_and_is_not_made_by_another_backup() -> None:
@@ -161,10 +164,10 @@ def test_a_copy_that_failed_is_a_failure_that_names_the_archive_and_is_not_made_
     )
     assert "It is kept as /srv/a.tar.gz on m2" in line
     assert answer.stats
-    assert (answer.stats["good"], answer.stats["retry"]) == (False, [])
-    assert answer.stats["swarms"][0]["collected"] == "/srv/b/a.tar.gz"
-    (file,) = answer.facts["metrics"]
-    assert 'target="/srv/a on w1"} 0' in file["text"]
+    assert (answer.stats.good, answer.stats.retry) == (False, [])
+    assert answer.stats.swarms[0].collected == "/srv/b/a.tar.gz"
+    (file,) = answer.metrics
+    assert 'target="/srv/a on w1"} 0' in file.text
 
 
 @pytest.mark.parametrize(
@@ -181,7 +184,7 @@ def test_a_backup_that_failed_says_why(made: dict[str, Any], cause: str) -> None
     answer = told(fleet(), {"m2": made})
     assert answer.failures[0] == f"swarm blue on m2: FAILED: {cause}"
     assert answer.stats
-    assert (answer.stats["swarms"][0]["archive"], answer.stats["retry"]) == (None, ["m1", "m2", "m3"])
+    assert (answer.stats.swarms[0].archive, answer.stats.retry) == (None, ["m1", "m2", "m3"])
 
 
 def test_a_leadership_that_could_not_be_handed_over_is_the_cause() -> None:
@@ -217,7 +220,7 @@ def test_a_play_without_any_manager_fails() -> None:
 
 def auto(infos, **options):
     answer = backup.plan(play_of(infos, method="auto", **options))
-    return answer.facts["methods"], " ".join(answer.lines)
+    return answer.methods, " ".join(answer.lines)
 
 
 def test_the_manager_whose_stop_disturbs_least_is_stopped():
@@ -267,4 +270,4 @@ def test_refuse_never_stops_the_leader():
 @pytest.mark.parametrize("infos", [fleet(), {"m1": fleet()["m1"]}])
 def test_stop_needs_no_handover(infos):
     answer = backup.plan(play_of(infos, hosts=["m1"], leader="stop"))
-    assert (answer.steps, answer.facts["leader"], answer.facts["handovers"]) == ({"m1": "blue"}, "stop", [])
+    assert (answer.steps, answer.leader, answer.handovers) == ({"m1": "blue"}, "stop", [])

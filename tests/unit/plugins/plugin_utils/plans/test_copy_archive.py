@@ -25,13 +25,11 @@ def test_the_newest_archive_is_copied_to_all_places() -> None:
     said: dict[str, Any] = {**asked.said, "copies_taken": {"m1": {"results": [{}, {}]}}, "copies_made": made}
     report = copy_archive.report(dataclasses.replace(asked, said=said))
     assert report.lines == ["copied to /copies on the controller"]
-    assert [(copy["to"], copy["path"]) for copy in report.steps["m1"]] == [
+    assert [(copy.to, copy.path) for copy in report.steps["m1"]] == [
         ("controller", "/copies/a"),
         ("host", "/more/a"),
     ]
-    assert report.facts["problems"][0].startswith(
-        "Could not copy a to /more on m1: timed out. It is kept as /srv/a on m1; "
-    )
+    assert report.problems[0].startswith("Could not copy a to /more on m1: timed out. It is kept as /srv/a on m1; ")
 
 
 @pytest.mark.parametrize(

@@ -11,6 +11,7 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import schedule as module
@@ -48,7 +49,7 @@ def planned(
 
 def test_a_timer_takes_the_place_of_a_cron_job() -> None:
     answer = planned(timer=True, on_failure=["notify@%n.service"])
-    step = answer.steps["m1"]
+    step = encode(answer.steps["m1"])
     assert answer.lines == ["m1: nightly.timer will run quorate.swarm.backup next at Fri 2026-12-18 00:00:00 UTC"]
     assert (step["lock"], step["removes"]) == ("/etc/quorate/.in ventory.yml.root.lock", ["job"])
     service, timer = step["units"]
@@ -65,7 +66,7 @@ def test_a_timer_takes_the_place_of_a_cron_job() -> None:
 
 
 def test_a_cron_job_takes_the_place_of_a_timer() -> None:
-    step = planned(timer=True, calendar=" */5 2-4 1,15 * mon-fri").steps["m1"]
+    step = encode(planned(timer=True, calendar=" */5 2-4 1,15 * mon-fri").steps["m1"])
     job = step["job"].pop("job")
     assert step["job"] == {"minute": "*/5", "hour": "2-4", "day": "1,15", "month": "*", "weekday": "mon-fri"}
     assert job.startswith("cd /etc/quorate && env ANSIBLE_FORKS=20 timeout 14400 flock --close --timeout 3600 ")
@@ -73,8 +74,8 @@ def test_a_cron_job_takes_the_place_of_a_timer() -> None:
 
 
 def test_what_is_there_is_removed() -> None:
-    assert planned(timer=True, state="absent").steps["m1"] == {"removes": ["timer", "job"]}
-    assert planned(crontab=False, state="absent", inventory=False).steps["m1"] == {"removes": []}
+    assert encode(planned(timer=True, state="absent").steps["m1"]) == {"removes": ["timer", "job"]}
+    assert encode(planned(crontab=False, state="absent", inventory=False).steps["m1"]) == {"removes": []}
 
 
 @pytest.mark.parametrize(
@@ -151,14 +152,16 @@ def test_without_systemd_cron_is_used_and_what_it_ignores_is_named():
     ],
 )
 def test_when_the_inventory_is_locked_too(installed, option, locks):
-    service = planned(installed=installed, lock_inventory=option).steps["m1"]["units"][0]
+    service = encode(planned(installed=installed, lock_inventory=option).steps["m1"])["units"][0]
     assert service["text"].count("flock --close") == locks
 
 
 def reinstalled(variables, installed, **more):
     """The step for the variables with which a released version wrote the installed file."""
     given = {name.partition("_")[2]: value for name, value in json.loads(variables.read_text()).items()}
-    return planned(**{**DEFAULTS, **given, "inventory": True}, installed=installed.read_text(), **more).steps["m1"]
+    return encode(
+        planned(**{**DEFAULTS, **given, "inventory": True}, installed=installed.read_text(), **more).steps["m1"]
+    )
 
 
 @pytest.mark.parametrize(("commit", "normalized"), [("1396835", "*-*-* 02:00:00"), ("8abcfec", "*-*-* *:00/15:00")])

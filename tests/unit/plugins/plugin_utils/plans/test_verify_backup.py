@@ -9,6 +9,7 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import NO_ANSWER, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import verify_backup
@@ -18,7 +19,7 @@ LISTED = {"archives": ["/srv/c", "/srv/b", "/srv/a"], "place": "/srv"}
 BOOT: dict[str, Any] = {
     "cluster_id": "blue",
     "engine_version": "28.5.2",
-    "inventory": {"services": [1, 2], "networks": [], "secrets": [1], "configs": []},
+    "inventory": {"services": [{"id": "a"}, {"id": "b"}], "networks": [], "secrets": [{"id": "c"}], "configs": []},
     "key": "proven",
     "certificate_reissued": {"expired": "2026-01-01T00:00:00Z", "expires": "2026-04-01T00:00:00Z"},
     "steps": [{"step": "start", "seconds": 20.6}, {"step": "compare", "seconds": 0.7}],
@@ -67,6 +68,31 @@ def test_nothing_to_verify_is_refused(listed: dict[str, Any], words: str) -> Non
     assert words in str(refused.value)
 
 
+def recorded(found):
+    return {"results": [{"item": path, "archives": [archive]} for path, archive in found.items()]}
+
+
+@pytest.mark.parametrize(("manifest", "swarm"), [({"cluster": {"id": "blue"}}, "blue"), (None, "any")])
+def test_the_manifest_selects_the_unlock_keys(manifest, swarm):
+    read = {"m1": {"archives": [{"manifest": manifest}]}}
+    assert verify_backup.host_keys(asked("manifest", read)).escrow_cluster_id == swarm
+
+
+def test_an_archive_that_could_not_be_fetched_is_not_good():
+    found = {"m1": {"results": [{"item": "/srv/a", "failed": True, "msg": "No route."}]}}
+    report = verify_backup.report(asked("found", found))
+    assert report.failures == ["/srv/a on m1: NOT GOOD: No route."]
+    assert encode(report.archives) == [
+        {"host": "m1", "path": "/srv/a", "good": False, "manifest": None, "problem": "No route."}
+    ]
+
+
+@pytest.mark.parametrize("manifest", [None, {"cluster": {"id": "blue"}}])
+def test_a_hand_made_backup_is_good_and_has_no_metrics(manifest):
+    report = verify_backup.report(asked("found", {"m1": recorded({"/srv/a": {"good": True, "manifest": manifest}})}))
+    assert (report.good, report.metrics) == (True, [])
+
+
 def test_archives_are_counted_and_told() -> None:
     manifest = {"cluster": {"id": "blue"}, "created": "2026-01-31T02:03:04Z"}
     good = {"good": True, "problem": None, "manifest": manifest}
@@ -75,7 +101,7 @@ def test_archives_are_counted_and_told() -> None:
         "/srv/b": {**good, "boot": {**BOOT, "key": "not_needed", "certificate_reissued": None}},
         "/srv/c": {"good": False, "problem": "Could not read it.", "manifest": None},
     }
-    answer = verify_backup.report(asked("found", {"m1": found, "m2": NO_ANSWER}, level="boot"))
+    answer = verify_backup.report(asked("found", {"m1": recorded(found), "m2": NO_ANSWER}, level="boot"))
     assert answer.lines == [
         "2 of 3 archives good at level boot",
         "/srv/a on m1: swarm blue came back on engine 28.5.2 in 21 s: 2 services, 0 networks, 1 secret, 0 configs, no container, "
@@ -85,8 +111,8 @@ def test_archives_are_counted_and_told() -> None:
     ]
     assert answer.failures == answer.lines[-1:]
     assert answer.stats
-    assert answer.stats["good"] is False
-    assert answer.stats["archives"][0] == {
+    assert answer.stats.good is False
+    assert encode(answer.stats.archives[0]) == {
         "host": "m1",
         "archive": "/srv/a",
         "cluster_id": "blue",
@@ -94,4 +120,4 @@ def test_archives_are_counted_and_told() -> None:
         "good": True,
         "problem": None,
     }
-    assert [file["file"] for file in answer.facts["metrics"]] == ["quorate_swarm_verify_boot_blue.prom"]
+    assert [file.file for file in answer.metrics] == ["quorate_swarm_verify_boot_blue.prom"]

@@ -17,6 +17,7 @@ import pytest
 import requests.exceptions
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive import pruning, verification, writing
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Impact
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import (
@@ -35,7 +36,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import (
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.host.daemon import Daemon
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.backups import backup as module
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.backups import own_workloads
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.backups import guards, own_workloads, state_copy
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.backups.resumption import Resumption
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import seal, wal
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import store as raft_store
 from ansible_collections.quorate.swarm.plugins.module_utils.state import certificates
@@ -84,19 +86,19 @@ def nodes_of(*entries: Any) -> list[Node]:
 @pytest.mark.parametrize("count", [3, 5, 7])
 def test_a_manager_may_be_stopped_when_the_others_are_a_majority(count: int) -> None:
     nodes = nodes_of(*managers(count))
-    module.outage_decision(nodes, nodes[-1], allow_control_plane_outage=False)
+    guards.require_quorum_without(nodes, nodes[-1], allow_control_plane_outage=False)
 
 
 def test_a_manager_may_be_stopped_while_as_many_others_are_down_as_five_stand() -> None:
     nodes = nodes_of(*managers(5, reachability="unreachable", state="down"))
-    module.outage_decision(nodes, nodes[1], allow_control_plane_outage=False)
+    guards.require_quorum_without(nodes, nodes[1], allow_control_plane_outage=False)
 
 
 @pytest.mark.parametrize(("count", "staying"), [(1, "0 of 1"), (2, "1 of 2")])
 def test_a_small_swarm_is_refused_with_numbers_and_the_option(count: int, staying: str) -> None:
     nodes = nodes_of(*managers(count))
     with pytest.raises(Refused) as caught:
-        module.outage_decision(nodes, nodes[-1], allow_control_plane_outage=False)
+        guards.require_quorum_without(nodes, nodes[-1], allow_control_plane_outage=False)
     name = f"m{count} (id-m{count})"
     assert str(caught.value) == (
         f"Could not stop the manager {name} for a backup: with {name} down, {staying} managers are reachable, "
@@ -104,7 +106,7 @@ def test_a_small_swarm_is_refused_with_numbers_and_the_option(count: int, stayin
         "every container on this host stops, and that the swarm cannot be managed meanwhile."
     )
     assert [reason["code"] for reason in caught.value.details["reasons"]] == ["stop_loses_quorum"]
-    module.outage_decision(nodes, nodes[-1], allow_control_plane_outage=True)
+    guards.require_quorum_without(nodes, nodes[-1], allow_control_plane_outage=True)
 
 
 @pytest.mark.parametrize("allow", [False, True])
@@ -112,7 +114,7 @@ def test_a_small_swarm_is_refused_with_numbers_and_the_option(count: int, stayin
 def test_an_unreachable_fellow_is_not_excused_by_the_option(count: int, allow: bool) -> None:
     nodes = nodes_of(*managers(count, reachability="unreachable", state="down"))
     with pytest.raises(Refused) as caught:
-        module.outage_decision(nodes, nodes[0], allow_control_plane_outage=allow)
+        guards.require_quorum_without(nodes, nodes[0], allow_control_plane_outage=allow)
     assert f"{count - 2} of {count} managers are reachable, {count // 2 + 1} are needed" in str(caught.value)
     assert "Bring unreachable managers back first" in str(caught.value)
     assert "allow_control_plane_outage" not in str(caught.value)
@@ -126,14 +128,14 @@ def test_an_unreachable_fellow_is_not_excused_by_the_option(count: int, allow: b
 )
 def test_who_may_be_stopped(is_leader: bool, count: int, leader: str) -> None:
     (node,) = nodes_of(api_node("m1", role="manager", leader=is_leader))
-    module.leader_decision(node, managers=count, leader=leader)
+    guards.require_stoppable_leader(node, managers=count, leader=leader)
 
 
 @pytest.mark.parametrize("count", [2, 3])
 def test_the_leader_is_refused_by_default(count: int) -> None:
     (node,) = nodes_of(api_node("m1", role="manager", leader=True))
     with pytest.raises(Refused) as caught:
-        module.leader_decision(node, managers=count, leader="refuse")
+        guards.require_stoppable_leader(node, managers=count, leader="refuse")
     assert "it is the leader" in str(caught.value)
     assert "set leader to stop" in str(caught.value)
 
@@ -145,8 +147,8 @@ def test_the_leader_is_refused_by_default(count: int) -> None:
 def test_private_directory_is_accepted(tmp_path: Path, mode: int) -> None:
     (tmp_path / "backups").mkdir()
     (tmp_path / "backups").chmod(mode)
-    module.require_private_directory(tmp_path / "backups")
-    module.require_private_directory(tmp_path / "missing")
+    guards.require_private_directory(tmp_path / "backups")
+    guards.require_private_directory(tmp_path / "missing")
 
 
 @pytest.mark.parametrize("mode", [0o750, 0o701, 0o755, 0o777, 0o702, 0o704, 0o720, 0o740])
@@ -154,7 +156,7 @@ def test_directory_that_others_may_use_is_refused(tmp_path: Path, mode: int) -> 
     (tmp_path / "backups").mkdir()
     (tmp_path / "backups").chmod(mode)
     with pytest.raises(Refused) as caught:
-        module.require_private_directory(tmp_path / "backups")
+        guards.require_private_directory(tmp_path / "backups")
     assert f"its mode is {mode:04o}" in str(caught.value)
     assert f"chmod 0700 {tmp_path / 'backups'}" in str(caught.value)
 
@@ -164,7 +166,7 @@ def test_directory_of_somebody_else_is_refused(tmp_path: Path, monkeypatch: pyte
     owner = (tmp_path / "backups").stat().st_uid
     monkeypatch.setattr("os.geteuid", lambda: owner + 1)
     with pytest.raises(Refused) as caught:
-        module.require_private_directory(tmp_path / "backups")
+        guards.require_private_directory(tmp_path / "backups")
     assert f"it belongs to user {owner}, who could remove or replace what is in it" in str(caught.value)
     assert f"chown {owner + 1} {tmp_path / 'backups'}" in str(caught.value)
 
@@ -172,13 +174,13 @@ def test_directory_of_somebody_else_is_refused(tmp_path: Path, monkeypatch: pyte
 def test_file_in_the_place_of_the_directory_is_refused(tmp_path: Path) -> None:
     (tmp_path / "backups").touch(mode=0o600)
     with pytest.raises(Refused, match="it is not a directory"):
-        module.require_private_directory(tmp_path / "backups")
+        guards.require_private_directory(tmp_path / "backups")
 
 
 def test_directory_below_a_file_is_refused(tmp_path):
     (tmp_path / "file").touch()
     with pytest.raises(Refused, match="file/backups: Not a directory"):
-        module.require_private_directory(tmp_path / "file/backups")
+        guards.require_private_directory(tmp_path / "file/backups")
 
 
 # The whole sequence, on a host that behaves as a real one
@@ -206,7 +208,7 @@ class World:
             self.host.change(lambda store: store.update(commit=store["last"], last=store["last"] + 1))
         backup = self.backup(**options)
         backup.prepare()
-        return {**backup.run(), "steps": backup.steps.taken}
+        return encode(backup.run())
 
     def archives(self) -> list[str]:
         return sorted(path.name for path in self.directory.glob("*")) if self.directory.exists() else []
@@ -230,7 +232,7 @@ def world(tmp_path: Path, api: FakeApi, clock: Clock, monkeypatch: pytest.Monkey
     monkeypatch.setattr(wal, "newest_entry", raft_newest_entry)
     monkeypatch.setattr(raft_store, "contents", raft_contents)
     monkeypatch.setattr(raft_store, "position", raft_position)
-    monkeypatch.setattr(module.time, "sleep", clock.pause)
+    monkeypatch.setattr(state_copy.time, "sleep", clock.pause)
     return world
 
 
@@ -413,7 +415,7 @@ def test_the_archive_is_written_only_when_the_manager_is_back(world: World, monk
 def test_downtime_is_from_the_stop_until_the_engine_answers(
     world: World, clock: Clock, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(module.time, "monotonic", clock.time)
+    monkeypatch.setattr(state_copy.time, "monotonic", clock.time)
     run = world.host.run
 
     def slow(argv: list[str]) -> tuple[int, str, str]:
@@ -889,13 +891,13 @@ def test_a_copy_without_the_settling_entry_is_no_backup(world: World) -> None:
 
 
 def test_an_archive_gets_its_name_when_the_manager_is_back(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
-    def look(backup: module.Backup) -> None:
+    def look(backup: Resumption) -> None:
         seen.append(world.archives())
         wait(backup)
 
     seen: list[list[str]] = []
-    wait = module.Backup._wait_back
-    monkeypatch.setattr(module.Backup, "_wait_back", look)
+    wait = Resumption._wait_until_ready
+    monkeypatch.setattr(Resumption, "_wait_until_ready", look)
     archive = Path(world.make()["archive"]).name
     ((partial,),) = seen
     assert partial.startswith(f".{archive}.")

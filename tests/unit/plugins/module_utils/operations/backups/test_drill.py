@@ -10,6 +10,7 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.client import Engine
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import DaemonFailed, EngineError, TimedOut
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.backups import drill as module
@@ -93,7 +94,7 @@ def drill_in(folder: Path, *, managers: int = 3, unlock_key: str = "") -> module
 
 
 def test_swarm_comes_back(tmp_path: Path) -> None:
-    found = drill_in(tmp_path).run()
+    found = encode(drill_in(tmp_path).run())
     private = FakePrivateEngine.made
     assert private.arguments == {"addresses": {"192.0.2.2"}, "hostname": "m2", "limit": 100}
     assert private.host.effects == ["start", "force new cluster"]
@@ -141,7 +142,7 @@ def test_the_engine_of_a_manager_that_joined_knows_its_address_without_a_route(
 
 
 def test_unlock_key_is_proven_by_a_restart(tmp_path: Path) -> None:
-    found = drill_in(tmp_path, unlock_key=UNLOCK_KEY).run()
+    found = encode(drill_in(tmp_path, unlock_key=UNLOCK_KEY).run())
     private = FakePrivateEngine.made
     assert private.host.effects == ["start", "force new cluster", "start", "unlock", "unlock"]
     assert private.host.condition == "manager"

@@ -1,0 +1,93 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The checks that can refuse a backup before anything is changed."""
+
+from __future__ import annotations
+
+import os
+import stat
+import typing as t
+from pathlib import Path
+
+from ...engine.model import Cluster, Node
+from ...engine.quorum import quorum_health, stop_reasons
+from ...errors import (
+    Refused,
+)
+from ...file_names import NODE_CERTIFICATE
+from ...state import certificates
+
+
+def require_private_directory(directory: Path) -> None:
+    """Refuse a directory for archives that others can enter. One that is missing is made later, and private."""
+    attempted = f"write an archive to {directory}"
+    try:
+        facts = directory.stat()
+    except FileNotFoundError:
+        return
+    except OSError as error:
+        raise Refused(attempted, str(error.strerror), "Give a directory") from None
+    if not stat.S_ISDIR(facts.st_mode):
+        raise Refused(attempted, "it is not a directory", "Give a directory")
+    if facts.st_uid != os.geteuid():
+        raise Refused(
+            attempted,
+            f"it belongs to user {facts.st_uid}, who could remove or replace what is in it",
+            f"chown {os.geteuid()} {directory}, or give another directory",
+        )
+    if facts.st_mode & 0o077:
+        raise Refused(
+            attempted,
+            f"its mode is {stat.S_IMODE(facts.st_mode):04o}, and an archive holds the keys of the swarm",
+            f"chmod 0700 {directory}, or give another directory",
+        )
+
+
+def require_stoppable_leader(node: Node, *, managers: int, leader: str) -> None:
+    """Refuse to stop the leader of other managers, unless the option C(leader) wants it.
+
+    It blocks them for 10 to 20 s, while handing the leadership over costs them nothing (docs/how_swarm_behaves.md, Change of
+    leader). The only manager of a swarm always leads it, and blocks nobody else.
+    """
+    if managers > 1 and node.manager is not None and node.manager.leader and leader == "refuse":
+        raise Refused(
+            "back up this manager",
+            "it is the leader, and stopping the leader blocks the other managers for 10 to 20 s",
+            "Back up another manager, let this one step down first (swarm_node with step_down), or set leader to stop",
+        )
+
+
+def require_quorum_without(nodes: t.Sequence[Node], node: Node, *, allow_control_plane_outage: bool) -> None:
+    """Refuse to stop this manager when the quorum would not hold.
+
+    With one or two managers, all of them reachable, the operator may accept that nobody can manage the swarm meanwhile;
+    its tasks on other nodes go on.
+    """
+    reasons = list(stop_reasons(nodes, [node.id]))
+    health = quorum_health(nodes)
+    small = health.managers <= 2 and health.reachable == health.managers
+    if not reasons or (small and allow_control_plane_outage):
+        return
+    raise Refused(
+        f"stop the manager {node.name} for a backup",
+        "; ".join(reason.message for reason in reasons),
+        "Make a hot backup, which stops nothing. Or set allow_control_plane_outage to accept that every container on this "
+        "host stops, and that the swarm cannot be managed meanwhile"
+        if small
+        else " ".join(f"{reason.remedy}." for reason in reasons),
+        reasons=[reason.as_dict() for reason in reasons],
+    )
+
+
+def require_own_state(directory: Path, cluster: Cluster, node: Node) -> None:
+    """Refuse a state directory that is not this manager's. This needs the library that will check its copy."""
+    attempted = f"back up {directory}"
+    remedy = "Give the state directory of this engine as state_directory"
+    try:
+        certificate = certificates.describe((directory / NODE_CERTIFICATE).read_bytes())
+    except OSError as error:
+        raise Refused(attempted, f"there is no swarm state in it that can be read ({error})", remedy) from error
+    if (certificate.node_id, certificate.cluster_id) != (node.id, cluster.id):
+        cause = f"it is of node {certificate.node_id} of swarm {certificate.cluster_id}, not of this engine"
+        raise Refused(attempted, cause, remedy)

@@ -1,0 +1,78 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Wait for a manager after a cold backup, and resume its workloads."""
+
+from __future__ import annotations
+
+import contextlib
+
+from ...errors import (
+    Locked,
+    NotAManager,
+    QuorumLost,
+    SwarmError,
+    Unreachable,
+    Unsettled,
+)
+from ...module import Host
+from ...wait import wait_for
+from ..hosts.restart import heal_down_node
+from ..nodes.rules import membership
+from .own_workloads import OwnWorkloads
+from .source import Source
+
+#: The errors that a manager may return after a start, or during a change of leader.
+TRANSIENT = (Unsettled, QuorumLost, Unreachable, NotAManager, Locked)
+
+
+class Resumption:
+    """Runs at most once and remembers its outcome, because several paths of a backup need it."""
+
+    def __init__(self, host: Host, source: Source, workloads: OwnWorkloads) -> None:
+        self.host, self.source, self.workloads = host, source, workloads
+        self._has_resumed = False
+        self._error: SwarmError | None = None
+
+    def run(self) -> SwarmError | None:
+        """Wait for this manager after a stop and resume its applications, once. Returns why they are not back."""
+        if not self._has_resumed:
+            self._has_resumed = True
+            try:
+                with self.host.steps.step("wait until reachable"):
+                    self._resume_workloads()
+            except SwarmError as error:
+                self._error = error
+        return self._error
+
+    def _resume_workloads(self) -> None:
+        try:
+            self._wait_until_ready()
+        except SwarmError:
+            self.workloads.resume_containers()
+            raise
+        self.workloads.resume()
+
+    def _wait_until_ready(self) -> None:
+        def waiting() -> list[str]:
+            if not self.source.unlock_key and self.host.engine.local_state().state == "locked":
+                raise Locked("unlock this manager", "autolock was switched on meanwhile", "Unlock it by hand")
+            with contextlib.suppress(Unsettled):
+                self.host.unlock(self.source.unlock_key)
+            nodes = self.host.engine.nodes()
+            unknown = [node.name for node in nodes if node.state == "unknown"]
+            state = next((node.state for node in nodes if node.id == self.source.node.id), "not listed")
+            if state != "ready" or membership(nodes, self.source.node.id) not in ("leader", "follower"):
+                unknown.append(f"this manager ({state})")
+            return unknown
+
+        heal_down_node(self.host, timeout=self.host.params["wait_timeout"])
+        wait_for(
+            waiting,
+            lambda names: not names,
+            attempted=f"see the manager {self.source.node.name} ready and reachable after its start",
+            timeout=self.host.params["wait_timeout"],
+            sleep=0.2,
+            tolerate=TRANSIENT,
+            remedy="The engine runs; run quorate.swarm.swarm_info here to see what it waits for",
+        )

@@ -1,0 +1,63 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The manager that is backed up: its identity and its unlock key."""
+
+from __future__ import annotations
+
+from ...engine.model import Cluster, Node
+from ...errors import (
+    Refused,
+    WrongKey,
+)
+from ...file_names import NODE_KEY
+from ...module import Host
+from ...raft.seal import require_library
+from ...state import node_keys
+
+
+class Source:
+    """The manager on this host."""
+
+    def __init__(self, host: Host, node: Node, cluster: Cluster) -> None:
+        self.host, self.node, self.cluster = host, node, cluster
+        self.unlock_key = ""  #: empty without autolock; held in memory only
+
+    @property
+    def key_bytes(self) -> bytes | None:
+        return node_keys.parse_unlock_key(self.unlock_key) if self.unlock_key else None
+
+    def fetch_key(self) -> None:
+        """Fetch the unlock key when autolock is on. One that nobody keeps is refused, as far as it is known which are kept."""
+        self.unlock_key, escrowed = "", self.host.params["escrowed_fingerprints"]
+        if self.cluster.autolock:
+            self.unlock_key = self.host.engine.unlock_key()
+            self.host.hide(self.unlock_key)
+            fingerprint = node_keys.fingerprint(node_keys.parse_unlock_key(self.unlock_key))
+            if escrowed is not None and fingerprint not in escrowed:
+                raise Refused(
+                    "back up this manager",
+                    f"the escrow does not hold the current unlock key {fingerprint}, without which neither this manager nor "
+                    "the archive can be opened",
+                    "Put it there: run quorate.swarm.rotate_unlock_key, with rotate_unlock_key_policy set to never to keep "
+                    "the key",
+                    unlock_key_fingerprint=fingerprint,
+                )
+
+    def verify_key(self) -> None:
+        """Prove on this disk that the unlock key will open this manager again.
+
+        What opens the raft store of the copy afterwards, the libraries included, is tried here, before the stop.
+        """
+        try:
+            node_keys.raft_keys(
+                node_keys.parse_node_key((self.host.state.path / NODE_KEY).read_bytes()), self.key_bytes
+            )
+            require_library()
+        except WrongKey:
+            raise Refused(
+                "stop this manager",
+                "the swarm's unlock key does not open this manager's own key file, so it could not be unlocked again; "
+                "the last rotation has not arrived here yet",
+                "Wait a minute and run again, or back up another manager",
+            ) from None

@@ -1,0 +1,21 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The result of swarm_archive_copy."""
+
+from __future__ import annotations
+
+import dataclasses
+
+from ..encoding import OMIT_NONE
+
+
+@dataclasses.dataclass(frozen=True)
+class ArchiveCopyResult:
+    changed: bool = False
+    # With a destination:
+    checksum: str | None = dataclasses.field(default=None, metadata=OMIT_NONE)  #: absent in check mode
+    removed: list[str] | None = dataclasses.field(default=None, metadata=OMIT_NONE)
+    # Without one, from the action plugin:
+    path: str | None = dataclasses.field(default=None, metadata=OMIT_NONE)
+    folder: str | None = dataclasses.field(default=None, metadata=OMIT_NONE)

@@ -121,9 +121,9 @@ def require_unused(managers: t.Iterable[tuple[str, str]], address: str) -> None:
     for node_id, raft_address in managers:
         if host_of(raft_address) == address:
             raise Refused(
-                f"take the address {address} from this host",
+                f"remove the address {address} from this host",
                 f"the swarm on this host still has the manager {node_id} at it",
-                "Let that manager leave and join again at an address of this host first, or set force",
+                "Rejoin that manager at an address of this host first, or set force",
                 node_id=node_id,
             )
 
@@ -134,8 +134,8 @@ def ensure_address(host: Host) -> AddressResult:
     facts = read_state(host.state.path, live=True, with_raft=False)
     address = params["address"] or host_of(facts.address or "")
     if not address:
-        attempted = "find the address by which a swarm knows this host"
-        raise Refused(attempted, "its state directory holds the state of none", "Give the address as address")
+        attempted = "read this host's swarm address"
+        raise Refused(attempted, "its state directory contains no swarm state", "Set the option address")
     before = after = next((known for known in host.addresses if known.address == address), None)
     if params["state"] == "absent" and before and before.kind == "temporary":
         if not params["force"]:
@@ -149,7 +149,7 @@ def ensure_address(host: Host) -> AddressResult:
         loan.prepare(address)
         after = loan.place
         if not has_systemd():
-            host.warn("This host has no systemd, so it does not give the address back by itself.")
+            host.warn("This host has no systemd, so the address will not be removed automatically.")
         if not host.check:
             loan.give()
     state = state_of(address, after)

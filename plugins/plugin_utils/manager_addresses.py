@@ -30,17 +30,17 @@ def kind_of(info: HostInfo, address: str) -> str:
 
 
 def recorded_address(info: HostInfo) -> str:
-    """The address by which the swarm on a host's disk knows it; empty when there is none."""
+    """The IP address recorded in the host's state directory, or an empty string."""
     return host_of(info.state_directory.address or "")
 
 
 def temporary_address(info: HostInfo) -> str:
-    """The address that a host was lent; empty when it has none."""
+    """The address that swarm_address added to the host, or an empty string."""
     return next((known.address for known in info.facts.addresses or () if known.kind == "temporary"), "")
 
 
 def lacks_raft_address(info: HostInfo) -> bool:
-    """Whether the address by which its swarm knows a host is none that it has."""
+    """Whether the recorded address is missing from the host's interfaces."""
     return kind_of(info, recorded_address(info)) == "none"
 
 
@@ -74,7 +74,7 @@ def join_address(info: HostInfo, *, wanted: str, near: str) -> str:
 
 
 def address_traces(infos: HostInfos, address: str) -> list[str]:
-    """Where an address that must be nowhere can still be found, in words."""
+    """Describe each remaining use of a retired address."""
     found = []
     for host, info in sorted(infos.items()):
         if kind_of(info, address) != "none":

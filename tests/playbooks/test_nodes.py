@@ -31,7 +31,7 @@ def test_a_manager_that_has_left_and_cannot_join_is_out_until_the_next_run(site:
     site.world.lose("m3")
     site.world.hosts["m3"].update(fails="port 2377 is closed", fails_in="swarm_member")
     dummy, said = play(site, "rejoin_manager", host="m3", confirmed=True)
-    assert "port 2377 is closed. It is out of the quorum. When the cause is repaired, run again" in said
+    assert "port 2377 is closed. It is out of the quorum. Fix the cause, and run again" in said
     assert members(site) == {"m1": True, "m2": True}
     site.world.hosts["m3"]["fails"] = ""
     play(site, "rejoin_manager", host="m3", confirmed=True)
@@ -44,16 +44,16 @@ def test_a_node_whose_host_cannot_leave_gets_back_what_it_had(site: Site) -> Non
     before = site.everything()
     run, said = play(site, "remove_node", node="m3", confirmed=True)
     assert run.status != 0
-    assert "Could not remove m3" in said and "the disk is full. It is what it was before." in said
+    assert "Could not remove m3" in said and "the disk is full. It has its previous role and availability." in said
     assert site.everything() == before
 
 
 def test_what_cannot_be_done_is_said_before_it_is_confirmed(site: Site) -> None:
     site.world.add_swarm(RED, ["m1", "m2", "m3"], ["w1"])
-    site.world.hosts["m1"].update(fails="no other node may take: web", fails_in="swarm_node")
+    site.world.hosts["m1"].update(fails="no other node can run: web", fails_in="swarm_node")
     run, said = play(site, "remove_node", node="w1")
     assert run.status != 0
-    assert "no other node may take: web" in said and "Checked, and nothing changed" not in said
+    assert "no other node can run: web" in said and "Checked, and nothing changed" not in said
     site.world.hosts["m1"]["fails"] = ""
     assert "Checked, and nothing changed" in play(site, "remove_node", node="w1")[1]
 

@@ -125,7 +125,7 @@ def test_addresses_that_a_manager_must_not_have(scene: Scene) -> None:
         lease(scene.lab.hosts["m2"], given=False)
     wrong = {"m2": "swarm_advertise_address=192.0.2.1"}
     scene.refused("bootstrap", "m2: its address 192.0.2.1 is not an address of this host", host_vars=wrong)
-    scene.refused("bootstrap", "no escrow keeps its unlock key", autolock=True)
+    scene.refused("bootstrap", "no escrow is configured for the unlock key", autolock=True)
 
 
 @pytest.mark.essential
@@ -146,14 +146,14 @@ def test_managers_are_drained_when_all_services_have_another_place(scene: Scene)
     create_service(m1, "bound", "--constraint", "node.role==manager")
     m1.docker("run", "--detach", "--name", "plain", "busybox:latest", "sleep", "1000000")
     scene.refused(
-        "drain_managers", "have tasks there that no other node may take: bound", "set drain_managers_allow_stranded"
+        "drain_managers", "have tasks there that no other node can run: bound", "set drain_managers_allow_stranded"
     )
     scene.refused("drain_managers", "w1", "is not a manager", nodes=["w1"])
     m1.docker("service", "rm", "bound")
     (host,) = scene.entries("m2")
     scene.done("drain_managers", nodes=[host["ID"]])
     run = scene.done("drain_managers")
-    assert "these containers are not tasks of a swarm, and stay: plain" in text_of(run)
+    assert "these standalone containers will stay: plain" in text_of(run)
     listed = ask(m1, "GET", '/tasks?filters={"service":["web"],"desired-state":["running"]}')
     running = [task["NodeID"] for task in listed if task["Status"]["State"] == "running"]
     assert running == [scene.entries("w1")[0]["ID"]] * 4
@@ -162,7 +162,7 @@ def test_managers_are_drained_when_all_services_have_another_place(scene: Scene)
 
 
 def test_the_only_worker_is_not_removed_from_under_a_service(scene: Scene) -> None:
-    scene.refused("remove_node", "no other node may take: web", node="w1", confirmed=True)
+    scene.refused("remove_node", "no other node can run: web", node="w1", confirmed=True)
 
 
 def test_a_manager_that_is_there_is_removed(scene: Scene) -> None:
@@ -197,9 +197,7 @@ def test_a_worker_that_is_cut_off_but_alive_is_removed_by_force_only(scene: Scen
     m1 = scene.lab.hosts["m1"]
     m1.docker("service", "rm", "web")
     no_way = {"w1": "ansible_port=9 ansible_control_path=none"}
-    scene.refused(
-        "remove_node", "it is ready, and no host that can be reached is this node", node="w1", host_vars=no_way
-    )
+    scene.refused("remove_node", "it is ready, but matches no reachable host", node="w1", host_vars=no_way)
     scene.run("remove_node", node="w1", confirmed=True, force=True, host_vars=no_way)
     assert scene.entries("w1") == []
     assert ask(scene.lab.hosts["w1"], "GET", "/info")["Swarm"]["LocalNodeState"] == "active"

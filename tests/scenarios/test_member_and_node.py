@@ -165,7 +165,7 @@ def test_a_drain_without_another_place(lab: Lab, module: RunModule, manager: Hos
     drain: dict[str, Any] = {"node": manager.name, "availability": "drain", "wait_timeout": 4}
     for check_mode in (True, False):
         refused = module(lab, manager.name, "swarm_node", check_mode=check_mode, avoid=others, **drain)
-        assert_refused(refused, "no other node may take: web", "set allow_stranded")
+        assert_refused(refused, "no other node can run: web", "set allow_stranded")
     manager.docker("service", "update", "--detach", "--replicas-max-per-node", "1", web)
     wait_until(lambda: len(set(tasks_of(manager, web).values())) == 3, timeout=90, what="a task on each manager")
     result = module(lab, manager.name, "swarm_node", **drain)
@@ -302,11 +302,11 @@ def test_the_token_of_the_other_role(
     lab: Lab, module: RunModule, manager: Host, outsider: Host, wanted: str, other: str
 ) -> None:
     result = module(lab, "x1", "swarm_member", state=wanted, wait_timeout=5, **way_in(manager, other))
-    assert_refused(result, f"it has joined as a {other}, so the token was that of {other}s", node_id(outsider))
+    assert_refused(result, f"it has joined as a {other}, so join_token is a {other} token", node_id(outsider))
 
 
 def test_a_new_swarm(lab: Lab, module: RunModule, cycle: Cycle, manager: Host, outsider: Host) -> None:
-    assert_refused(module(lab, "x1", "swarm_member", state="manager"), "set init to create a new one")
+    assert_refused(module(lab, "x1", "swarm_member", state="manager"), "set init to create a new swarm")
     made = cycle("x1", "swarm_member", state="manager", init=True, advertise_address=outsider.address)
     assert made["cluster_id"] == ask(outsider, "GET", "/swarm")["ID"] != ask(manager, "GET", "/swarm")["ID"]
     assert_refused(module(lab, "x1", "swarm_member", state="absent"), "it is the last manager", "set force")

@@ -110,7 +110,7 @@ def test_a_healthy_leader_leaves_and_joins_and_nobody_notices(scene: Scene) -> N
     assert "Checked, and nothing changed" in refused.readable()
     assert "Set rejoin_manager_confirmed to true" in refused.readable()
     planned = scene.run(target, "--check", even_if_healthy=True)
-    assert "its state deleted or put aside" in planned.readable()
+    assert "its state will be deleted or quarantined" in planned.readable()
     assert sum(host["changed"] for host in planned.recap.values()) > 0
     assert scene.looks() == before
 
@@ -185,7 +185,7 @@ def test_a_host_that_does_not_reach_the_managers_is_not_taken_out(scene: Scene) 
         )
         before = scene.looks()
         refused = scene.run("m3", fails=True, confirmed=True)
-        assert "and so could leave but not join. Nothing was changed" in refused.readable()
+        assert "so it could not join again. Nothing was changed" in refused.readable()
         assert scene.looks() == before
     finally:
         m3.heal()

@@ -152,11 +152,11 @@ def _problems(play: Play, hosts: t.Sequence[str]) -> t.Iterator[str]:
         if info.state not in ("manager", "worker", "inactive"):
             yield f"{host}: {info.why}"
         elif info.state == "inactive" and info.state_directory.exists:
-            yield f"{host}: its engine is in no swarm, but its disk holds the state of one; restore it, or move it away"
+            yield f"{host}: its engine is in no swarm, but its disk contains swarm state; restore it, or move it away"
         elif address and address not in info.own_addresses:
             yield f"{host}: its address {address} is not an address of this host"
     if play.options_for(BootstrapOptions).autolock and not play.has_escrow:
-        yield "bootstrap_autolock is set, and no escrow keeps its unlock key; set swarm_escrow_file or swarm_escrow_program"
+        yield "bootstrap_autolock is set, but no escrow is configured for the unlock key; set swarm_escrow_file or swarm_escrow_program"
 
 
 def _limit_problems(play: Play) -> t.Iterator[str]:

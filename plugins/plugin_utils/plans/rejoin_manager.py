@@ -179,7 +179,7 @@ def _advertise_address(play: Play, target: str, swarm: Swarm, replaced: list[Nod
 
 
 def _find_swarm(infos: HostInfos, target: str) -> Swarm:
-    """The swarm that takes the host in, as another manager sees it: its own, or where it is in none, the one that knows it."""
+    """Find the host's swarm as another manager sees it: by cluster ID, or else by the host's former nodes."""
     found = swarms.quorate_swarms(f"rejoin {target}", infos, but=target)
     cluster_id = infos[target].cluster_id
     if cluster_id and cluster_id not in found:
@@ -192,12 +192,12 @@ def _find_swarm(infos: HostInfos, target: str) -> Swarm:
     if len(found) > 1 and len(known) != 1:
         who = "more than one of them knows" if known else "none of them knows"
         cause = f"the managers of this play are in {len(found)} swarms ({', '.join(found)}), and {who} it"
-        raise _refused(target, cause, "Limit the play to the managers of the one that is meant")
+        raise _refused(target, cause, "Limit the play to the managers of the intended swarm")
     return next(iter(known or found.values()))
 
 
 def _refuse_copied_state(infos: HostInfos, target: str, own: Node | None) -> None:
-    """Refuse a host whose node is another host by its address: its state directory was copied."""
+    """Refuse a host whose node ID belongs to another host's address, which means that its state was copied."""
     if own is None or _is_at(infos[target], own):
         return
     living = [host for host in sorted(infos) if _is_at(infos[host], own)]

@@ -31,30 +31,30 @@ from ..workloads.move_first import move_first
 from . import drain, rules
 from .constraints import carry_over
 
-#: What may be changed of a node that stays.
+#: The options that modify an existing node.
 CHANGES = ("role", "availability", "labels", "step_down")
-#: Seconds after which the managers are not going to take a worker out of the quorum any more.
+#: Seconds after which a pending demotion is considered stuck.
 _DEMOTION_TIMEOUT = 20
-#: Seconds in which the leader takes a change of role on.
+#: Seconds that the leader needs to process a role change.
 _ROLE_CHANGE_DELAY = 3.0
 #: Seconds for which a demoted leader must have been a ready worker before it is promoted again.
 _SETTLED = 3.0
 #: Seconds for which a running job is waited for although the user has allowed to go on.
 SHORT_JOB = 15
-#: What a manager may answer while the leader changes, which a demotion can bring about.
+#: Errors during a leader election, which a demotion can trigger.
 _TRANSIENT = (Unsettled, QuorumLost)
 
 
 class NodeChange:
-    """One change of one node, as the options of swarm_node say it."""
+    """One change to a node, as specified by the options of swarm_node."""
 
     def __init__(self, host: Host) -> None:
         self.host, self.engine, self.params = host, host.engine, host.params
         self.timeout: float = host.params["wait_timeout"]
         given = [name for name in CHANGES if self.params[name]]
         if self.params["state"] == "absent" and given:
-            cause = f"with state=absent, {', '.join(given)} would have no meaning"
-            raise Refused(f"change node {self.params['node']}", cause, "Leave one or the other out")
+            cause = f"with state=absent, {', '.join(given)} cannot be used"
+            raise Refused(f"change node {self.params['node']}", cause, "Remove these options, or set state to present")
         found = survey(host.engine)
         found.require_manager()
         self.nodes: t.Sequence[Node] = found.nodes
@@ -134,7 +134,7 @@ class NodeChange:
             if changed:
                 change_node(self.engine, node, **change, timeout=self.timeout)
             elif role is not None and (node.manager is not None) != (role == "manager"):
-                # An earlier change of role that has not come true yet.
+                # An earlier change of role that has not taken effect yet.
                 self._finish_change_of_role(node, role)
             if load is not None:
                 undo_to = before["Availability"] if begins else None
@@ -159,7 +159,7 @@ class NodeChange:
         return current
 
     def _replace(self, node: Node) -> NodeResult:
-        """Give a new node what its host had before, and remove the former nodes after that: what is cut off loses nothing."""
+        """Copy the former nodes' settings before removing them, so that an interruption loses nothing."""
         node = self._settled(node, "ready")
         given, former = rules.succession(self.nodes, node, self.params["replaces"])
         before = rules.spec_of(node)
@@ -232,7 +232,7 @@ class NodeChange:
                 release(self.engine, node.id, timeout=self.timeout, grace=0)
 
     def _load(self, node: Node) -> drain.Load:
-        """What a drain of this node is about, which is noted for the result as well."""
+        """Determine what a drain affects, and record it for the result."""
         load = drain.load_of(node, self._workloads, Event.DRAIN, avoid=self.params["avoid"])
         self._record_drain(load)
         return load
@@ -260,7 +260,7 @@ def _summary(node: Node, spec: t.Mapping[str, t.Any]) -> NodeSummary:
 
 
 def _require_joinable(engine: Engine, nodes: t.Iterable[Node], node: Node, *, attempted: str) -> None:
-    """Refuse to make a node a manager where the others are known to break by that.
+    """Refuse a promotion that a known engine bug would turn into an outage.
 
     It depends on the size of the raft snapshot, which a user who may not read the state directory does not see.
     """
@@ -270,7 +270,7 @@ def _require_joinable(engine: Engine, nodes: t.Iterable[Node], node: Node, *, at
 
 
 def change_node(engine: Engine, node: Node, *, timeout: float, **change: t.Any) -> None:
-    """Change a node's spec in one write, as rules.changed_spec() does, and wait until a change of role is real.
+    """Change a node's spec in one write, as rules.changed_spec() does, and wait until a change of role takes effect.
 
     Raises:
         TimedOut: The spec is changed, but the node did not follow in time.
@@ -281,7 +281,7 @@ def change_node(engine: Engine, node: Node, *, timeout: float, **change: t.Any) 
 
 
 def wait_for_role(engine: Engine, node: Node, role: str, *, timeout: float) -> None:
-    """Wait until a node's part in the quorum is that of its role. Raises TimedOut."""
+    """Wait until a node's Raft membership matches its role. Raises TimedOut."""
     _wait_for_membership(engine, node, ("follower", "leader") if role == "manager" else ("worker",), timeout=timeout)
 
 
@@ -289,10 +289,10 @@ def _wait_for_membership(engine: Engine, node: Node, wanted: t.Container[str], *
     wait_for(
         lambda: rules.membership(engine.nodes(), node.id),
         lambda seen: seen in wanted,
-        attempted=f"see the change of {node.name} in the node list",
+        attempted=f"confirm the change of {node.name} in the node list",
         timeout=timeout,
         tolerate=_TRANSIENT,
-        remedy=f"See the journal of the engine on {node.hostname or 'that node'}; the managers must reach it at port 2377",
+        remedy=f"Check the engine's journal on {node.hostname or 'that node'}; the managers must reach it at port 2377",
     )
 
 
@@ -314,7 +314,7 @@ def wait_for_jobs(
         )
     if jobs and not go_on:
         cause = f"the job {', '.join(jobs)} is still running there after {timeout:g} s"
-        remedy = f"Run again when it has ended, raise wait_timeout, or set {allowed_by} to go on without waiting"
+        remedy = f"Run again when it has ended, raise wait_timeout, or set {allowed_by} to continue without waiting"
         raise TimedOut(f"drain {load.node.name}", cause, remedy, node_id=load.node.id)
 
 
@@ -334,19 +334,19 @@ def wait_until_drained(engine: Engine, load: drain.Load, *, undo_to: str | None,
         load.gaps.look(tasks, time.monotonic())
         reasons = drain.undrained(load, tasks)
         if not reasons and Held(engine, node.id).revive(with_global=False):
-            return ["tasks that their restart policy has left dead do not run again yet"]
+            return ["tasks that their restart policy left stopped have not restarted yet"]
         return reasons
 
     reasons = watch(
         look,
         lambda reasons: not reasons,
-        first=["the managers do not say where its tasks are"],
+        first=["the managers did not list its tasks"],
         timeout=timeout,
         tolerate=(SwarmError,),
     )
     if not reasons:
         return
-    outcome, remedy = "", "Look at docker service ps of these services, or give wait_timeout more seconds"
+    outcome, remedy = "", "Run docker service ps for these services, or raise wait_timeout"
     if undo_to is not None:
         outcome = f"; it was made {undo_to} again"
         try:
@@ -427,7 +427,7 @@ def _wait_until_replaced(engine: Engine, node: Node, *, timeout: float) -> None:
     wait_for(
         look,
         lambda seen: seen == "settled",
-        attempted=f"see another leader than {node.name}",
+        attempted=f"elect a successor to {node.name}",
         timeout=timeout,
         tolerate=(SwarmError,),
     )

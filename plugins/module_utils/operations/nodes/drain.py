@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a drained node has to get rid of, whether another node may take it, and when that is done. Pure."""
+"""Determine which tasks a drain moves, whether other nodes can run them, and when it is complete. Pure."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from ...results.node import DrainSummary, Interruption
 
 @dataclasses.dataclass
 class Gaps:
-    """For how long services have no task that runs, as far as somebody looks.
+    """The observed time for which services had no running task.
 
     Attributes:
         known: IDs of the services that had one.
@@ -43,15 +43,15 @@ def _running(tasks: t.Iterable[Task]) -> frozenset[str]:
 
 @dataclasses.dataclass(frozen=True)
 class Load:
-    """What a node has to get rid of.
+    """The tasks that a drain removes from a node.
 
     Attributes:
         services: Names by service ID of the services that have tasks on it.
         movable: Service IDs and slots of the tasks that go to another node. Those of global services only stop.
-        stranded: Service IDs of movable tasks that no other node may take, or that are held on their data.
+        stranded: Service IDs of movable tasks that no other node can run, or that are held on their data.
         leaving: IDs of the node, and of those that should not take anything.
         first: Service IDs of tasks whose replacements can run before they stop.
-        gaps: What it costs the services.
+        gaps: The services' downtime.
         impact: The answer of the workload model.
     """
 
@@ -82,7 +82,7 @@ class Load:
 
 
 def load_of(node: Node, workloads: Workloads, event: Event, *, avoid: t.Iterable[str]) -> Load:
-    """Find out what a node has to get rid of, and what of it no other node may take.
+    """Find the tasks on a node, and those that no other node can run.
 
     Nodes whose ID or host name is to be avoided should not take anything.
     """
@@ -115,20 +115,20 @@ def _alive(tasks: t.Iterable[Task], node: Node) -> list[Task]:
 
 
 def require_room(load: Load, *, allowed_by: str = "allow_stranded") -> None:
-    """Refuse to drain a node when a service has nowhere to go, but for the option that allows it."""
+    """Refuse a drain that would strand a service, naming the option that allows it."""
     if load.stranded:
         names = load.names(load.stranded)
         raise Refused(
             f"drain {load.node.name}",
-            f"{len(names)} service(s) have tasks there that no other node may take: {', '.join(names)}; a node may when "
-            "it is ready and active, is not to be drained as well, meets the placement constraints, and the task has no local data",
-            f"Make another node active, change the constraints, or set {allowed_by} to stop these tasks all the same",
+            f"{len(names)} service(s) have tasks there that no other node can run: {', '.join(names)}; a task can move only if it has no local data, and "
+            "another node is ready and active, will not be drained too, and meets the placement constraints",
+            f"Make another node active, change the constraints, or set {allowed_by} to stop these tasks anyway",
             services=names,
         )
 
 
 def undrained(load: Load, tasks: t.Sequence[Task]) -> list[str]:
-    """Say what keeps a node from being drained: tasks of it that go on, and tasks that do not run elsewhere yet.
+    """List why a drain is incomplete: tasks that have not stopped, or do not run elsewhere yet.
 
     The tasks of a node that is down are replaced elsewhere, but nobody hears that they have stopped. A slot without a
     task that should run is one that the service has given up. Stranded services and jobs are not waited for.

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Make this host a manager or a worker of a swarm, or take it out."""
+"""Create, join or leave a swarm on this host."""
 
 from __future__ import annotations
 
@@ -39,14 +39,14 @@ from .rules import membership
 Json = t.Dict[str, t.Any]
 
 _NOT_A_MEMBER = Membership("absent", node_id=None, cluster_id=None, address=None)
-#: Seconds for which a service is never up that fails over its swarm's state again and again (docs/how_swarm_behaves.md,
+#: Seconds for which a service must be up to rule out a crash loop on its swarm state (docs/how_swarm_behaves.md,
 #: Stop and start).
 _STEADY = 30.0
 _BOTH_WAYS = "that the managers and this host reach one another at port 2377"
 
 
 def ensure_membership(host: Host) -> MemberResult:
-    """Do what the options of swarm_member say, and return its result."""
+    """Apply the options of swarm_member, and return its result."""
     params, directory = host.params, host.state.path
     wanted, cluster_id = params["state"], params["cluster_id"]
     if params["join_token"] == "":
@@ -58,7 +58,7 @@ def ensure_membership(host: Host) -> MemberResult:
     found = survey(host.engine, timeout=QUICK if is_lost_worker else DECISIVE)
     before = after = _read_membership(found, directory)
     if cluster_id and before.state != "absent" and before.cluster_id is None:
-        host.warn(f"Could not see whether this host is in swarm {cluster_id}: install cryptography.")
+        host.warn(f"Cannot verify that this host is in swarm {cluster_id}: install cryptography.")
     quarantine: Path | None = None
     is_same_swarm = before.cluster_id in (None, cluster_id)
     rejoins = params["rejoin"] and found.state != "inactive" and not _is_member(found) and is_same_swarm
@@ -99,7 +99,7 @@ def ensure_membership(host: Host) -> MemberResult:
             raise Refused(
                 f"join swarm {cluster_id}",
                 f"this host is now in swarm {after.cluster_id}, to which the token and the addresses belong",
-                "Let it leave (state absent), and correct the token and the addresses",
+                "Leave that swarm with state=absent, and correct the token and the addresses",
                 cluster_id=after.cluster_id,
             )
     finishes = record is not None and params["finish_rejoin"]
@@ -123,7 +123,7 @@ def ensure_membership(host: Host) -> MemberResult:
 
 
 def _read_membership(found: Survey, directory: Path) -> Membership:
-    """What this host is, by its engine, or where that does not say, by the certificate on its disk."""
+    """Read the host's identity from its engine, falling back to the node certificate."""
     local = found.local
     node_id, cluster_id = (local.node_id, local.cluster_id) if local else ("", "")
     if found.state != "inactive" and not (node_id and cluster_id):
@@ -146,7 +146,7 @@ def _is_member(found: Survey) -> bool:
 
 def _require_configuration(host: Host, found: Survey) -> None:
     """Refuse to let this host leave when its daemon configuration would keep it from joining again."""
-    attempted = "let this host leave its swarm and join it anew"
+    attempted = "rejoin this host"
     require_startable(host, kinds=[CONFIGURATION], attempted=attempted)
     # A reload does not switch live-restore off when the setting was only removed from the file.
     with contextlib.suppress(Unsettled):
@@ -156,21 +156,21 @@ def _require_configuration(host: Host, found: Survey) -> None:
 
 
 def _require_valid_configuration(host: Host) -> None:
-    """Refuse to put the state of a stopped engine aside when the engine would not start without it either."""
+    """Refuse to quarantine the state of a stopped engine when the engine would not start without it either."""
     config = read_config(host.daemon)
     rejection = config.rejection(host.run) if config else ""
     if rejection:
-        raise Refused("take this host out of its swarm", rejection, "Correct the daemon configuration first")
+        raise Refused("leave the swarm", rejection, "Correct the daemon configuration first")
 
 
 def _require_reachable_manager(host: Host) -> None:
-    """Refuse to let this host leave when it reaches no manager, and so could not join anew."""
+    """Refuse to let this host leave when it reaches no manager, and so could not join again."""
     peers = fence.probe_all(host.params["remote_addresses"], cluster_id=host.params["cluster_id"])
     if all(peer.state != "alive" for peer in peers):
         answers = "; ".join(f"{peer.address}: {peer.detail}" for peer in peers)
         raise Refused(
-            "let this host leave its swarm and join it anew",
-            f"it reaches no manager of it ({answers}), and so could leave, but not join",
+            "rejoin this host",
+            f"it reaches no manager ({answers}), so it could not join again after leaving",
             "Nothing was changed. Repair the network first",
         )
 
@@ -182,7 +182,7 @@ def _has_files(directory: Path) -> bool:
     except FileNotFoundError:
         return False
     except OSError as error:
-        attempted = f"see that {directory} holds no state that joining a swarm would delete"
+        attempted = f"check that {directory} holds no state that joining a swarm would delete"
         raise PermissionDenied(attempted, error.strerror or str(error), "Run the task with become") from error
 
 
@@ -210,7 +210,7 @@ def member_step(
 
     Returns: C(none), C(init), C(join) or C(leave).
     """
-    attempted = "take this host out of its swarm" if wanted == "absent" else f"make this host a {wanted}"
+    attempted = "leave the swarm" if wanted == "absent" else f"make this host a {wanted}"
     if found.state == "inactive":
         return "none" if wanted == "absent" else _entry(attempted, wanted, has_state, init, can_join)
     if expected_cluster_id and cluster_id and cluster_id != expected_cluster_id:
@@ -219,7 +219,7 @@ def member_step(
         raise Refused(
             attempted,
             f"it is in another swarm, {cluster_id} instead of {expected_cluster_id}",
-            "If that swarm is not needed here, let it leave first (state absent)",
+            "If that swarm is not needed here, leave it first with state=absent",
             cluster_id=cluster_id,
         )
     if wanted == "absent":
@@ -232,7 +232,7 @@ def member_step(
 
 
 def _by_manager(found: Survey, role: str) -> Json:
-    """What an error says when a manager has to give this host its role."""
+    """The remedy and details for a role change that a manager must make."""
     verb, node_id = "Promote" if role == "manager" else "Demote", found.local.node_id if found.local else ""
     how = f"quorate.swarm.swarm_node with node {node_id} and role {role}"
     return {"remedy": f"{verb} it from a manager: {how}", "node_id": node_id}
@@ -248,7 +248,7 @@ def _entry(attempted: str, wanted: str, has_state: bool, init: bool, can_join: b
     if has_state:
         raise Refused(
             attempted,
-            "its engine is in no swarm, but the state directory holds the state of one, which creating or joining a "
+            "its engine is in no swarm, but the state directory contains swarm state, which creating or joining a "
             "swarm deletes",
             "Restore it (quorate.swarm.swarm_restore), or move the directory away if it is not needed",
         )
@@ -257,11 +257,13 @@ def _entry(attempted: str, wanted: str, has_state: bool, init: bool, can_join: b
     if not init:
         raise Refused(
             attempted,
-            "it is in no swarm, and there is none to join",
-            "Give join_token and remote_addresses of a swarm, or set init to create a new one",
+            "it is in no swarm, and no swarm to join was given",
+            "Set join_token and remote_addresses, or set init to create a new swarm",
         )
     if wanted != "manager":
-        raise Refused(attempted, "a new swarm begins with a manager", "Set state to manager, or give a join_token")
+        raise Refused(
+            attempted, "the first node of a new swarm must be a manager", "Set state to manager, or give a join_token"
+        )
     return "init"
 
 
@@ -274,12 +276,12 @@ def _exit(attempted: str, found: Survey, *, has_state: bool, force: bool) -> str
     if found.state == "worker" or force:
         return "leave"
     if found.error is not None:
-        remedy = "Repair it first, or set force to leave all the same"
+        remedy = "Repair it first, or set force to leave anyway"
         raise Refused(attempted, f"{found.error.cause}; leaving deletes its state", remedy)
     if found.health is not None and found.health.managers == 1:
         raise Refused(
             attempted,
-            "it is the last manager, and with it the swarm is gone",
+            "it is the last manager, so leaving would destroy the swarm",
             "Promote another node and demote this one, or set force to erase the swarm",
         )
     cause = "it is a manager, and would leave a dead member behind in the quorum"
@@ -328,7 +330,7 @@ def enter(host: Host, network: NetworkSettings, *, creates: bool) -> Survey:
 
 def _wait_until_member(host: Host) -> Survey:
     role, timeout = host.params["state"], host.params["wait_timeout"]
-    attempted = f"see this host as a {role} of the swarm"
+    attempted = f"confirm that this host is a {role} of the swarm"
 
     def role_of(found: Survey) -> str:
         if found.state != "manager":
@@ -349,7 +351,7 @@ def _wait_until_member(host: Host) -> Survey:
     if seen == role:
         return found
     if seen in ("manager", "worker"):
-        cause = f"it has joined as a {seen}, so the token was that of {seen}s"
+        cause = f"it has joined as a {seen}, so join_token is a {seen} token"
         raise Refused(attempted, cause, **_by_manager(found, role))
     if seen == "error":
         host.engine.leave()
@@ -357,11 +359,13 @@ def _wait_until_member(host: Host) -> Survey:
         cause = f"the engine gave up: {words or 'it is in no swarm'}"
         raise EngineError(attempted, cause, f"Check the addresses, and {_BOTH_WAYS}")
     cause = f"not within {timeout:g} s; its state is {seen}" + (f" ({words})" if words else "")
-    raise TimedOut(attempted, cause, "It may go on trying: run again, or let it leave (state absent, force)")
+    raise TimedOut(
+        attempted, cause, "The engine may still be trying. Run again, or leave with state=absent and force=true"
+    )
 
 
 def leave(host: Host, found: Survey, *, force: bool, start: bool = True) -> Path | None:
-    """Take this host out of its swarm, and have its engine running and in none.
+    """Leave the swarm, and wait until the engine is inactive.
 
     Where the engine does not answer, its service is stopped first, because one that fails over its state is started again
     and again, and the state is put aside. Without C(start), that engine stays stopped.
@@ -369,7 +373,7 @@ def leave(host: Host, found: Survey, *, force: bool, start: bool = True) -> Path
     Returns: where that state is now.
 
     Raises:
-        Refused: The service is up all the same, so that it is another engine that was asked, or the state cannot be
+        Refused: The service is up, so docker_host must point elsewhere, or the state cannot be
             renamed.
         DaemonFailed: The service did not stop, or not start again; the state stays where it was put.
         TimedOut: The engine runs, and is not out of its swarm.
@@ -385,7 +389,7 @@ def leave(host: Host, found: Survey, *, force: bool, start: bool = True) -> Path
         if _has_files(host.state.path):
             if daemon.active_for() > _STEADY:
                 raise Refused(
-                    "put the state of a stopped engine aside",
+                    "quarantine the state of a stopped engine",
                     f"no engine answers at {engine.base_url}, but the service of this host is up",
                     "Correct docker_host or service_name",
                 )
@@ -405,7 +409,7 @@ def leave(host: Host, found: Survey, *, force: bool, start: bool = True) -> Path
     wait_for(
         lambda: survey(engine, timeout=0).state,
         lambda seen: seen == "inactive",
-        attempted="see this host out of its swarm",
+        attempted="confirm that this host has left its swarm",
         timeout=host.params["wait_timeout"],
     )
     return aside

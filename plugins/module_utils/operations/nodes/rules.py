@@ -22,7 +22,7 @@ MAINTAINED = "quorate.swarm.maintained"
 
 @dataclasses.dataclass(frozen=True)
 class Absence:
-    """What a node in maintenance was before, since when it is out of service, and which run works on it."""
+    """The previous settings of a node in maintenance, the start time, and the run that owns it."""
 
     role: str
     availability: str
@@ -73,7 +73,7 @@ def find_node(nodes: t.Sequence[Node], wanted: str) -> Node | None:
 
 
 def membership(nodes: t.Iterable[Node], node_id: str) -> str:
-    """Say in one word what a node is to the quorum.
+    """Classify a node's Raft membership.
 
     Returns:
         C(leader), C(follower) or C(unreachable) for a member of the raft cluster; C(outside) for a manager by role that
@@ -105,7 +105,7 @@ def demotion_reasons(nodes: t.Iterable[Node], node: Node) -> list[Reason]:
     if reachable >= needed:
         return []
     message = f"without {node.name}, {reachable} of {len(staying)} managers are reachable, {needed} are needed"
-    remedy = "Bring unreachable managers back first, or demote those that are gone for good"
+    remedy = "Bring unreachable managers back first, or demote those that are permanently lost"
     return [Reason("demotion_loses_quorum", message, remedy)]
 
 
@@ -119,14 +119,14 @@ def require_demotable(nodes: t.Sequence[Node], node: Node, *, this_node_id: str)
     if node.id == this_node_id:
         raise Refused(
             attempted,
-            "this is the manager that was asked, and a demoted manager can neither watch its demotion nor undo it",
+            "the module runs on this manager, which could neither verify nor undo its own demotion",
             "Run this on another manager",
         )
     if node.role == "manager" and node.manager is None:
         raise Refused(
             attempted,
-            "it is a manager by its role, but no member of the quorum, and so cannot be demoted; it has not joined yet, or "
-            "a forced new cluster has left it out",
+            "it has the manager role but is not a Raft member, so it cannot be demoted; it has not joined yet, or "
+            "force-new-cluster dropped it",
             "Wait until it is a reachable manager, or remove it (state absent) and let its host join again",
         )
     for reason in demotion_reasons(nodes, node):
@@ -173,7 +173,7 @@ def spec_of(node: Node) -> dict[str, t.Any]:
 def require_promotable(node: Node) -> None:
     """Refuse to promote a node that could not become a manager now."""
     if node.state != "ready":
-        remedy = "Start its engine, and see that it reaches the managers"
+        remedy = "Start its engine, and check that it can reach the managers"
         raise Refused(f"promote {node.name}", f"it is {node.state}, not ready", remedy)
 
 
@@ -188,14 +188,14 @@ def removal_needs_demotion(nodes: t.Sequence[Node], node: Node, *, force: bool, 
     if node.state != "down" and not force:
         raise Refused(
             f"remove {node.name}",
-            f"it is {node.state}, not down; removed now, it would go on running tasks as if it were still a member",
-            "Let it leave first (swarm_member with state absent, after a demotion), or set force",
+            f"it is {node.state}, not down; if removed now, it would keep running tasks as if it were still a member",
+            "Make it leave first (swarm_member with state absent, after a demotion), or set force",
         )
     return node.manager is not None
 
 
 def succession(nodes: t.Sequence[Node], node: Node, replaces: t.Sequence[str]) -> tuple[dict[str, t.Any], list[Node]]:
-    """Decide what a node gets of the nodes that its host was before. A member of the quorum is refused as one.
+    """Decide what a node inherits from its host's former nodes. Refuses a former node that is a Raft member.
 
     Those are named by C(replaces), the one whose labels count first. Nodes that are down, out of the quorum, and of the
     same host name and address are former ones too: a run that was interrupted has left them.
@@ -218,7 +218,7 @@ def succession(nodes: t.Sequence[Node], node: Node, replaces: t.Sequence[str]) -
         if other.manager is not None:
             attempted = f"let {node.name} take the place of {other.id}"
             remedy = "Demote it first, if the quorum holds without it"
-            raise Refused(attempted, "that one is a member of the quorum", remedy)
+            raise Refused(attempted, "the former node is a member of the quorum", remedy)
     source = next((other for other in former if not is_unconfigured(other) and not _is_waiting(other)), None)
     if former and replaces and _is_waiting(node):
         source = source or former[-1]
@@ -232,7 +232,7 @@ def succession(nodes: t.Sequence[Node], node: Node, replaces: t.Sequence[str]) -
 
 
 def is_unconfigured(node: Node) -> bool:
-    """Whether nobody has given a node anything that would be lost with it."""
+    """Whether a node has no labels and the default availability."""
     return not node.labels and node.availability == "active"
 
 

@@ -1,14 +1,13 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Give a host the former address of a manager for a while, and have the host itself give it back.
+"""Add a manager's old IP address to this host temporarily, and arrange for its automatic removal.
 
 A raft member keeps the address that it joined with, also through a forced new cluster (docs/how_swarm_behaves.md,
-Address of a manager). A manager that leads alone does not need it; as soon as a second one has joined, the quorum is
-lost without it, and is back some seconds after the address is. So the address must neither stay for ever nor go too
-early, whatever becomes of the run that wanted it. A transient service of systemd sees to that: it looks at the list of
-managers that the engine keeps on disk, and takes the address away when none of them has it. It needs no engine, and so
-cannot hang with one. A reboot takes the address away too.
+Address of a manager). A single manager works without it, but once a second one joins, the quorum depends on it. So the
+address must stay exactly as long as it is needed, even if the run is interrupted. A transient systemd service reads the
+engine's manager list from disk, and removes the address when no manager uses it. It does not call the engine, which may
+hang. A reboot also removes the address.
 """
 
 from __future__ import annotations
@@ -42,12 +41,12 @@ def placement(
     Raises:
         Refused: The operator has to choose them.
     """
-    attempted = f"give this host the address {address} for a while"
+    attempted = f"add the temporary address {address}"
     try:
         wanted = ipaddress.IPv4Address(address)
     except ValueError:
         remedy = (
-            "Correct it, or give an IPv6 address by hand: ip address add ADDRESS/PREFIX dev INTERFACE preferred_lft 0"
+            "Correct it, or add an IPv6 address by hand: ip address add ADDRESS/PREFIX dev INTERFACE preferred_lft 0"
         )
         raise Refused(attempted, "it is not an IPv4 address", remedy) from None
     subnets = {
@@ -64,7 +63,7 @@ def placement(
         raise Refused(
             attempted,
             f"the address lies in {'several subnets' if homes else 'no subnet'} of this host, which has {shown}",
-            "Use a host in the subnet of the address, or choose interface; and prefix, if the other hosts have a route to the "
+            "Use a host in the subnet of the address, or set interface. Also set prefix if the other hosts have a route to the "
             "address through this one",
         )
     return HostAddress(address, prefix, interface, "temporary")
@@ -72,19 +71,19 @@ def placement(
 
 def require_free(run: Runner, place: HostAddress) -> None:
     """Refuse an address that another host has, on the same link or elsewhere."""
-    attempted = f"give this host the address {place.address} for a while"
+    attempted = f"add the temporary address {place.address}"
     entry = ["to", place.address, "dev", place.interface]
     run(["ip", "neighbour", "flush", *entry])
     try:
         ask(place)
     except OSError as error:
-        cause = f"whether another host has it cannot be asked on {place.interface} ({error.strerror})"
-        raise Refused(attempted, cause, "See that the interface is up, and run the task with become") from error
+        cause = f"the check for an address conflict failed on {place.interface} ({error.strerror})"
+        raise Refused(attempted, cause, "Check that the interface is up, and run the task with become") from error
     peer = probe(place.address, cluster_id="", timeout=2.0)
     known = wait_for(
         lambda: run(["ip", "neighbour", "show", *entry])[1],
         lambda known: "INCOMPLETE" not in known,  # the kernel asks for three seconds
-        attempted=f"see who has the address {place.address}",
+        attempted=f"check for other hosts at {place.address}",
         timeout=10,
     )
     if "lladdr" in known:
@@ -96,13 +95,13 @@ def require_free(run: Runner, place: HostAddress) -> None:
     raise Refused(
         attempted,
         f"another host has it: {answer} answers",
-        "Shut that host down, or take the address from it. If a router answers for every address, give this host the "
-        "address by the means of its network",
+        "Shut that host down, or remove the address from it. If a router answers for every address (proxy ARP), assign the "
+        "address through your network's configuration",
     )
 
 
 def ask(place: HostAddress) -> None:
-    """Let the kernel ask all hosts on the link who has an address (ARP). No packet filter hides a host from that."""
+    """Trigger an ARP request for the address. Packet filters do not hide a host from ARP."""
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as link:
         link.setsockopt(socket.SOL_SOCKET, socket.SO_BINDTODEVICE, place.interface.encode())
         link.setsockopt(socket.SOL_SOCKET, socket.SO_DONTROUTE, 1)
@@ -122,7 +121,7 @@ def announce(place: HostAddress) -> None:
 
 
 class Loan:
-    """An address that this host is lent where it does not have it.
+    """An address to add to this host temporarily, unless the host already has it.
 
     Args:
         run: Runs a command and returns (rc, stdout, stderr). Never through a shell.
@@ -151,7 +150,7 @@ class Loan:
         self.place: HostAddress | None = None
 
     def prepare(self, address: str) -> None:
-        """See that the address may be given to this host.
+        """Check that the address can be added.
 
         Raises:
             Refused: Another host has it, or it belongs nowhere on this one.
@@ -162,10 +161,10 @@ class Loan:
             self.place = place
 
     def give(self) -> None:
-        """Give this host the address that was prepared; what takes it away first, so that it cannot be there without."""
+        """Add the prepared address. The removal service starts first, so the address is never left without it."""
         if self.place is None:
             return
-        attempted = f"give this host the address {self.place.address} for a while"
+        attempted = f"add the temporary address {self.place.address}"
         if has_systemd():
             unit, named = _keeper(self.place), shlex.quote(f'"{self.place.address}:')
             script = (
@@ -179,7 +178,7 @@ class Loan:
 
     @contextlib.contextmanager
     def given(self) -> t.Iterator[None]:
-        """Give the address to this host, and take it back when what follows fails."""
+        """Add the address, and remove it again if the block fails."""
         self.give()
         try:
             yield
@@ -190,10 +189,10 @@ class Loan:
 
 
 def take(run: Runner, place: HostAddress) -> None:
-    """Take a lent address from this host."""
+    """Remove a temporary address."""
     if has_systemd():
         run(["systemctl", "stop", f"{_keeper(place)}.service"])
-    command(run, _command("delete", place), attempted=f"take the address {place.address} from this host")
+    command(run, _command("delete", place), attempted=f"remove the address {place.address} from this host")
 
 
 def _keeper(place: HostAddress) -> str:

@@ -127,7 +127,7 @@ def test_address_of_its_own_stays(
 
 def test_no_address_known(host: Host, run_module: RunModule, tmp_path: Path) -> None:
     result = run_module(swarm_address.main, state_directory=str(tmp_path / "elsewhere"))
-    assert result["error"] == "refused" and "Give the address as address" in result["msg"]
+    assert result["error"] == "refused" and "Set the option address" in result["msg"]
 
 
 def test_force_takes_an_address_that_a_manager_has(host, run_module):

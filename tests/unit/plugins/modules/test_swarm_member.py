@@ -170,7 +170,7 @@ def test_a_swarm_that_cannot_be_told_is_a_warning(
     monkeypatch.setattr(AnsibleModule, "warn", lambda dummy, text: warnings.append(text))
     host.info = WORKER
     assert run_module(swarm_member.main, state="worker", cluster_id="c", **JOIN)["changed"] is False
-    assert warnings == ["Could not see whether this host is in swarm c: install cryptography."]
+    assert warnings == ["Cannot verify that this host is in swarm c: install cryptography."]
 
 
 def test_the_wrong_swarm_is_told_after_joining(run_module: RunModule, host: Host) -> None:
@@ -188,10 +188,10 @@ def test_the_wrong_swarm_is_told_after_joining(run_module: RunModule, host: Host
 @pytest.mark.parametrize(
     ("info", "options", "words"),
     [
-        (INACTIVE, {"state": "worker"}, "Give join_token and remote_addresses"),
-        (INACTIVE, {"state": "worker", "join_token": TOKEN}, "Give join_token and remote_addresses"),
-        (INACTIVE, {"state": "manager", "remote_addresses": ["m1:2377"]}, "Give join_token and remote_addresses"),
-        (INACTIVE, {"state": "worker", "init": True}, "a new swarm begins with a manager"),
+        (INACTIVE, {"state": "worker"}, "Set join_token and remote_addresses"),
+        (INACTIVE, {"state": "worker", "join_token": TOKEN}, "Set join_token and remote_addresses"),
+        (INACTIVE, {"state": "manager", "remote_addresses": ["m1:2377"]}, "Set join_token and remote_addresses"),
+        (INACTIVE, {"state": "worker", "init": True}, "the first node of a new swarm must be a manager"),
         (WORKER, {"state": "manager", **JOIN}, "Promote it from a manager"),
         (WORKER, {"state": "manager", "init": True}, "Promote it from a manager"),
         (MANAGER, {"state": "worker", **JOIN}, "Demote it from a manager"),
@@ -220,7 +220,7 @@ def test_a_refused_join_shows_no_token(run_module: RunModule, host: Host) -> Non
 def test_state_that_would_be_deleted(run_module: RunModule, host: Host, options: dict[str, Any]) -> None:
     (host.directory / "docker-state.json").write_text("{}")
     result = run_module(swarm_member.main, **options)
-    assert "the state directory holds the state of one" in result["msg"]
+    assert "the state directory contains swarm state" in result["msg"]
     assert host.done == []
 
 
@@ -439,7 +439,7 @@ def test_a_member_of_the_quorum_stays(run_module: RunModule, host: Host, peers: 
 def test_it_does_not_leave_where_it_could_not_join(run_module: RunModule, host: Host, peers: list[str]) -> None:
     peers[0] = "silent"
     result = run_module(swarm_member.main, **ANEW, remote_addresses=["10.0.0.1:2377"])
-    assert "it reaches no manager of it (10.0.0.1:2377: silent), and so could leave, but not join" in result["msg"]
+    assert "it reaches no manager (10.0.0.1:2377: silent), so it could not join again after leaving" in result["msg"]
     assert host.done == []
 
 

@@ -275,7 +275,7 @@ def test_a_drain_is_refused_when_a_service_has_no_other_place(
     change(busy)
     result = run_module(swarm_node.main, check=check, node="m3", availability="drain", **options)
     assert (result["failed"], result["error"], writes(api)) == (True, "refused", [])
-    assert "1 service(s) have tasks there that no other node may take: web;" in result["msg"]
+    assert "1 service(s) have tasks there that no other node can run: web;" in result["msg"]
     assert "set allow_stranded" in result["msg"]
 
 
@@ -452,5 +452,5 @@ def test_labels_of_its_own_stay(api: FakeApi, run_module: RunModule) -> None:
 def test_a_member_of_the_quorum_is_not_replaced(api: FakeApi, run_module: RunModule) -> None:
     FakeSwarm([*managers(3), api_node("w1")]).install(api)
     answer = run_module(swarm_node.main, node="w1", replaces=["id-m3"])
-    assert "that one is a member of the quorum" in answer["msg"]
+    assert "the former node is a member of the quorum" in answer["msg"]
     assert writes(api) == []

@@ -140,7 +140,7 @@ def test_a_worker_without_a_fixed_address_is_passed_over() -> None:
         (
             fresh("m1", m2=info("m2", "inactive", state_directory={"exists": True})),
             {},
-            "m2: its engine is in no swarm, but its disk holds the state of one",
+            "m2: its engine is in no swarm, but its disk contains swarm state",
         ),
         (
             fresh(m1=info("m1", nodes=[node("m1")]), m2=info("m2", of="red", nodes=[node("m2")])),
@@ -167,7 +167,7 @@ def test_a_worker_without_a_fixed_address_is_passed_over() -> None:
             {"variables": {"m1": {"swarm_advertise_address": "10.0.0.99"}}},
             "m1: its Raft address is 10.0.0.11, but the inventory has 10.0.0.99",
         ),
-        (fresh("m1"), {"autolock": True}, "no escrow keeps its unlock key"),
+        (fresh("m1"), {"autolock": True}, "no escrow is configured for the unlock key"),
     ],
 )
 def test_it_refuses(infos: Infos, options: dict[str, Any], words: str) -> None:

@@ -76,7 +76,7 @@ def test_a_promotion_that_does_not_come_true_says_what_is_instead(api: FakeApi, 
     swarm = FakeSwarm([*managers(3), api_node("w1")]).install(api)
     swarm.obedient = False
     with pytest.raises(
-        TimedOut, match=r"see the change of w1 \(id-w1\) .*'outside'.*See the journal of the engine on w1"
+        TimedOut, match=r"confirm the change of w1 \(id-w1\) .*'outside'.*Check the engine's journal on w1"
     ):
         change(swarm, "w1", role="manager")
 

@@ -99,8 +99,8 @@ def test_member_step(state: str, wanted: str, changes: dict[str, Any], expected:
 @pytest.mark.parametrize(
     ("state", "wanted", "changes", "words"),
     [
-        ("inactive", "worker", {}, "Give join_token and remote_addresses"),
-        ("inactive", "worker", {"init": True}, "a new swarm begins with a manager"),
+        ("inactive", "worker", {}, "Set join_token and remote_addresses"),
+        ("inactive", "worker", {"init": True}, "the first node of a new swarm must be a manager"),
         ("inactive", "manager", {"init": True, "has_state": True}, "which creating or joining a swarm deletes"),
         ("inactive", "worker", {"can_join": True, "has_state": True}, "which creating or joining a swarm deletes"),
         ("worker", "manager", {"can_join": True}, "Promote it from a manager: .* node id-m1 and role manager"),
@@ -142,7 +142,7 @@ def test_nothing_is_done_in_an_uncertain_state(state: str, kind: type[SwarmError
 
 
 def test_an_engine_that_is_down_cannot_leave() -> None:
-    with pytest.raises(Unreachable, match="take this host out of its swarm: no engine answers"):
+    with pytest.raises(Unreachable, match="leave the swarm: no engine answers"):
         step("daemon_down", "absent")
     assert step("daemon_down", "absent", force=True, has_state=True) == "leave"
     assert step("daemon_down", "absent", force=True) == "none"
@@ -236,7 +236,7 @@ def test_a_join_that_ends_in_an_error_is_undone(api: FakeApi, clock: Clock) -> N
 def test_a_join_that_takes_too_long_may_go_on(api: FakeApi, clock: Clock) -> None:
     states(api, [200, api_info(state="pending", error="connection refused")], joining=TIMEOUT)
     with pytest.raises(
-        TimedOut, match=r"not within 60 s; its state is pending \(connection refused\)\. It may go on trying"
+        TimedOut, match=r"not within 60 s; its state is pending \(connection refused\)\. The engine may still be trying"
     ):
         join("worker")
 
@@ -244,8 +244,8 @@ def test_a_join_that_takes_too_long_may_go_on(api: FakeApi, clock: Clock) -> Non
 @pytest.mark.parametrize(
     ("role", "info", "words"),
     [
-        ("worker", MANAGER, "it has joined as a manager, so the token was that of managers"),
-        ("manager", WORKER, "it has joined as a worker, so the token was that of workers"),
+        ("worker", MANAGER, "it has joined as a manager, so join_token is a manager token"),
+        ("manager", WORKER, "it has joined as a worker, so join_token is a worker token"),
     ],
 )
 def test_the_token_of_the_other_role(api: FakeApi, clock: Clock, role: str, info: Answer, words: str) -> None:
@@ -281,7 +281,7 @@ def test_leave(api: FakeApi, clock: Clock, answer: Answer, force: bool) -> None:
 def test_a_host_that_does_not_get_out(api: FakeApi, clock: Clock) -> None:
     api.answers.update({"/info": WORKER, "POST /swarm/leave": [200, None]})
     with pytest.raises(
-        TimedOut, match="see this host out of its swarm: not within 60 s; the last thing seen was 'worker'"
+        TimedOut, match="confirm that this host has left its swarm: not within 60 s; the last thing seen was 'worker'"
     ):
         module.leave(host(), Survey("worker"), force=False)
 

@@ -102,7 +102,7 @@ def test_a_manager_does_not_demote_itself() -> None:
 
 def test_a_manager_outside_the_quorum_cannot_be_demoted() -> None:
     nodes = nodes_of(*managers(3), OUTSIDE)
-    with pytest.raises(Refused, match="no member of the quorum"):
+    with pytest.raises(Refused, match="not a Raft member"):
         require_demotable(nodes, named(nodes, "lost"), this_node_id="id-m1")
 
 

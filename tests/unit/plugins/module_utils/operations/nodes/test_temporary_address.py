@@ -63,17 +63,17 @@ def test_placement(address: str, options: dict[str, Any], expected: tuple[int, s
         ("172.17.0.5", {}, "lies in no subnet of this host"),
         ("127.0.0.5", {}, "lies in no subnet of this host"),
         ("manager1", {}, "not an IPv4 address"),
-        ("fe80::5", {}, "give an IPv6 address by hand"),
+        ("fe80::5", {}, "add an IPv6 address by hand"),
     ],
 )
 def test_placement_refused(address: str, options: dict[str, Any], words: str) -> None:
-    with pytest.raises(Refused, match=f"give this host the address {address} for a while: .*{words}"):
+    with pytest.raises(Refused, match=f"add the temporary address {address}: .*{words}"):
         placement(HOST, address, **{"interface": None, "prefix": None, **options})
 
 
 def test_placement_needs_a_choice() -> None:
     twice = [*HOST, HostAddress("10.0.0.22", 24, "eth2", "permanent")]
-    with pytest.raises(Refused, match="lies in several subnets of this host.*choose interface"):
+    with pytest.raises(Refused, match="lies in several subnets of this host.*set interface"):
         placement(twice, "10.0.0.11", interface=None, prefix=None)
     assert placement(twice, "10.0.0.11", interface="eth2", prefix=None).interface == "eth2"
 
@@ -145,7 +145,7 @@ def test_link_that_cannot_be_asked(network: Network, monkeypatch: pytest.MonkeyP
         raise OSError(100, "Network is down")
 
     monkeypatch.setattr(temporary_address, "ask", ask)
-    with pytest.raises(Refused, match=r"cannot be asked on eth0 \(Network is down\)"):
+    with pytest.raises(Refused, match=r"address conflict failed on eth0 \(Network is down\)"):
         require_free(network.run, PLACE)
 
 

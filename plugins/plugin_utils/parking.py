@@ -5,28 +5,40 @@
 
 from __future__ import annotations
 
+import dataclasses
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage
+from ansible_collections.quorate.swarm.plugins.module_utils.results.storage_info import StorageInfo
+from ansible_collections.quorate.swarm.plugins.module_utils.results.unpark import UnparkResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
 
 
-def collect_storage(play: Play) -> Plan:
-    """Put the results of swarm_storage_info into the fact C(storage), for the option host_storage."""
-    answers = play.said["storage"].values()
-    return Plan(facts={"storage": [answer["storage"] for answer in answers if "storage" in answer]})
+@dataclasses.dataclass(kw_only=True)
+class StoragePlan(Plan):
+    storage: list[HostStorage]  #: for the option host_storage
+
+
+def collect_storage(play: Play) -> StoragePlan:
+    """Collect the results of swarm_storage_info from the hosts that answered."""
+    outcomes = play.outcomes("storage", StorageInfo).values()
+    return StoragePlan(storage=[outcome.value.storage for outcome in outcomes if outcome.value])
 
 
 def still_parked(play: Play) -> list[str]:
-    """Names of the services that the run could not release."""
-    return sorted({slot["service"] for slot in play.result("unparked").get("waiting", ())})
+    """Return the names of the services that the run could not release."""
+    result = play.outcome("unparked", UnparkResult).value
+    return sorted({replica.service for replica in result.waiting}) if result else []
 
 
 def report_lines(play: Play) -> list[str]:
-    """What has become of the parked services."""
-    result = play.result("unparked")
-    lines = [f"WARNING: {slot['message']}" for slot in (*result.get("started_empty", ()), *result.get("waiting", ()))]
-    if result.get("released"):
-        lines.insert(
-            0, f"{'Will release' if play.check else 'Released'} parked services: {', '.join(result['released'])}"
-        )
+    """Report which services were released and which stay parked."""
+    result = play.outcome("unparked", UnparkResult).value
+    if result is None:
+        return []
+    lines = []
+    if result.released:
+        lines.append(f"{'Will release' if play.check else 'Released'} parked services: {', '.join(result.released)}")
+    lines += [f"WARNING: {replica.message}" for replica in (*result.started_empty, *result.waiting)]
     if still_parked(play):
         lines.append(
             f"Still parked: {', '.join(still_parked(play))}. Swarm starts no new task of a parked service with local data. "

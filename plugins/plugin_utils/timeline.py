@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Info
+from ansible_collections.quorate.swarm.plugins.module_utils.results.steps import Step
 
 #: Seconds below which a step of a module is not listed.
 _SHORTEST_STEP = 0.5
@@ -20,7 +20,7 @@ class Phase:
 
     title: str
     began: float  #: seconds since 1970, such as C(decided_at) in a result of swarm_plan
-    steps: t.Sequence[Info] = ()  #: the C(steps) of the module that does the work
+    steps: t.Sequence[Step] = ()  #: the C(steps) of the module that does the work
 
 
 def timeline(phases: t.Sequence[Phase], now: float) -> list[str]:
@@ -29,7 +29,7 @@ def timeline(phases: t.Sequence[Phase], now: float) -> list[str]:
     elapsed = [round(time - times[0]) for time in times]
     lines = [f"{elapsed[-1]} s in all:"]
     for phase, start, end in zip(phases, elapsed, elapsed[1:]):
-        steps = [f"{step['step']} {step['seconds']:.0f} s" for step in phase.steps if step["seconds"] > _SHORTEST_STEP]
+        steps = [f"{step.step} {step.seconds:.0f} s" for step in phase.steps if step.seconds > _SHORTEST_STEP]
         details = f" ({', '.join(steps)})" if steps else ""
         lines.append(f"{end - start:5} s  {phase.title}{details}")
     return lines

@@ -7,9 +7,11 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
-from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet
+from ansible_collections.quorate.swarm.plugins.plugin_utils import fencing, manager_addresses
+from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.old_filters.plays import (
     Addresses,
     Infos,
@@ -18,10 +20,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.old_filters.plays im
     register,
     set_variable,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Info, Json, part
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import move_manager, recover_quorum
-
-_POSITION = ("commit_index", "last_index", "term")
 
 
 def fence_plan(
@@ -30,8 +30,8 @@ def fence_plan(
     target: str,
     cluster_id: str,
     target_node_id: str,
-    archived_managers: t.Sequence[Info],
-    peers: t.Sequence[Info],
+    archived_managers: t.Sequence[Json],
+    peers: t.Sequence[Json],
     lost: object,
     addresses: Addresses,
     may_stop: bool = False,
@@ -39,19 +39,21 @@ def fence_plan(
 ) -> Json:
     """Whether all other managers are known to be stopped or lost."""
     answers = answers_of(infos, addresses)
-    fence = fleet.fence_plan(
+    fence = fencing.fence_plan(
         answers,
         target=target,
         cluster_id=cluster_id,
         node_id=target_node_id,
-        managers=archived_managers,
-        peers=peers,
+        managers=[
+            decode(fencing.KnownNode, manager, "archived_managers", partial=True) for manager in archived_managers
+        ],
+        peers={peer["address"]: peer["state"] for peer in peers},
         lost=parse_list(lost),
         variable=variable,
         may_stop=may_stop,
     )
-    down = [host for host in fence["stopped"] if answers[host].state == "daemon_down"]
-    return {**fence, "stale": [host for host in down if answers[host].cluster_id == cluster_id]}
+    down = [host for host in fence.stopped if answers[host].state == "daemon_down"]
+    return {**encode(fence), "stale": [host for host in down if answers[host].cluster_id == cluster_id]}
 
 
 def quorum_outlook(infos: Infos, *, lost: object, addresses: Addresses, settle_timeout: int) -> Json:
@@ -63,7 +65,7 @@ def quorum_outlook(infos: Infos, *, lost: object, addresses: Addresses, settle_t
 def recovery_plan(infos: Infos, *, lost: object, addresses: Addresses) -> Json:
     """The survivor on which the quorum is recovered."""
     play = play_of("recover_quorum", infos, addresses, lost_managers=parse_list(lost))
-    register(play, "wake", {"began": 0, "start": {}, "unlock": []})
+    register(play, "wake", {"start": {}, "unlock": []})
     result: Json = {
         "cluster_id": None,
         "healthy": None,
@@ -75,20 +77,21 @@ def recovery_plan(infos: Infos, *, lost: object, addresses: Addresses) -> Json:
         "reasons": [],
     }
     try:
-        facts = recover_quorum.plan(play).facts
+        plan = recover_quorum.plan(play)
     except Refused as refusal:
         return {**result, "reasons": [refusal.cause]}
-    result.update(part(facts, "cluster_id", "stop", "lost"), healthy=min(facts["with_quorum"], default=None))
-    if facts["survivor"]:
-        survivors = [
-            {"host": host, **part(info.disk["raft"], *_POSITION)}
-            for host, info in sorted(play.infos.items())
-            if info.state == "quorum_lost" and info.disk.get("raft")
+    result.update(
+        cluster_id=plan.cluster_id, stop=plan.stop, lost=plan.lost, healthy=min(plan.with_quorum, default=None)
+    )
+    if plan.survivor:
+        ranking = [
+            {"host": host, "commit_index": raft.commit_index, "last_index": raft.last_index, "term": raft.term}
+            for host, raft in recover_quorum.rank_survivors(play.infos)
         ]
-        known = play.infos[facts["survivor"]].known_managers
+        known = play.infos[plan.survivor].known_managers
         result.update(
-            host=facts["survivor"],
-            ranking=sorted(survivors, key=lambda entry: [entry[name] for name in _POSITION], reverse=True),
+            host=plan.survivor,
+            ranking=ranking,
             managers=[{"id": node_id, "address": address} for node_id, address in known.items()],
         )
     return result
@@ -108,18 +111,18 @@ def move_plan(infos: Infos, *, target: str, addresses: t.Mapping[str, str], lost
         "reasons": reasons,
         "needed": step.is_needed,
         "old": step.old,
-        "own": step.own or move_manager.own_address(info, wanted=play.address_of(target), near=step.old),
-        "lent": bool(move_manager.lent_address(info)),
+        "own": step.own or manager_addresses.own_address(info, wanted=play.address_of(target), near=step.old),
+        "lent": bool(manager_addresses.temporary_address(info)),
         "lend": list(step.lend),
         "second": step.second,
         "through": step.through,
         "through_address": step.address,
         "leave": info.state != "inactive" and not step.is_there,
         "cluster_id": step.cluster_id,
-        "former": [node.as_dict() for node in step.former],
+        "former": encode(step.former),
     }
 
 
 def address_traces(infos: Infos, address: str) -> list[str]:
     """Where an address is still in use."""
-    return move_manager.address_traces(answers_of(infos), address)
+    return manager_addresses.address_traces(answers_of(infos), address)

@@ -1,54 +1,109 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Recover a swarm that has lost its quorum: by managers that come back, else by the survivor that knows the most."""
+"""Recover a lost quorum: by restarting managers, or else by forcing a new cluster on the most advanced survivor."""
 
 from __future__ import annotations
 
+import dataclasses
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.argspec import DEAD_MAN
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import majority
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts.startable import CONFIGURATION
-from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet, host_names, parking
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Answers, Info, Json, Plan, Play, part
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import bring_nodes_back
+from ansible_collections.quorate.swarm.plugins.module_utils.results.info import RaftInfo
+from ansible_collections.quorate.swarm.plugins.module_utils.results.recover import CompletedRecovery, RecoverResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils import fencing, host_names, parking
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.options.recover_quorum import RecoverQuorumOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.engine_starts import (
+    QUORUM_TIMEOUT,
+    plan_engine_starts,
+    running_managers,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import WakePlan, rejoin_phases
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import report_rejoins
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import Baseline
+from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import LEADERLESS, Swarm, api_host, describe_states
 from ansible_collections.quorate.swarm.plugins.plugin_utils.timeline import Phase, timeline
 
-#: Seconds after which an election has ended that was under way, in most cases.
+#: Seconds in which a running election usually ends.
 _ELECTION = 10
+_ONLY_STARTED = "Nothing was changed, apart from starting or unlocking engines"
 
 
-def wake(play: Play) -> Plan:
-    """Start and unlock the managers that need nothing else, and wait as long as a quorum may come back by itself."""
-    infos = play.latest("swarm_managers_group")
+@dataclasses.dataclass(kw_only=True)
+class SurvivorChoice(Plan):
+    cluster_id: str
+    survivor: str = ""  #: the host for a new cluster, also in check mode; empty if the swarm has a quorum
+
+
+@dataclasses.dataclass(kw_only=True)
+class RecoveryPlan(SurvivorChoice):
+    began: float  #: when the run started
+    force_on: str = ""  #: the survivor, except in check mode
+    through: str = ""  #: the manager that the other nodes join; empty if check mode leaves the quorum lost
+    with_quorum: list[str] = dataclasses.field(default_factory=list)  #: hosts that see a quorum
+    fenced: list[str] = dataclasses.field(default_factory=list)  #: IDs of the managers that the survivor knows
+    lost: list[str] = dataclasses.field(default_factory=list)  #: the names that were accepted as lost
+    stop: list[str] = dataclasses.field(default_factory=list)  #: hosts whose engines are stopped first
+    restart_after: int = 0  #: seconds after which those engines start by themselves
+    finish: list[str] = dataclasses.field(default_factory=list)  #: hosts whose restart is completed at the end
+    skip_start: list[str] = dataclasses.field(default_factory=list)  #: hosts that stay stopped or locked
+
+
+@dataclasses.dataclass(frozen=True)
+class RecoveryStats:
+    """The statistic quorate_recover_quorum."""
+
+    good: bool
+    host: str
+    recovered: bool
+    cluster_id: str
+    lost: list[str]
+    parked: list[str]
+
+
+@dataclasses.dataclass(kw_only=True)
+class RecoveryReport(Plan):
+    stats: RecoveryStats
+
+
+def wake(play: Play) -> WakePlan:
+    """Start stopped managers, unlock locked ones, and wait as long as the quorum may return by itself."""
+    options, infos = play.options_for(RecoverQuorumOptions), play.latest("swarm_managers_group")
     clusters = {info.cluster_id for info in infos.values()} - {""}
     cluster = clusters.pop() if len(clusters) == 1 else ""
-    asleep = [
+    idle = [
         host for host, info in infos.items() if info.state in ("daemon_down", "inactive", "locked") and info.cluster_id
     ]
-    skipped = [] if play.options["bring_back"] else asleep
-    answer = bring_nodes_back.rouse(infos, fleet.Swarm(cluster, infos, fleet.speaker(infos, cluster), ""), skip=skipped)
-    answer.facts["left_asleep"] = skipped
+    skipped = [] if options.bring_back else idle
+    starts = plan_engine_starts(infos, Swarm(cluster, infos, api_host(infos, cluster), ""), skip=skipped)
     if skipped:
-        answer.lines.append(f"Will not start or unlock {', '.join(skipped)}: recover_quorum_bring_back is false")
-    answer.facts["began"] = play.now
-    running = bring_nodes_back.members(infos, cluster, answer.facts["start"])
-    is_lost, seconds = quorum_outlook(infos, play.options["lost_managers"])
-    seconds = min(seconds, play.options["settle_timeout"]) if is_lost else play.options["settle_timeout"]
+        starts.skip_start = skipped
+        starts.lines.append(f"Will not start or unlock {', '.join(skipped)}: recover_quorum_bring_back is false")
+    _add_quorum_wait(starts, infos, options)
+    return starts
+
+
+def _add_quorum_wait(starts: WakePlan, infos: HostInfos, options: RecoverQuorumOptions) -> None:
+    running = running_managers(infos, starts.cluster_id, starts.start)
+    is_lost, seconds = quorum_outlook(infos, options.lost_managers)
+    seconds = min(seconds, options.settle_timeout) if is_lost else options.settle_timeout
     states = {infos[host].state for host in running}
-    is_over = is_lost and not seconds and states == {"quorum_lost"}
-    if is_over or (not is_lost and states == {"manager"}):
-        return answer  # nothing to wait for
-    # For half a minute after the loss of the quorum, the leader takes itself for one still, and other engines hang.
-    passing = ["manager", "pending", "unsettled"] if is_lost else []
-    answer.facts.update(ask=running, seconds=seconds, passing=passing)
-    answer.lines.append(f"Will wait up to {seconds} s for a quorum")
-    return answer
+    is_certainly_lost = is_lost and not seconds and states == {"quorum_lost"}
+    is_healthy = not is_lost and states == {"manager"}
+    if is_certainly_lost or is_healthy:
+        return
+    starts.ask, starts.seconds = running, seconds
+    if is_lost:  # for 30 s after the loss, the leader still claims to lead, and other engines hang
+        starts.transient_states = ["manager", "pending", "unsettled"]
+    starts.lines.append(f"Will wait up to {seconds} s for a quorum")
 
 
-def quorum_outlook(infos: Answers, lost: t.Iterable[str]) -> tuple[bool, int]:
+def quorum_outlook(infos: HostInfos, lost: t.Iterable[str]) -> tuple[bool, int]:
     """Decide whether, and for how long, it makes sense to wait for a quorum.
 
     A manager is gone when it is named as lost, or when the host that has its address is in no swarm, or another node.
@@ -60,161 +115,183 @@ def quorum_outlook(infos: Answers, lost: t.Iterable[str]) -> tuple[bool, int]:
     """
     survivors = _members(infos)
     managers = {node: address for info in survivors.values() for node, address in info.known_managers.items()}
-    named = set(lost).union(*(infos[host].words for host in host_names.hosts_named(lost, infos)))
+    named = set(lost).union(*(infos[host].aliases for host in host_names.hosts_named(lost, infos)))
 
     def is_gone(node_id: str, address: str) -> bool:
         return not named.isdisjoint((node_id, address)) or any(
             info.node_id != node_id and (info.node_id or info.state == "inactive")
             for info in infos.values()
-            if address in info.words and not info.is_silent
+            if address in info.aliases and not info.is_silent
         )
 
     left = {node_id for node_id, address in managers.items() if not is_gone(node_id, address)}
     is_one_swarm = len({info.cluster_id for info in survivors.values()}) == 1
     if not is_one_swarm or not managers or len(left) >= majority(len(managers)):
-        return False, bring_nodes_back.QUORUM_BACK
+        return False, QUORUM_TIMEOUT
     voters = left.union(info.node_id for info in survivors.values())
     return True, _ELECTION if len(voters) > 1 else 0
 
 
-def _members(infos: Answers) -> dict[str, Answer]:
+def _members(infos: HostInfos) -> HostInfos:
     """The hosts that are or were managers of a swarm, by name."""
     apart = ("worker", "inactive")
     return {host: info for host, info in sorted(infos.items()) if info.cluster_id and info.state not in apart}
 
 
-def choose(play: Play) -> Plan:
+def choose(play: Play) -> SurvivorChoice:
     """Name the survivor that plan() will choose, so that its raft store can be read for the plan."""
-    return Plan(facts=part(plan(play).facts, "survivor", "cluster_id"))
+    recovery = plan(play)
+    return SurvivorChoice(cluster_id=recovery.cluster_id, survivor=recovery.survivor)
 
 
-def plan(play: Play) -> Plan:
-    """Choose the survivor that is the most advanced, and see that no other manager can be alive beside it.
-
-    What counts as proof of that is in fleet.fence_plan, and explained in docs/fencing.md.
-
-    The facts are C(force_on) (the host on which a new cluster is forced, or empty), C(fenced) (the IDs of the managers that
-    it knows), C(stop) (hosts whose engines are stopped before), C(restart_after) (the seconds after which these start by
-    themselves), C(with_quorum) (hosts that see a quorum), C(through) (the manager through which the others come back,
-    empty in check mode), C(lost) (what the operator has named as lost), C(cluster_id), and C(began), when the run did.
-    C(survivor) is C(force_on) also in check mode. C(finish) has the hosts whose restart is completed at the end.
-    C(skip_start) has those that stay stopped or locked.
-    """
-    infos, woken = play.latest("swarm_managers_group"), play.result("wake")
+def plan(play: Play) -> RecoveryPlan:
+    """Use the quorum if there is one. Otherwise choose a survivor and fence the other managers (docs/fencing.md)."""
+    infos, starts = play.latest("swarm_managers_group"), play.required("wake", WakePlan)
     members = _members(infos)
-    clusters = sorted({info.cluster_id for info in members.values()})
+    recovery = RecoveryPlan(cluster_id=_only_cluster(infos), began=starts.decided_at, skip_start=starts.skip_start)
+    if not play.check:
+        recovery.finish = [host for host, info in members.items() if info.facts.stopped_containers]
+    recovery.with_quorum = [host for host, info in members.items() if info.state == "manager"]
+    if recovery.with_quorum:
+        _require_no_partition(members, recovery.with_quorum)
+        recovery.through = api_host(infos, recovery.cluster_id) or ""
+        recovery.lines.append(f"swarm {recovery.cluster_id} has its quorum, so no new cluster will be forced")
+        return recovery
+    _add_survivor(recovery, infos)
+    _add_fencing(recovery, play, infos)
+    if not play.check:
+        recovery.through = recovery.force_on = recovery.survivor
+        recovery.finish = sorted({*recovery.finish, *recovery.stop})
+    if preview := play.outcome("preview", RecoverResult).value:
+        recovery.lines += preview.impact or ()
+    recovery.intent = _intent(recovery, joins=play.options_for(RecoverQuorumOptions).join)
+    if starts.start or starts.unlock:
+        recovery.so_far = f"{_ONLY_STARTED}."
+    return recovery
+
+
+def _only_cluster(infos: HostInfos) -> str:
+    clusters = sorted({info.cluster_id for info in _members(infos).values()})
     if not clusters:
-        raise _refused(f"no host has the state of a swarm: {fleet.unable(infos)}")
+        raise _refused(f"no host has swarm state: {describe_states(infos)}")
     if len(clusters) > 1:
-        raise _refused(f"the hosts are of the swarms {', '.join(clusters)}: recover each with a group of its own")
-    facts: Json = {"cluster_id": clusters[0], "through": "", "force_on": "", "with_quorum": [], "stop": [], "lost": []}
-    interrupted = [host for host, info in members.items() if info.get("stopped_containers")]
-    facts.update(began=woken["began"], survivor="", finish=[] if play.check else interrupted)
-    facts["skip_start"] = woken.get("left_asleep", [])
-    answer = Plan(facts=facts)
-    led = [host for host, info in members.items() if info.state == "manager"]
-    if led:
-        # One that the others have left out is no sign of a cut network: it comes back, or joins anew.
-        counted = {manager["id"] for host in led for manager in infos[host]["managers"] or ()}
-        cut = [host for host, info in members.items() if info.state in fleet.LEADERLESS and info.node_id in counted]
-        if cut:
-            seen = f"the swarm has its quorum, which {', '.join(led)} can see and {', '.join(cut)} cannot"
-            raise _refused(f"{seen}: repair the network between them, or wait until they have found each other")
-        answer.lines.append(f"swarm {clusters[0]} has its quorum, so no new cluster will be forced")
-        facts.update(through=fleet.speaker(infos, clusters[0]), with_quorum=led)
-        return answer
-    # The most advanced goes first: a forced new cluster drops what is behind the commit index, and of two managers of one
-    # swarm the one with the higher commit index has everything that the other one has committed.
-    survived = {host: info.disk.get("raft") for host, info in members.items() if info.state == "quorum_lost"}
-    raft = {host: position for host, position in survived.items() if position}
-    ranking = sorted(raft, key=lambda host: [-raft[host][name] for name in ("commit_index", "last_index", "term")])
+        raise _refused(f"the hosts belong to the swarms {', '.join(clusters)}: recover each with its own group")
+    return clusters[0]
+
+
+def _require_no_partition(members: HostInfos, with_quorum: t.Sequence[str]) -> None:
+    """A manager that was dropped from the quorum is no sign of a partition: it reconnects or joins again."""
+    voters = {manager.id for host in with_quorum for manager in members[host].facts.managers or ()}
+    isolated = [host for host, info in members.items() if info.state in LEADERLESS and info.node_id in voters]
+    if isolated:
+        seen = f"the swarm has its quorum, which {', '.join(with_quorum)} can see and {', '.join(isolated)} cannot"
+        raise _refused(f"{seen}: repair the network between them, or wait until they reconnect")
+
+
+def rank_survivors(infos: HostInfos) -> list[tuple[str, RaftInfo]]:
+    """Return the managers without a quorum, the most advanced first.
+
+    A forced new cluster drops all entries after the commit index, so that index counts most.
+    """
+    survivors = [
+        (host, info.state_directory.raft)
+        for host, info in _members(infos).items()
+        if info.state == "quorum_lost" and info.state_directory.raft
+    ]
+    return sorted(survivors, key=lambda each: (each[1].commit_index, each[1].last_index, each[1].term), reverse=True)
+
+
+def _add_survivor(recovery: RecoveryPlan, infos: HostInfos) -> None:
+    ranking = rank_survivors(infos)
     if not ranking:
-        raise _refused(f"no manager is left on which it could be recovered: {fleet.unable(infos)}")
-    host, known = ranking[0], infos[ranking[0]].known_managers
-    fence = fleet.fence_plan(
+        raise _refused(f"no surviving manager can be used: {describe_states(infos)}")
+    recovery.survivor = ranking[0][0]
+    recovery.lines += [f"{host} has survived, with raft entries up to {raft.commit_index}" for host, raft in ranking]
+
+
+def _add_fencing(recovery: RecoveryPlan, play: Play, infos: HostInfos) -> None:
+    """Plan to stop the other survivors. Refuse if any further manager may be running."""
+    survivor = infos[recovery.survivor]
+    fence = fencing.fence_plan(
         infos,
-        target=host,
-        cluster_id=clusters[0],
-        node_id=infos[host].node_id,
-        managers=[{"id": node, "hostname": "", "address": address} for node, address in known.items()],
-        lost=play.options["lost_managers"],
+        target=recovery.survivor,
+        cluster_id=recovery.cluster_id,
+        node_id=survivor.node_id,
+        managers=[fencing.KnownNode(node_id, "", address) for node_id, address in survivor.known_managers.items()],
+        lost=play.options_for(RecoverQuorumOptions).lost_managers,
         variable="recover_quorum_lost_managers",
         may_stop=True,
     )
-    if fence["reasons"]:
-        raise _refused(". ".join(fence["reasons"]))
-    _require_startable(infos, fence["running"])
-    limit = play.options["swarm_dead_man_timeout"]
-    # A recovery that is frozen is killed after three times as long (host/daemon.py), and then undone.
-    restart_after = 4 * (DEAD_MAN["dead_man_timeout"]["default"] if limit is None else limit)
-    facts.update(stop=fence["running"], restart_after=restart_after, fenced=[*known], lost=fence["lost"])
-    facts["survivor"] = host
-    facts["skip_start"] = [other for other in facts["skip_start"] if other not in fence["running"]]
-    if not play.check:
-        facts.update(through=host, force_on=host, finish=sorted({*interrupted, *fence["running"]}))
-    answer.lines += [f"{each} has survived, with raft entries up to {raft[each]['commit_index']}" for each in ranking]
-    answer.lines += [f"{stopped}: no manager of this swarm runs there" for stopped in fence["stopped"]]
-    answer.lines += play.result("preview").get("impact", ())
-    answer.intent = _intent(facts, host, joins=play.options["join"])
-    if woken["start"] or woken["unlock"]:
-        answer.so_far = "Nothing was changed but engines that were started or unlocked."
-    return answer
+    if fence.reasons:
+        raise _refused(". ".join(fence.reasons))
+    _require_startable(infos, fence.running)
+    recovery.stop, recovery.lost, recovery.fenced = fence.running, fence.lost, list(survivor.known_managers)
+    recovery.skip_start = [host for host in recovery.skip_start if host not in fence.running]
+    recovery.lines += [f"{host}: no manager of this swarm runs there" for host in fence.stopped]
+    limit = play.site.swarm_dead_man_timeout
+    # A frozen recovery is killed after three times the limit (host/daemon.py), and then rolled back.
+    recovery.restart_after = 4 * (DEAD_MAN["dead_man_timeout"]["default"] if limit is None else limit)
 
 
-def _require_startable(infos: Answers, hosts: t.Iterable[str]) -> None:
+def _require_startable(infos: HostInfos, hosts: t.Iterable[str]) -> None:
     """Refuse to fence an engine that would stay down. A damaged state is no obstacle, because the recovery replaces it."""
     causes = [
-        f"the engine of {host} would not start again: {problem['message']}. {problem['remedy']}"
+        f"the engine of {host} would not start again: {problem.message}. {problem.remedy}"
         for host in hosts
-        for problem in infos[host].get("start_problems") or ()
-        if problem["kind"] == CONFIGURATION
+        for problem in infos[host].facts.start_problems or ()
+        if problem.kind == CONFIGURATION
     ]
     if causes:
         raise _refused("; ".join(causes))
 
 
 def _refused(cause: str) -> Refused:
-    return Refused("recover the quorum", cause, "Nothing was changed but engines that were started or unlocked")
+    return Refused("recover the quorum", cause, _ONLY_STARTED)
 
 
-def _intent(facts: Info, host: str, *, joins: bool) -> str:
+def _intent(recovery: RecoveryPlan, *, joins: bool) -> str:
     text = (
-        f"The quorum of swarm {facts['cluster_id']} is lost. The recovery will make {host} its only manager, which knows "
-        "the most of those that have survived"
+        f"The quorum of swarm {recovery.cluster_id} is lost. The recovery will make {recovery.survivor} its only manager "
+        "(the survivor with the most recent raft log)"
     )
-    if facts["stop"]:
-        text += f", while the engines of {', '.join(facts['stop'])} are stopped"
+    if recovery.stop:
+        text += f", while the engines of {', '.join(recovery.stop)} are stopped"
     text += ". Then it will bring the managers and workers of the inventory back." if joins else ". No host will join."
-    if facts["lost"]:
+    if recovery.lost:
         text += (
-            f" You say that these are lost: {', '.join(facts['lost'])}. Be sure that they are switched off or wiped. "
-            "If they only do not answer, they may work on behind a cut network: then there will be two swarms, and "
-            "the changes of one of them will be lost."
+            f" Declared lost: {', '.join(recovery.lost)}. Make sure they are powered off or wiped. If they still run "
+            "behind a network partition, there will be two swarms, and the changes of one will be lost."
         )
     return text
 
 
 def stopped(play: Play) -> Plan:
-    """See that the engines of the other survivors are stopped, before a new cluster is forced beside them."""
-    stop = play.result("plan")["stop"]
-    causes = {host: play.said["stopped"].get(host, Answer(unreachable=True)).cause for host in stop}
+    """Verify that the engines of the other survivors have stopped, before a new cluster is forced."""
+    hosts, outcomes = play.required("plan", RecoveryPlan).stop, play.outcomes("stopped", object)
+    causes = {host: outcomes[host].cause if host in outcomes else "the host did not answer" for host in hosts}
     failed = [f"{host} did not stop: {cause}" for host, cause in causes.items() if cause]
     if failed:
         raise _refused("; ".join(failed))
-    return Plan(lines=[f"stopped: {', '.join(stop)}"])
+    return Plan(lines=[f"stopped: {', '.join(hosts)}"])
 
 
-def report(play: Play) -> Plan:
-    """Say what was there before beside what is there now, and fail where managers are not back."""
-    decided = play.result("plan")
-    result = next((answer for answer in play.said["result"].values() if "outcome" in answer), Answer())
-    answer = bring_nodes_back.outcome(play, before=result.get("inventory"), lost=play.options["lost_managers"])
-    answer.failures += [f"{host}: {ready.cause}." for host, ready in play.said["ready"].items() if ready.get("failed")]
-    phases = [Phase("wait for a quorum and plan", decided["began"])]
+def report(play: Play) -> RecoveryReport:
+    """Compare the swarm with its previous state, and fail if managers are missing."""
+    recovery, result = play.required("plan", RecoveryPlan), play.outcome("result", CompletedRecovery).value
+    before = Baseline.of(result.inventory) if result and result.inventory else Baseline()
+    rejoins = report_rejoins(play, before, play.options_for(RecoverQuorumOptions).lost_managers)
+    not_ready = [f"{host}: {ready.cause}." for host, ready in play.outcomes("ready", object).items() if ready.failed]
+    failures = [*rejoins.failures, *not_ready]
+    phases = [Phase("wait for a quorum and plan", recovery.began)]
     if result:
-        phases.append(Phase("recover", decided["decided_at"], result.get("steps") or ()))
-    phases += [Phase(title, began) for title, began in bring_nodes_back.timeline(play)]
-    answer.lines += timeline(phases, play.now)
-    answer.stats = {"good": not answer.failures, "host": decided["through"], "recovered": bool(result.get("changed"))}
-    answer.stats.update(part(decided, "cluster_id", "lost"), parked=parking.still_parked(play))
-    return answer
+        phases.append(Phase("recover", recovery.decided_at, result.steps))
+    phases += rejoin_phases(play)
+    stats = RecoveryStats(
+        good=not failures,
+        host=recovery.through,
+        recovered=result is not None and result.changed,
+        cluster_id=recovery.cluster_id,
+        lost=recovery.lost,
+        parked=parking.still_parked(play),
+    )
+    return RecoveryReport(lines=[*rejoins.lines, *timeline(phases, play.now)], failures=failures, stats=stats)

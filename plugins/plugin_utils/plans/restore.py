@@ -5,16 +5,37 @@
 
 from __future__ import annotations
 
+import dataclasses
 import os
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import OMIT_NONE
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils import delegation, fleet, host_names, parking
+from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import (
+    ArchiveInfo,
+    BackupInfo,
+    ReachedPoint,
+)
+from ansible_collections.quorate.swarm.plugins.module_utils.results.history import HistoryResult
+from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest import Manifest
+from ansible_collections.quorate.swarm.plugins.module_utils.results.restore import (
+    CompletedRestore,
+    RestoreFailure,
+    RestoreResult,
+)
+from ansible_collections.quorate.swarm.plugins.module_utils.results.steps import Step
+from ansible_collections.quorate.swarm.plugins.plugin_utils import delegation, fencing, host_names, parking
 from ansible_collections.quorate.swarm.plugins.plugin_utils.expectation import unmet_expectations
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Info, Plan, Play, part
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import bring_nodes_back
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plans.move_manager import place_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_addresses import parse_interface
+from ansible_collections.quorate.swarm.plugins.plugin_utils.options.restore import RestoreOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.engine_starts import running_managers
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import rejoin_phases
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import final_view, report_rejoins
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import Baseline, object_names
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import as_typed
+from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import LEADERLESS, swarms_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.timeline import Phase, timeline
 
 #: Stands for the ID of a swarm where all keys of the escrow are tried.
@@ -25,12 +46,71 @@ _PLACEMENT_FIELDS = ("constraints", "platforms", "force_update", "order")
 _OWN_LABELS = "labels.quorate.swarm."
 
 
+@dataclasses.dataclass(kw_only=True)
+class RestoreRequest(Plan):
+    """The validated options, as the tasks need them."""
+
+    host: str
+    level: t.Literal["manifest", "raft"] = "manifest"  #: how deeply the archive is read
+    keys_of: str = ""  #: the swarm whose escrowed keys are tried for that
+    expect: list[Json]  #: swarm_expect
+    tries: int  #: how often the expectations are polled
+    lost_hosts: list[str]
+    lost_swarms: list[str]  #: the cluster IDs that C(latest) may refer to
+    interface: str  #: for a temporary address; empty to detect it
+    prefix: int  #: likewise, or 0
+
+
+@dataclasses.dataclass(kw_only=True)
+class Comparison(Plan):
+    """How the host relates to the archive."""
+
+    cluster_id: str = ANY  #: of the archive
+    verify: bool = True  #: false if the host already runs the archived swarm
+    unlock: bool = False  #: whether the host is locked, and an earlier run may have restored it
+    tidy: bool = False  #: whether to clean up after an earlier run
+
+
+@dataclasses.dataclass(kw_only=True)
+class RestorePlan(Plan):
+    cluster_id: str
+    through: str  #: the manager that the other nodes join; empty if check mode leaves it unrestored
+    restore: bool = False  #: whether the archive is applied now
+    tidy: bool  #: whether to clean up after an earlier run
+    check_point: bool = False  #: whether to compare the running swarm with restore_at
+    rotate: dict[str, str | None]  #: the fingerprint of the unlock key to replace, by cluster ID
+    trust: list[str] = dataclasses.field(default_factory=list)  #: lines on revoked credentials, for the report
+
+
+@dataclasses.dataclass(frozen=True)
+class RestoreStats:
+    """The statistic quorate_restore."""
+
+    good: bool
+    parked: list[str]
+    restored: bool
+    cluster_id: str
+    host: str
+    archive: str
+    point: ReachedPoint | None = dataclasses.field(default=None, metadata=OMIT_NONE)
+
+
+@dataclasses.dataclass(kw_only=True)
+class RestoreReport(Plan):
+    stats: RestoreStats | None = None
+    rotate: bool  #: whether the unlock key is rotated next
+
+
+def _options(play: Play) -> RestoreOptions:
+    return play.options_for(RestoreOptions)
+
+
 def _host(play: Play) -> str:
     """The host to restore on: restore_host, or the only host of the play."""
     in_play = [host for host in play.hosts if host not in delegation.delegates_of(play)]
-    if not play.options["host"] and len(in_play) == 1:
+    if not _options(play).host and len(in_play) == 1:
         return in_play[0]
-    return host_names.matching([play.options["host"].strip()], in_play)[0]
+    return host_names.matching([_options(play).host.strip()], in_play)[0]
 
 
 def mark(play: Play) -> Plan:
@@ -38,166 +118,229 @@ def mark(play: Play) -> Plan:
     return Plan()
 
 
-def begin(play: Play) -> Plan:
-    """See that the options make sense, before any host is asked for more than its state."""
-    attempted, options, host = "restore a swarm", play.options, _host(play)
-    me = None if host in delegation.delegates_of(play) else play.infos.get(host)
-    if me is None or me.is_silent:
-        cause = (
-            f"{host}: {me.why}"
-            if me
-            else f"{host} is not a manager or worker of this run"
-            if host
-            else "no host is named"
-        )
-        remedy = "Set restore_host to the host of the inventory that has the address of the archived manager"
-        raise Refused(attempted, cause, remedy)
-    if not options["swarm_archive"]:
-        raise Refused(attempted, "no archive is named", "Set swarm_archive")
-    unmet_expectations({}, options["swarm_expect"])
-    # Without a manifest, the state directory in the archive says the same, once a key has opened it, and nobody knows
-    # of which swarm.
-    level, keys_of = ("raft", ANY) if options["allow_missing_manifest"] else ("manifest", "")
-    tries = max(1, (options["swarm_wait_timeout"] or 120) // 3)
-    facts = {"level": level, "keys_of": keys_of, "expect": options["swarm_expect"], "tries": tries}
-    lost = host_names.matching(options["lost_managers"], play.hosts)
-    facts.update(host=host, lost_hosts=[name for name in lost if name in play.hosts])
-    return Plan(facts={**facts, **place_of(options), "lost_swarms": _lost_swarms(play)})
+def begin(play: Play) -> RestoreRequest:
+    """Validate the options before the archive is fetched."""
+    options, site, host = _options(play), play.site, _host(play)
+    if problem := _host_problem(play, host):
+        remedy = "Set restore_host to the inventory host that has the address of the archived manager"
+        raise Refused("restore a swarm", problem, remedy)
+    if not site.swarm_archive:
+        raise Refused("restore a swarm", "no archive is named", "Set swarm_archive")
+    unmet_expectations({}, site.swarm_expect)  # raises if they are malformed
+    interface, prefix = parse_interface(site.swarm_interface)
+    request = RestoreRequest(
+        host=host,
+        expect=site.swarm_expect,
+        tries=max(1, (site.swarm_wait_timeout or 120) // 3),
+        lost_hosts=[name for name in host_names.matching(options.lost_managers, play.hosts) if name in play.hosts],
+        lost_swarms=_lost_swarms(play),
+        interface=interface,
+        prefix=prefix,
+    )
+    if options.allow_missing_manifest:  # the raft store has the same facts, but its swarm is not known yet
+        request.level, request.keys_of = "raft", ANY
+    return request
+
+
+def _host_problem(play: Play, host: str) -> str:
+    if not host:
+        return "no host is named"
+    if host not in play.infos or host in delegation.delegates_of(play):
+        return f"{host} is not a manager or worker of this run"
+    return f"{host}: {play.infos[host].why}" if play.infos[host].is_silent else ""
 
 
 def _lost_swarms(play: Play) -> list[str]:
     """The swarms that C(latest) may refer to: that of restore_host, else those of other hosts that have no quorum."""
     own = play.infos[_host(play)].cluster_id
-    if own and not play.options["allow_other_cluster"]:
+    if own and not _options(play).allow_other_cluster:
         return [own]
-    return [swarm.cluster_id for swarm in fleet.swarms_of(play.infos) if not swarm.host and swarm.cluster_id != own]
+    return [swarm.cluster_id for swarm in swarms_of(play.infos) if not swarm.host and swarm.cluster_id != own]
 
 
-def compare(play: Play) -> Plan:
-    """See whether there is anything to restore: not on a host that is the archived manager already.
-
-    The facts are C(cluster_id) (of the archive), C(verify) (whether it may be restored), C(unlock) (whether the host is
-    locked, and may be what an earlier run has restored) and C(tidy) (whether such a run may have left something).
-    """
-    options, host, infos = play.options, _host(play), play.everybody()
-    archive, me = _archive(play), infos[host]
-    if archive["error"] == "wrong_key":
-        return Plan(failures=[as_typed(archive["problem"], "restore")])
-    manifest = archive["manifest"]
-    answer = Plan(facts={"cluster_id": ANY, "verify": True, "unlock": False, "tidy": False})
-    if not manifest:
-        return answer
-    cluster, archived = manifest["cluster"]["id"], manifest["node"]["id"]
-    answer.lines.append(f"Archive {_archive_name(play)} of swarm {cluster}")
-    answer.facts["cluster_id"] = cluster
-    if options["replace_state"]:
-        return answer
-    is_same = me.cluster_id == cluster and (options["move_address"] or me.node_id == archived)
-    # One that was restored, and is on its way to another address, is known by the others as demoted.
-    moves = options["move_address"] and any(
-        node.id == archived and node.role == "worker"
-        for other, info in infos.items()
-        if other != host and info.state == "manager" and info.cluster_id == cluster
-        for node in info.nodes
-    )
-    if (me.state == "manager" and is_same) or (me.state in ("worker", "inactive") and moves):
-        answer.lines.append(
+def compare(play: Play) -> Comparison:
+    """Check whether the host already is the archived manager, so that there is nothing to restore."""
+    options, host, archive = _options(play), _host(play), _archive(play)
+    if archive.error == "wrong_key":
+        return Comparison(failures=[as_typed(archive.problem or "", "restore")])
+    manifest = archive.manifest
+    if manifest is None:
+        return Comparison()
+    cluster = manifest.cluster.id
+    comparison = Comparison(cluster_id=cluster, lines=[f"Archive {_archive_name(play)} of swarm {cluster}"])
+    if options.replace_state:
+        return comparison
+    info = play.everybody()[host]
+    is_same = info.cluster_id == cluster and (options.move_address or info.node_id == manifest.node.id)
+    if (info.state == "manager" and is_same) or (info.state in ("worker", "inactive") and _is_moving(play, manifest)):
+        comparison.lines.append(
             f"{host} belongs to this swarm or has been restored already, so the archive will NOT be applied. To replace the "
             "current state with it, add -e restore_replace_state=true"
         )
-        answer.facts.update(verify=False, tidy=me.state == "manager")
-    answer.facts["unlock"] = me.state == "locked" and is_same
-    return answer
+        comparison.verify, comparison.tidy = False, info.state == "manager"
+    comparison.unlock = info.state == "locked" and is_same
+    return comparison
 
 
-def _archive(play: Play) -> Info:
-    """What swarm_backup_info has said of the archive."""
-    found: list[Info] = [answer["archives"][0] for answer in play.said["archive"].values() if answer.get("archives")]
-    if not found:
+def _is_moving(play: Play, manifest: Manifest) -> bool:
+    """Whether an earlier run has demoted the restored manager in order to move it to another address."""
+    host = _host(play)
+    return _options(play).move_address and any(
+        node.id == manifest.node.id and node.role == "worker"
+        for other, info in play.everybody().items()
+        if other != host and info.state == "manager" and info.cluster_id == manifest.cluster.id
+        for node in info.nodes
+    )
+
+
+def _archive(play: Play) -> ArchiveInfo:
+    found = play.outcome("archive", BackupInfo).value
+    if found is None or not found.archives:
         raise Refused("read the archive", f"{_host(play)} has not answered", "Run again")
-    return found[0]
+    return found.archives[0]
 
 
 def _archive_name(play: Play) -> str:
     """The archive as the operator named it, with C(latest) resolved."""
-    given: str = play.options["swarm_archive"]
-    return os.path.basename(_archive(play)["path"]) if given == "latest" else given
+    given = play.site.swarm_archive
+    return os.path.basename(_archive(play).path) if given == "latest" else given
 
 
-def plan(play: Play) -> Plan:
-    """See that the archive can be restored, and that no other manager of its swarm can be alive.
+def plan(play: Play) -> RestorePlan:
+    """Check that the archive can be restored, and that no other manager of its swarm can be running."""
+    comparison = play.required("compare", Comparison)
+    restore = RestorePlan(
+        cluster_id=comparison.cluster_id,
+        through=_host(play),
+        tidy=comparison.tidy,
+        rotate=_keys_to_rotate(play, comparison),
+    )
+    if comparison.verify:
+        checked = play.outcome("checked", RestoreResult)
+        # The task has failed_when: false, so only its message shows a refusal.
+        if checked.message or checked.value is None:
+            _add_refusal(restore, play, checked)
+        else:
+            _add_restore(restore, play, checked.value)
+    restore.check_point = restore.tidy and bool(_options(play).at)
+    return restore
 
-    The facts are C(through) (the host through which the others come back, empty in check mode),
-    C(restore) (whether it is restored now), C(tidy) (whether an earlier run may have left something) and C(rotate) (the
-    fingerprint of the key that whoever has the archive may have, by the ID of its swarm). Before a restore, C(trust) has the
-    lines about revoked credentials, which the report repeats.
+
+def _keys_to_rotate(play: Play, comparison: Comparison) -> dict[str, str | None]:
+    options, manifest = _options(play), _archive(play).manifest
+    if not (manifest and manifest.autolock and options.rotate_unlock_key and play.has_escrow) or play.check:
+        return {}
+    if options.at and comparison.verify:  # an earlier point in time may have another key than the archive
+        return {manifest.cluster.id: ""}
+    return {manifest.cluster.id: manifest.unlock_key_fingerprint}
+
+
+def _add_refusal(restore: RestorePlan, play: Play, checked: Outcome[RestoreResult]) -> None:
+    """Fail with the module's message, unless it refused because an earlier run has restored the host."""
+    host, state = _host(play), checked.read_as(RestoreFailure).error_details.state
+    if _was_restored(play, restore.cluster_id, state):
+        restore.tidy = state == "manager"
+        restore.lines.append(f"{host} has been restored already, and must reconnect to the other managers")
+    else:
+        restore.failures.append(checked.message or f"{host}: the host cannot be reached")
+
+
+def _was_restored(play: Play, cluster_id: str, state: str | None) -> bool:
+    """Whether an earlier run has restored a host that was locked, or has no quorum yet.
+
+    Such a host lacks its quorum only while it waits for a newly joined manager, which the archive does not list.
     """
-    host, compared = _host(play), play.result("compare")
-    manifest = _archive(play)["manifest"] or {}
-    may_rotate = manifest.get("autolock") and play.options["rotate_unlock_key"] and play.has_escrow and not play.check
-    # The swarm of an earlier moment may have another key than the archive.
-    key = "" if play.options["at"] and compared["verify"] else manifest.get("unlock_key_fingerprint")
-    rotate = {manifest["cluster"]["id"]: key} if may_rotate else {}
-    answer = Plan(facts={"through": host, "restore": False, **part(compared, "tidy", "cluster_id"), "rotate": rotate})
-    if not compared["verify"]:
-        return answer
-    checked = next(iter(play.said["checked"].values()))
-    if "cluster_id" not in checked:
-        if _is_there(play, checked):
-            answer.facts["tidy"] = checked["error_details"]["state"] == "manager"
-            answer.lines.append(f"{host} has been restored already, and has to find the other managers")
-            return answer
-        return Plan(failures=[checked.get("msg") or f"{host}: {checked.why}"])
-    cluster, infos, lost = checked["cluster_id"], play.latest("swarm_managers_group"), play.options["lost_managers"]
-    fence = _fence(play, checked)
-    if fence["reasons"]:
-        cause = "another manager of it may be alive, and the two would take each other over and lose writes"
-        raise Refused(f"restore swarm {cluster}", ". ".join([cause, *fence["reasons"]]), "Nothing was changed")
-    spare = [
-        other
-        for other in infos.keys() - {host, *host_names.matching(lost, infos)}
-        if infos[other].state in ("inactive", "daemon_down")
+    host, infos, manifest = _host(play), play.everybody(), _archive(play).manifest
+    if manifest is None or _options(play).replace_state or infos[host].cluster_id != cluster_id:
+        return False
+    archived = {node.id for node in manifest.inventory.nodes}
+    joined = {info.node_id for other, info in infos.items() if other != host} - archived
+    return state == "manager" or (state in LEADERLESS and not joined.isdisjoint(infos[host].known_managers))
+
+
+def _add_restore(restore: RestorePlan, play: Play, checked: RestoreResult) -> None:
+    fence = _require_fenced(play, checked)
+    if checked.lent:
+        _require_second_manager(play, checked)
+    restore.cluster_id, restore.trust = checked.cluster_id, _trust_lines(play, checked)
+    restore.lines += [
+        f"verified as stopped or outside this swarm: {', '.join(fence.stopped) or 'no other host'}",
+        f"declared lost: {', '.join(fence.lost) or 'none'}",
+        *(checked.point.summary if checked.point else ()),
+        *checked.impact,
+        *restore.trust,
     ]
-    if checked["lent"] and not spare:
-        cause = f"it does not have the address {checked['address']}, and a manager cannot change its address alone"
-        remedy = f"Add a second host to the group {play.options['swarm_managers_group']}, which has an engine and is in no swarm"
-        raise Refused(f"restore swarm {cluster} on {host}", cause, f"{remedy}, or restore on a host with that address")
-    answer.lines += [
-        f"proven stopped, or no part of this swarm: {', '.join(fence['stopped']) or 'no other host'}",
-        f"named as lost: {', '.join(fence['lost']) or 'none'}",
-    ]
-    made = checked["manifest"].get("created") or "when the archive was made"
-    point = checked.get("point")
-    if point:
-        made = f"at raft log entry {point['index']} (restore_at: {play.options['at']})"
-        answer.lines += point["summary"]
-    answer.lines += checked.get("impact", ())
-    answer.facts["trust"] = _trust_lines(play, checked)
-    answer.lines += answer.facts["trust"]
-    steps = [f"The restore will make {host} the first manager of swarm {cluster} as it was {made}"]
+    restore.intent = _intent(play, checked)
+    if play.check:
+        restore.through = ""
+    else:
+        restore.restore = True
+
+
+def _require_fenced(play: Play, checked: RestoreResult) -> fencing.Fence:
+    """Refuse unless every other manager is verified as stopped, or declared lost."""
+    host, workers = _host(play), play.latest("swarm_workers_group")
+    # A worker of the inventory may still run as a manager.
+    running = {other: workers[other] for other in running_managers(workers, checked.cluster_id)}
+    # With a temporary address, the archived manager was another host, unless its state is on this disk.
+    is_other = checked.lent and play.everybody()[host].node_id != checked.node_id
+    fence = fencing.fence_plan(
+        {**running, **play.latest("swarm_managers_group")},
+        target=host,
+        cluster_id=checked.cluster_id,
+        node_id="" if is_other else checked.node_id,
+        managers=[fencing.KnownNode(manager.id, manager.hostname, manager.address) for manager in checked.managers],
+        peers={peer.address: peer.state for peer in checked.peers},
+        lost=_options(play).lost_managers,
+        variable="restore_lost_managers",
+    )
+    if fence.reasons:
+        cause = "another manager may be alive, which would cause a split brain and lose writes"
+        raise Refused(f"restore swarm {checked.cluster_id}", ". ".join([cause, *fence.reasons]), "Nothing was changed")
+    return fence
+
+
+def _require_second_manager(play: Play, checked: RestoreResult) -> None:
+    """Refuse a change of address if no other host can join as a manager first."""
+    host, infos = _host(play), play.latest("swarm_managers_group")
+    others = infos.keys() - {host, *host_names.matching(_options(play).lost_managers, infos)}
+    if not any(infos[other].state in ("inactive", "daemon_down") for other in others):
+        raise Refused(
+            f"restore swarm {checked.cluster_id} on {host}",
+            f"it does not have the address {checked.address}, and a manager cannot change its address alone",
+            f"Add a second host to the group {play.site.swarm_managers_group}, which has an engine and is in no swarm, "
+            "or restore on a host with that address",
+        )
+
+
+def _intent(play: Play, checked: RestoreResult) -> str:
+    options, host = _options(play), _host(play)
+    when = checked.manifest.created or "when the archive was made"
+    if checked.point:
+        when = f"at raft log entry {checked.point.index} (restore_at: {options.at})"
+    steps = [f"The restore will make {host} the first manager of swarm {checked.cluster_id} as it was {when}"]
     if play.everybody()[host].state != "inactive":
-        steps.append("put aside the swarm state that is there")
-    if checked["lent"]:
-        steps.append(f"lend this host the address {checked['address']} until the manager has moved to one of its own")
-    others = "bring the managers and workers of the inventory back" if play.options["join"] else "join no further host"
-    answer.intent = f"{', '.join(steps)}, and {others}."
-    answer.facts.update(through="" if play.check else host, restore=not play.check, cluster_id=cluster)
-    return answer
+        steps.append("quarantine the existing swarm state")
+    if checked.lent:
+        steps.append(f"add the address {checked.address} until the manager has moved to the host's own")
+    others = "bring the managers and workers of the inventory back" if options.join else "join no further host"
+    return f"{', '.join(steps)}, and {others}."
 
 
-def _trust_lines(play: Play, restored: Answer) -> list[str]:
+def _trust_lines(play: Play, restored: RestoreResult) -> list[str]:
     """Warn about revoked credentials that are valid again, from a result of swarm_restore and the hosts before the restore."""
-    archived_ca = (_archive(play)["manifest"] or {}).get("cluster", {}).get("root_ca_sha256")
+    manifest = _archive(play).manifest
+    archived_ca = manifest.cluster.root_ca_sha256 if manifest else None
     with_other_ca = [
         host
         for host, info in play.infos.items()
-        if info.cluster_id == restored["cluster_id"] and info.disk.get("root_ca_sha256") not in (None, archived_ca)
+        if info.cluster_id == restored.cluster_id and info.state_directory.root_ca_sha256 not in (None, archived_ca)
     ]
     renew = "ansible-playbook quorate.swarm.renew_trust -e renew_trust_older_than=0 -e renew_trust_confirmed=true"
     if archived_ca and with_other_ca:
         revoked = f"a revoked root CA and its join tokens (another root CA was found on {', '.join(with_other_ca)})"
-    elif restored.get("revoked_join_tokens"):
-        revoked = " and ".join(f"a revoked {role} join token" for role in restored["revoked_join_tokens"])
+    elif restored.revoked_join_tokens:
+        revoked = " and ".join(f"a revoked {role} join token" for role in restored.revoked_join_tokens)
     else:
         return [
             f"The archive brings back its root CA and join tokens. If you rotated them since, run after the restore: {renew}"
@@ -210,18 +353,18 @@ def _trust_lines(play: Play, restored: Answer) -> list[str]:
 def resume(play: Play) -> Plan:
     """Refuse to take a running swarm for the result of an earlier run, unless it has the objects of restore_at."""
     different = [
-        f"{event['kind'][:-1]} {event['name']}"
-        for event in play.result("differences")["events"]
-        if event["action"] != "update" or not _is_placement(event["changes"])
+        f"{event.kind[:-1]} {event.name}"
+        for event in play.required("differences", HistoryResult).events
+        if event.action != "update" or not _is_placement(event.changes or ())
     ]
     if different:
         raise Refused(
-            f"restore the swarm to '{play.options['at']}'",
+            f"restore the swarm to '{_options(play).at}'",
             f"{_host(play)} already runs this swarm, which differs from that point in: {', '.join(different)}",
             "Add -e restore_replace_state=true to replace its state, or omit restore_at to only bring the other nodes back",
         )
     return Plan(
-        lines=[f"Apart from task placement, the services, networks, secrets and configs match '{play.options['at']}'"]
+        lines=[f"Apart from task placement, the services, networks, secrets and configs match '{_options(play).at}'"]
     )
 
 
@@ -232,104 +375,82 @@ def _is_placement(fields: t.Collection[str]) -> bool:
     return all(field.startswith(own) for field in fields)
 
 
-def _is_there(play: Play, refused: Answer) -> bool:
-    """Whether the host is what an earlier run has restored, although it was locked, or has no quorum yet.
-
-    That one had let a second manager join, without which there is none: the archive does not know it.
-    """
-    cluster, host, infos = play.result("compare")["cluster_id"], _host(play), play.everybody()
-    state = (refused.get("error_details") or {}).get("state")
-    if play.options["replace_state"] or infos[host].cluster_id != cluster:
-        return False
-    archived = {node["id"] for node in _archive(play)["manifest"]["inventory"]["nodes"]}
-    joined = {info.node_id for other, info in infos.items() if other != host} - archived
-    return state == "manager" or (state in fleet.LEADERLESS and not joined.isdisjoint(infos[host].known_managers))
-
-
-def _fence(play: Play, checked: Answer) -> dict[str, list[str]]:
-    """Whether every other manager is proven stopped, or named as lost."""
-    host, workers = _host(play), play.latest("swarm_workers_group")
-    # A worker of the inventory may still run as a manager.
-    running = {other: workers[other] for other in bring_nodes_back.members(workers, checked["cluster_id"])}
-    # Where this host is lent the address, the archived manager was another one, unless its state is on this disk.
-    is_other = checked["lent"] and play.everybody()[host].node_id != checked["node_id"]
-    return fleet.fence_plan(
-        {**running, **play.latest("swarm_managers_group")},
-        target=host,
-        cluster_id=checked["cluster_id"],
-        node_id="" if is_other else checked["node_id"],
-        managers=checked["managers"],
-        peers=checked["peers"],
-        lost=play.options["lost_managers"],
-        variable="restore_lost_managers",
-    )
-
-
-def report(play: Play) -> Plan:
-    """Say what was archived beside what is there now, and fail where that is not all that was wanted."""
-    options, manifest, decided = play.options, _archive(play)["manifest"] or {}, play.result("plan")
-    result = next((answer for answer in play.said["result"].values() if "inventory" in answer), Answer())
-    answer = bring_nodes_back.outcome(play, before=_expected_inventory(play, result), lost=options["lost_managers"])
+def report(play: Play) -> RestoreReport:
+    """Compare the swarm with the archive, and fail if nodes are missing or expectations are not met."""
+    restore, result = play.required("plan", RestorePlan), play.outcome("result", CompletedRestore).value
+    rejoins = report_rejoins(play, _baseline(play, result), _options(play).lost_managers)
+    lines, failures = rejoins.lines, [*rejoins.failures, *_expectation_failures(play)]
     if result:
-        answer.lines.append(f"Restored {_archive_name(play)} of swarm {decided['cluster_id']}")
-        answer.lines += result["point"]["summary"] if result["point"] else []
-        answer.lines += decided["trust"]
-    volumes = [volume["name"] for volume in manifest.get("inventory", {}).get("volumes", ())]
-    if volumes:
-        answer.lines.append(
-            f"The archive has the definitions of these cluster volumes, not their data: {', '.join(volumes)}"
-        )
-    seen = next((answer for answer in play.said["expected"].values() if "state" in answer), None)
-    unmet = unmet_expectations(seen, options["swarm_expect"]) if seen else []
-    if unmet:
-        told = "; ".join(each["message"] for each in unmet)
-        answer.failures.append(f"The swarm is restored, but it is not as expected: {told}")
-    if manifest.get("autolock") and options["rotate_unlock_key"] and not decided["rotate"]:
-        answer.lines.append(
-            "the unlock key was not rotated, because there is no escrow that could keep the new one. Rotate it: "
-            "whoever has the archive and its key can read all secrets of the swarm"
-        )
-    answer.stats = {
-        "good": not answer.failures,
-        "parked": parking.still_parked(play),
-        "restored": bool(result),
-        "cluster_id": decided["cluster_id"],
-        "host": _host(play),
-        "archive": _archive_name(play),
-    }
-    if result.get("point"):
-        answer.stats["point"] = result["point"]
-    return answer
+        lines.append(f"Restored {_archive_name(play)} of swarm {restore.cluster_id}")
+        lines += result.point.summary if result.point else []
+        lines += restore.trust
+    lines += _caveats(play, restore)
+    stats = RestoreStats(
+        good=not failures,
+        parked=parking.still_parked(play),
+        restored=result is not None,
+        cluster_id=restore.cluster_id,
+        host=_host(play),
+        archive=_archive_name(play),
+        point=result.point if result else None,
+    )
+    return RestoreReport(lines=lines, failures=failures, stats=stats, rotate=bool(restore.rotate) and not failures)
 
 
-def _expected_inventory(play: Play, result: Answer) -> Info | None:
+def _baseline(play: Play, result: CompletedRestore | None) -> Baseline:
     """What the report compares the swarm with. The manifest describes the end of the archive's log, not restore_at."""
-    archived: Info | None = (_archive(play)["manifest"] or {}).get("inventory")
-    if not archived or not play.options["at"]:
+    manifest = _archive(play).manifest
+    if manifest is None:
+        return Baseline()
+    archived = Baseline.of(manifest.inventory)
+    if not _options(play).at:
         return archived
     # swarm_restore has verified its inventory against the point in time. If it did not run, resume() has compared the swarm.
-    restored: Info = result.get("inventory") or play.result("after")
-    return {**restored, "nodes": archived["nodes"]}
+    return Baseline(object_names(result.inventory if result else final_view(play).facts), archived.nodes)
+
+
+def _expectation_failures(play: Play) -> list[str]:
+    seen = next((info for info in play.host_infos("expected").values() if not info.is_silent), None)
+    unmet = unmet_expectations(seen.raw, play.site.swarm_expect) if seen else []
+    if not unmet:
+        return []
+    return [f"The swarm is restored, but it is not as expected: {'; '.join(each['message'] for each in unmet)}"]
+
+
+def _caveats(play: Play, restore: RestorePlan) -> t.Iterator[str]:
+    """Name what the restore leaves to the operator."""
+    manifest = _archive(play).manifest
+    if manifest is None:
+        return
+    if manifest.inventory.volumes:
+        names = ", ".join(volume.name or volume.id for volume in manifest.inventory.volumes)
+        yield f"The archive has the definitions of these cluster volumes, not their data: {names}"
+    if manifest.autolock and _options(play).rotate_unlock_key and not restore.rotate:
+        yield (
+            "the unlock key was not rotated, because there is no escrow for the new key. Rotate it: "
+            "anyone with the archive and its key can read all secrets of the swarm"
+        )
 
 
 def times(play: Play) -> Plan:
     """Account for the time of the whole run."""
 
-    def after(name: str, title: str, steps: t.Sequence[Info] = ()) -> Phase:
-        return Phase(title, play.result(name)["decided_at"], steps)
+    def after(name: str, title: str, steps: t.Sequence[Step] = ()) -> Phase:
+        return Phase(title, play.required(name, Plan).decided_at, steps)
 
-    work = (
-        "restore the manager and move it to its own address" if play.options["move_address"] else "restore the manager"
-    )
+    result = play.outcome("result", CompletedRestore).value
+    work = "restore the manager"
+    if _options(play).move_address:
+        work += " and move it to its own address"
     phases = [
         after("start", "inspect the hosts"),
         after("begin", "fetch the archive"),
         after("compare", "verify the archive and fence the other managers"),
-        after("plan", work, play.result("result").get("steps") or ()),
-        *(Phase(title, began) for title, began in bring_nodes_back.timeline(play)),
+        after("plan", work, result.steps if result else ()),
+        *rejoin_phases(play),
     ]
-    if play.result("expecting"):
+    if not play.outcome("expecting", Plan).skipped:
         phases.append(after("expecting", "wait for swarm_expect"))
-    if play.result("plan")["rotate"] and not play.result("report")["failures"]:
+    if play.required("report", RestoreReport).rotate:
         phases.append(after("report", "rotate the unlock key"))
     return Plan(lines=timeline(phases, play.now))

@@ -115,8 +115,7 @@
       vars: # noqa var-naming[no-role-prefix] -- likewise
         rotate_unlock_key_only: "{{ __restore_plan.rotate }}"
       when:
-        - __restore_plan.rotate | length > 0
-        - __restore_report.failures | length == 0
+        - __restore_report.rotate | default(false)
         - __swarm_delegates | length == 0
 
     - name: Rotate that key by delegation
@@ -126,8 +125,7 @@
       vars:
         rotate_unlock_key_only: "{{ __restore_plan.rotate }}"
       when:
-        - __restore_plan.rotate | length > 0
-        - __restore_report.failures | length == 0
+        - __restore_report.rotate | default(false)
         - __swarm_delegates | length > 0
 
     - name: Report where the time went

@@ -74,9 +74,7 @@
         objects: [service, network, secret, config]
         escrow_cluster_id: "{{ __restore_compare.cluster_id }}"
       register: __restore_differences
-      when:
-        - __restore_plan.tidy
-        - restore_at | default('', true) | string | length > 0
+      when: __restore_plan.check_point
 
     - name: Check that an earlier run restored the same point in time
       quorate.swarm.swarm_plan:

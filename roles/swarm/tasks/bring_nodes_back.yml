@@ -48,11 +48,11 @@
   register: __swarm_wait
   run_once: true
 
-- name: "Wait up to {{ __swarm_wait.patience }} s for {{ __swarm_wait.goal }}"
+- name: "Wait up to {{ __swarm_wait.seconds }} s for {{ __swarm_wait.goal }}"
   # noqa name[template] -- the callback shows this name during the wait
   quorate.swarm.swarm_info:
     gather: [nodes, workloads]
-    settle_timeout: "{{ __swarm_wait.patience }}"
+    settle_timeout: "{{ __swarm_wait.seconds }}"
     await_nodes: "{{ __swarm_wait.awaited }}"
     await_settled: false
   register: __swarm_back

@@ -56,7 +56,7 @@
     await_nodes: "{{ __swarm_wake.awaited or omit }}"
     await_settled: false
   register: __swarm_later
-  until: __swarm_later.state | default('') not in __swarm_wake.passing
+  until: __swarm_later.state | default('') not in __swarm_wake.transient_states
   retries: 5
   delay: 4
   ignore_unreachable: true

@@ -4,10 +4,11 @@
 
 from __future__ import annotations
 
+from ansible_collections.quorate.swarm.plugins.module_utils.results.steps import Step
 from ansible_collections.quorate.swarm.plugins.plugin_utils.timeline import Phase, timeline
 
 
 def test_the_rounded_phases_add_up_to_the_total():
-    steps = [{"step": "stop", "seconds": 1.2}, {"step": "swap", "seconds": 0.1}]
+    steps = [Step("stop", 1.2), Step("swap", 0.1)]
     phases = [Phase("fetch", 100.0), Phase("restore", 101.4, steps), Phase("wait", 102.8)]
     assert timeline(phases, 193.2) == ["93 s in all:", "    1 s  fetch", "    2 s  restore (stop 1 s)", "   90 s  wait"]

@@ -10,8 +10,13 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Json, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import bring_nodes_back as module
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.engine_starts import running_managers
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import rejoin_phases
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import report_rejoins
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import Baseline, status_lines
 from ansible_collections.quorate.swarm.tests.unit import hosts
 from ansible_collections.quorate.swarm.tests.unit.hosts import LOST, UNREACHABLE, address_of, fragile, info, node
 
@@ -31,8 +36,8 @@ def play(infos: Json, said: Json | None = None, **options: Any) -> Play:
 
 def joining(infos: Json, **options: Any) -> Json:
     """Which managers join, each with whether it leaves first, and with its former nodes."""
-    found = module.managers(play(infos, **options)).facts["joining"]
-    return {host: (step["rejoin"], step["replaces"]) for host, step in found.items()}
+    found = module.managers(play(infos, **options)).joining
+    return {host: (step.rejoin, step.replaces) for host, step in found.items()}
 
 
 # -- who joins -----------------------------------------------------------------------------------------------------
@@ -42,10 +47,10 @@ def test_managers_that_are_missing_join_in_the_order_of_the_inventory() -> None:
     fresh = info("m2", "inactive", node={"hostname": "m2", "id": "", "address": ""})
     infos = {"m3": info("m3", "pending"), "m1": leader(ALONE), "m2": fresh, "m4": info("m4", "inactive")}
     assert joining(infos) == {"m3": (True, ["id-m3"]), "m2": (False, ["id-m2"]), "m4": (False, [])}
-    found = module.managers(play(infos)).facts
+    found = module.managers(play(infos)).result_fields()
     assert found["through"] == {"host": "m1", "cluster_id": "blue", "address": f"{address_of('m1')}:2377"}
     assert found["gone"] == []
-    assert module.wait(play(infos, swarm_wait_timeout=7)).facts["patience"] == 7
+    assert module.wait(play(infos, swarm_wait_timeout=7)).seconds == 7
 
 
 @pytest.mark.parametrize(
@@ -82,14 +87,14 @@ def test_what_an_interrupted_run_has_not_given_back_is_given() -> None:
 
 
 def test_entries_of_managers_that_no_host_fills_are_removed() -> None:
-    found = module.managers(play({"m1": leader(ALONE), "m2": UNREACHABLE, "m3": info("m3", "pending")})).facts
+    found = module.managers(play({"m1": leader(ALONE), "m2": UNREACHABLE, "m3": info("m3", "pending")})).result_fields()
     assert found["gone"] == [{"id": "id-m2", "name": "m2 (id-m2)"}]
 
 
 def test_a_host_joins_at_the_address_that_the_inventory_gives_it() -> None:
     variables = {"m2": {"swarm_advertise_address": "10.9.9.9"}}
     infos = {"m1": leader([node("m1")]), "m2": info("m2", "inactive")}
-    found = module.managers(dataclasses.replace(play(infos), variables={"m1": {}, **variables})).facts
+    found = module.managers(dataclasses.replace(play(infos), variables={"m1": {}, **variables})).result_fields()
     assert found["joining"]["m2"]["address"] == "10.9.9.9"
 
 
@@ -98,11 +103,11 @@ def test_workers_that_come_back_are_waited_for_and_the_others_join() -> None:
     workers = {name: info(name, "worker") for name in ("w1", "w2", "w3", "w4")}
     infos = {"m1": leader(away), **workers, "w5": info("w5", "inactive"), "w6": UNREACHABLE}
     managers = module.managers(play(infos))
-    assert module.wait(play(infos)).facts["awaited"] == ["id-w1", "id-w2"]
+    assert module.wait(play(infos)).awaited == ["id-w1", "id-w2"]
     back = [{**entry, "state": "ready"} if entry["id"] == "id-w1" else entry for entry in away]
-    said = {"managers": {"m1": {"steps": {}, **managers.facts}}, "back": {"m1": {"nodes": back}}}
-    found = module.workers(play(infos, said)).facts["joining"]
-    assert {host: step["rejoin"] for host, step in found.items()} == {"w2": True, "w4": True, "w5": False}
+    said = {"managers": {"m1": {"steps": {}, **managers.result_fields()}}, "back": {"m1": {"nodes": back}}}
+    found = module.workers(play(infos, said)).joining
+    assert {host: step.rejoin for host, step in found.items()} == {"w2": True, "w4": True, "w5": False}
 
 
 @pytest.mark.parametrize(
@@ -124,13 +129,13 @@ def test_a_leader_that_takes_a_reachable_manager_for_down_steps_down() -> None:
     nodes = [node("m1"), node("m2", state="down"), node("m3")]
     infos = {"m1": leader(nodes), "m2": info("m2", nodes=nodes), "m3": info("m3", nodes=nodes)}
     managers = module.managers(play(infos))
-    waiting = module.wait(play(infos)).facts
-    assert (waiting["awaited"], waiting["patience"]) == (["id-m2"], 20)
-    said = {"managers": {"m1": {"steps": {}, **managers.facts}}, "back": {"m1": {"nodes": nodes}}}
-    found = module.workers(play(infos, said)).facts
+    waiting = module.wait(play(infos)).result_fields()
+    assert (waiting["awaited"], waiting["seconds"]) == (["id-m2"], 20)
+    said = {"managers": {"m1": {"steps": {}, **managers.result_fields()}}, "back": {"m1": {"nodes": nodes}}}
+    found = module.workers(play(infos, said)).result_fields()
     assert (found["leader"], found["steps_down_on"]) == ("id-m1", "m2")
     said["back"] = {"m1": {"nodes": [{**entry, "state": "ready"} for entry in nodes]}}
-    assert module.workers(play(infos, said)).facts["steps_down_on"] == ""
+    assert module.workers(play(infos, said)).steps_down_on == ""
 
 
 # -- what only sleeps ----------------------------------------------------------------------------------------------
@@ -149,14 +154,14 @@ def test_workers_and_members_start_and_a_manager_that_was_left_out_does_not() ->
         "w1": info("w1", "daemon_down", **disk("w1", "worker")),
         "w2": info("w2", "daemon_down", **disk("w2", "worker", cluster_id="red")),
     }
-    found = module.wake(play(infos)).facts
+    found = module.wake(play(infos)).result_fields()
     assert (found["start"], found["unlock"]) == ({"w1": "started", "m2": "started"}, ["m2"])
     assert (found["ask"], found["awaited"]) == (["m1"], ["id-m2"])
 
 
 def test_survivors_that_were_left_out_get_time_to_come_back() -> None:
     infos = {"m1": leader(ALONE), "m2": info("m2", "locked", **disk("m2")), "m3": info("m3", "pending", **disk("m3"))}
-    found = module.wake(play(infos)).facts
+    found = module.wake(play(infos)).result_fields()
     assert (found["start"], found["unlock"], found["awaited"]) == ({}, ["m2"], ["id-m2", "id-m3"])
 
 
@@ -167,7 +172,7 @@ def test_a_worker_that_finds_no_manager_is_not_taken_for_one(state: str) -> None
         "w2": info("w2", state, **disk("w2")),
         "w3": info("w3", state),
     }
-    assert module.members(play(infos).infos, "blue") == ["w2", "w3"]
+    assert running_managers(play(infos).infos, "blue") == ["w2", "w3"]
 
 
 def test_nobody_waits_for_dead_managers_or_for_nodes_that_trust_another_root_ca() -> None:
@@ -179,9 +184,9 @@ def test_nobody_waits_for_dead_managers_or_for_nodes_that_trust_another_root_ca(
         "w1": info("w1", "worker", **disk("w1", "worker", root_ca_sha256="newer")),
         "w2": info("w2", "worker", **disk("w2", "worker", root_ca_sha256="archived")),
     }
-    assert module.wake(play(infos)).facts["awaited"] == []
+    assert module.wake(play(infos)).awaited == []
     waiting = module.wait(play(infos))
-    assert waiting.facts["awaited"] == ["id-w2"]
+    assert waiting.awaited == ["id-w2"]
     assert waiting.lines == [
         "Will not wait for w1: it trusts another root CA, and has to join again",
         "Will wait up to 90 s for w2 (id-w2) to reconnect",
@@ -191,8 +196,8 @@ def test_nobody_waits_for_dead_managers_or_for_nodes_that_trust_another_root_ca(
 def test_the_timeline_has_the_wait_as_a_phase_of_its_own() -> None:
     infos, said = {"m1": leader([node("m1")])}, {"back": {}}
     for now, phase in ((100, "wake"), (102, "managers"), (110, "wait"), (135, "workers")):
-        said[phase] = {"m1": {**getattr(module, phase)(play(infos, said)).facts, "decided_at": now}}
-    assert module.timeline(play(infos, said)) == [
+        said[phase] = {"m1": {**getattr(module, phase)(play(infos, said)).result_fields(), "decided_at": now}}
+    assert [(phase.title, phase.began) for phase in rejoin_phases(play(infos, said))] == [
         ("start and unlock nodes", 100),
         ("join managers", 102),
         ("wait for nodes to reconnect", 110),
@@ -210,18 +215,18 @@ def test_a_second_manager_on_its_way_in_is_waited_for() -> None:
         "m2": info("m2", "daemon_down", **disk("m2", node_id="id-new")),
         "m3": info("m3", "daemon_down", **disk("m3")),
     }
-    found = module.wake(play(infos)).facts
+    found = module.wake(play(infos)).result_fields()
     assert (found["start"], found["ask"], found["seconds"]) == ({"m2": "started"}, ["m1", "m2"], 60)
     first["node"]["remote_managers"] = None  # the engine hangs
-    assert module.wake(play(infos)).facts["start"] == {}
+    assert module.wake(play(infos)).start == {}
 
 
 def test_managers_are_kept_out_of_a_swarm_that_would_break_and_workers_are_not() -> None:
     infos = fragile({"m1": leader(ALONE), "m2": info("m2", "inactive"), "w1": info("w1", "inactive")})
-    found = module.managers(play(infos)).facts
+    found = module.managers(play(infos)).result_fields()
     assert (found["joining"], found["gone"]) == ({}, [])  # with its entry, the labels that it gets later would be gone
     assert "Could not let m2 join: when another manager joins" in found["kept_out"]["m2"]
-    assert list(module.workers(play(infos, {"managers": {"m1": found}, "back": {}})).facts["joining"]) == ["w1"]
+    assert list(module.workers(play(infos, {"managers": {"m1": found}, "back": {}})).joining) == ["w1"]
 
 
 # -- what is said in the end ---------------------------------------------------------------------------------------
@@ -234,9 +239,11 @@ def test_what_is_there_stands_beside_what_was_archived() -> None:
     reasons = [{"code": "x", "message": "m2 does not answer", "remedy": "Start it"}]
     quorum = {"reachable": 1, "managers": 2, "can_lose": 0, "reasons": reasons}
     nodes = [node("w1", role="worker"), node("m2", manager=LOST), node("m1")]
-    swarm = Answer(info("m1", nodes=nodes), cluster={"id": "blue", "autolock": True}, quorum=quorum, **kinds)
+    swarm = HostInfo(
+        info("m1", nodes=nodes, cluster={"id": "blue", "autolock": True}, quorum=quorum, **kinds), partial=True
+    )
     before = {"services": [AGENT, WEB], "networks": [], "secrets": [KEY], "configs": []}
-    assert module.stand(swarm, before) == [
+    assert status_lines(swarm, Baseline.from_variable(before)) == [
         "swarm blue, autolock on",
         "services: before 2, now 2: IDs equal",
         "networks: before 0, now 0: IDs equal",
@@ -247,17 +254,23 @@ def test_what_is_there_stands_beside_what_was_archived() -> None:
         "worker w1 (id-w1): ready, active",
         "quorum: 1 of 2 managers reachable, 0 may fail. m2 does not answer: Start it",
     ]
-    assert module.stand(swarm, None)[1:3] == ["services: 2 (agent, web)", "networks: 0 (none)"]
+    assert status_lines(swarm, Baseline())[1:3] == ["services: 2 (agent, web)", "networks: 0 (none)"]
 
 
-def outcome(infos: Json, nodes: list[Json], joined: Json | None = None, **options: Any) -> list[str]:
+def outcome(infos: Json, nodes: list[Json], joined: Json | None = None, before=None, lost=()) -> list[str]:
     """What is wrong in the end."""
     swarm = {**leader(nodes), "cluster": {"id": "blue", "autolock": False}}
     swarm.update({kind: [] for kind in ("services", "networks", "secrets", "configs")})
     swarm["quorum"] = {"reachable": 1, "managers": 1, "majority": 1, "can_lose": 0, "reasons": []}
-    decided = {"through": {"host": "m1"}, "joining": joined or {}, "kept_out": {"m8": "it is kept out"}}
+    decided = {
+        "through": {"host": "m1"},
+        "joining": {host: {} for host in joined or ()},
+        "kept_out": {"m8": "it is kept out"},
+    }
     said = {"managers": {"m1": decided}, "joined": {"m1": UNREACHABLE, **(joined or {})}}
-    return module.outcome(play(infos, {**said, "after": {"m1": swarm}}), **options).failures
+    return report_rejoins(
+        play(infos, {**said, "after": {"m1": swarm}}), Baseline.from_variable(before or {}), lost
+    ).failures
 
 
 def test_managers_that_are_not_back_are_named_with_the_reason() -> None:
@@ -307,20 +320,22 @@ def test_hosts_that_the_operator_leaves_out(options, expected):
 @pytest.mark.parametrize("options", [{"join": False}, {"lost_managers": ["m3"]}, {"skip_start": ["m3"]}])
 def test_a_manager_that_is_left_out_stays_stopped(options):
     infos = {"m1": leader([node("m1"), node("m2"), node("m3", manager=LOST)]), "m3": info("m3", "daemon_down")}
-    usual = module.wake(play(infos, return_timeout=33)).facts
+    usual = module.wake(play(infos, return_timeout=33)).result_fields()
     assert (usual["start"], usual["seconds"], usual["goal"]) == ({"m3": "started"}, 33, "m3 to reconnect")
-    assert module.wake(play(infos, **options)).facts["start"] == {}
+    assert module.wake(play(infos, **options)).start == {}
 
 
 def test_worker_timeout_takes_precedence():
     infos = {"m1": leader([node("m1"), node("w1", role="worker", state="down")]), "w1": info("w1", "worker")}
-    facts = module.wait(play(infos, worker_timeout=5, swarm_wait_timeout=200)).facts
-    assert (facts["patience"], facts["goal"]) == (5, "w1 to reconnect")
+    facts = module.wait(play(infos, worker_timeout=5, swarm_wait_timeout=200)).result_fields()
+    assert (facts["seconds"], facts["goal"]) == (5, "w1 to reconnect")
 
 
 def test_a_host_inherits_from_a_removed_node_of_its_name():
     former = [node("m3", labels={"zone": "c"}), node("m2", labels={"zone": "b"}, availability="drain")]
-    facts = module.managers(play({"m1": leader([node("m1")]), "m2": info("m2", "inactive")}, former=former)).facts
+    facts = module.managers(
+        play({"m1": leader([node("m1")]), "m2": info("m2", "inactive")}, former=former)
+    ).result_fields()
     assert facts["joining"]["m2"]["inherits"] == {"labels": {"zone": "b"}, "availability": "drain"}
 
 

@@ -55,7 +55,7 @@ def play(infos: Any, *lost: str, started: Json | None = None, **options: Any) ->
         **options,
     }
     found = hosts.play(infos, variables=variables, **options)
-    wake: Json = {"wake": {"m1": {"steps": {}, "began": 1, "start": started or {}, "unlock": []}}}
+    wake: Json = {"wake": {"m1": {"steps": {}, "decided_at": 1, "start": started or {}, "unlock": []}}}
     return dataclasses.replace(found, said={**found.said, **wake}, now=1)
 
 
@@ -71,7 +71,7 @@ def refused(infos: Any, *lost: str) -> str:
 
 def test_the_only_survivor_is_taken() -> None:
     found = plan({"m1": manager(1), "m2": UNREACHABLE, "m3": UNREACHABLE}, "m2", "192.0.2.3")
-    assert found.facts == {
+    assert found.result_fields() == {
         "began": 1,
         "cluster_id": "blue",
         "through": "m1",
@@ -92,7 +92,7 @@ def test_the_only_survivor_is_taken() -> None:
 
 def test_in_check_mode_nothing_follows() -> None:
     found = module.plan(dataclasses.replace(play({"m1": manager(1)}, "id-m2", "id-m3"), check=True))
-    assert (found.facts["through"], found.facts["force_on"], bool(found.intent)) == ("", "", True)
+    assert (found.through, found.force_on, bool(found.intent)) == ("", "", True)
 
 
 def test_what_was_started_before_the_question_is_said() -> None:
@@ -120,29 +120,29 @@ def test_a_manager_that_is_no_host_of_the_inventory_has_to_be_named() -> None:
     assert "manager id-m3 (192.0.2.3) of the swarm does not answer and is not a host of this inventory" in refused(
         infos, "m2"
     )
-    assert plan(infos, "m2", "192.0.2.3").facts["force_on"] == "m1"
+    assert plan(infos, "m2", "192.0.2.3").force_on == "m1"
 
 
 def test_a_fresh_host_with_the_address_of_a_lost_manager_proves_that_it_is_gone() -> None:
-    assert plan({"m1": manager(1), "m2": FRESH, "m3": FRESH}).facts["force_on"] == "m1"
+    assert plan({"m1": manager(1), "m2": FRESH, "m3": FRESH}).force_on == "m1"
 
 
 @pytest.mark.parametrize("state", ["daemon_down", "worker"])
 def test_a_host_that_runs_no_manager_needs_no_name(state: str) -> None:
-    assert plan({"m1": manager(1), "m2": manager(2, state), "m3": UNREACHABLE}, "m3").facts["stop"] == []
+    assert plan({"m1": manager(1), "m2": manager(2, state), "m3": UNREACHABLE}, "m3").stop == []
 
 
 @pytest.mark.parametrize("state", ["quorum_lost", "locked", "pending", "unsettled", "error"])
 def test_a_host_that_runs_as_a_member_is_stopped_before(state: str) -> None:
     found = plan({"m1": manager(1, raft=(41, 41, 3)), "m2": manager(2, state), "m3": UNREACHABLE}, "m3")
-    assert (found.facts["force_on"], found.facts["stop"]) == ("m1", ["m2"])
+    assert (found.force_on, found.stop) == ("m1", ["m2"])
 
 
 @pytest.mark.parametrize(("limit", "seconds"), [(None, 1200), (300, 1200), (0, 0)])
 def test_survivors_start_by_themselves_once_a_frozen_recovery_is_undone(limit: int | None, seconds: int) -> None:
     """But for hosts without systemd, which cannot."""
     infos = {"m1": manager(1), "m2": manager(2), "m3": FRESH}
-    assert module.plan(play(infos, swarm_dead_man_timeout=limit)).facts["restart_after"] == seconds
+    assert module.plan(play(infos, swarm_dead_man_timeout=limit)).restart_after == seconds
 
 
 @pytest.mark.parametrize("answer", [{"failed": True, "msg": "it hangs"}, UNREACHABLE])
@@ -171,7 +171,7 @@ def test_the_most_advanced_survivor_is_taken(
 ) -> None:
     """A forced new cluster drops what is behind the commit index, so that goes first."""
     found = plan({"m1": manager(1, raft=first), "m2": manager(2, raft=second), "m3": UNREACHABLE}, "m3")
-    assert (found.facts["force_on"], found.facts["stop"]) == (chosen, [{"m1": "m2", "m2": "m1"}[chosen]])
+    assert (found.force_on, found.stop) == (chosen, [{"m1": "m2", "m2": "m1"}[chosen]])
 
 
 def whole(number: int) -> Any:
@@ -182,7 +182,7 @@ def whole(number: int) -> Any:
 
 def test_a_swarm_with_a_quorum_is_left_alone() -> None:
     found = plan({"m1": whole(1), "m2": whole(2), "m3": UNREACHABLE})
-    assert (found.facts["through"], found.facts["with_quorum"], found.facts["force_on"]) == ("m1", ["m1", "m2"], "")
+    assert (found.through, found.with_quorum, found.force_on) == ("m1", ["m1", "m2"], "")
     assert found.intent == ""
 
 
@@ -191,7 +191,7 @@ def test_the_minority_of_a_partition_is_refused(state: str) -> None:
     infos = {"m1": whole(1), "m2": whole(2), "m3": manager(3, state)}
     assert "the swarm has its quorum, which m1, m2 can see and m3 cannot" in refused(infos, "m1", "m2")
     left_out = {**whole(1), "managers": [{"id": "id-m1"}]}
-    assert plan({"m1": left_out, "m3": manager(3, state)}).facts["through"] == "m1", "it comes back, or joins anew"
+    assert plan({"m1": left_out, "m3": manager(3, state)}).through == "m1", "it comes back, or joins anew"
 
 
 def test_an_election_that_is_not_over_is_refused() -> None:
@@ -216,14 +216,14 @@ def test_managers_that_are_only_stopped_or_locked_are_started_and_unlocked() -> 
     stopped, locked = manager(2, "daemon_down"), manager(3, "locked")
     stopped["state_directory"]["key"] = "sealed"
     found = module.wake(play({"m1": manager(1), "m2": stopped, "m3": locked}))
-    assert (found.facts["start"], found.facts["unlock"]) == ({"m2": "started"}, ["m2", "m3"])
-    assert (found.facts["ask"], found.facts["seconds"], found.facts["passing"]) == (["m1", "m2", "m3"], 60, [])
+    assert (found.start, found.unlock) == ({"m2": "started"}, ["m2", "m3"])
+    assert (found.ask, found.seconds, found.transient_states) == (["m1", "m2", "m3"], 60, [])
 
 
 def test_what_a_killed_recovery_has_left_outside_its_swarm_is_restarted() -> None:
     outside = {**manager(1, "inactive"), "node": {"id": ""}}
     found = module.wake(play({"m1": outside, "m2": manager(2, "daemon_down"), "m3": FRESH}))
-    assert found.facts["start"] == {"m1": "restarted", "m2": "started"}
+    assert found.start == {"m1": "restarted", "m2": "started"}
 
 
 @pytest.mark.parametrize(
@@ -241,7 +241,7 @@ def test_hosts_are_asked_again_where_the_first_answer_may_pass(infos: Any, asked
     """Right after the loss, the leader takes itself for one still."""
     for info in infos.values():
         info.setdefault("managers", [])
-    assert module.wake(play(infos)).facts["ask"] == asked
+    assert module.wake(play(infos)).ask == asked
 
 
 ELSEWHERE = {"state": "worker", "node": {"id": "id-w7"}, "state_directory": {"cluster_id": "blue", "node_id": "id-w7"}}
@@ -300,20 +300,20 @@ def test_a_survivor_that_would_not_start_again_is_not_fenced():
 
 
 def test_a_survivor_with_a_damaged_store_is_fenced():
-    assert plan(with_problem("raft"), "id-m3").facts["stop"] == ["m2"]
+    assert plan(with_problem("raft"), "id-m3").stop == ["m2"]
 
 
 def test_containers_that_a_killed_run_left_stopped_are_started():
     infos = {"m1": manager(1), "m2": {**manager(2, "daemon_down"), "stopped_containers": ["console"]}}
-    assert plan(infos, "id-m3").facts["finish"] == ["m2"]
+    assert plan(infos, "id-m3").finish == ["m2"]
 
 
 def test_bring_back_false_starts_and_unlocks_nothing():
     infos = {"m1": manager(1), "m2": manager(2, "daemon_down"), "m3": manager(3, "locked")}
-    facts = module.wake(play(infos, bring_back=False, settle_timeout=7)).facts
-    assert (facts["start"], facts["unlock"], facts["left_asleep"], facts["seconds"]) == ({}, [], ["m2", "m3"], 7)
+    facts = module.wake(play(infos, bring_back=False, settle_timeout=7)).result_fields()
+    assert (facts["start"], facts["unlock"], facts["skip_start"], facts["seconds"]) == ({}, [], ["m2", "m3"], 7)
 
 
 @pytest.mark.parametrize("lost", [("M2", "m3"), ("192.0.2.2:2377", "ID-M3")])
 def test_lost_managers_as_people_type_them(lost):
-    assert plan({"m1": manager(1), "m2": UNREACHABLE, "m3": UNREACHABLE}, *lost).facts["force_on"] == "m1"
+    assert plan({"m1": manager(1), "m2": UNREACHABLE, "m3": UNREACHABLE}, *lost).force_on == "m1"

@@ -9,6 +9,7 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import restore as module
@@ -57,7 +58,7 @@ def play(infos: Json, *, checked: Json | None = None, **options: Any) -> Play:
     found = hosts.play(infos, said={"archive": {"m1": {"archives": [read]}}}, **{**OPTIONS, **options})
     said: Json = {**found.said, "checked": {"m1": checked or CHECKED}}
     if found.options["host"] in infos:
-        said["compare"] = {"m1": {"steps": {}, **module.compare(found).facts}}
+        said["compare"] = {"m1": {"steps": {}, **module.compare(found).result_fields()}}
     return dataclasses.replace(found, said=said)
 
 
@@ -82,9 +83,9 @@ def test_options_that_make_no_sense_are_refused(options: Json, words: str) -> No
 
 
 def test_keys_of_all_swarms_are_tried_only_where_nobody_knows_whose_archive_it_is() -> None:
-    facts = module.begin(play(FRESH)).facts
+    facts = module.begin(play(FRESH)).result_fields()
     assert (facts["level"], facts["keys_of"], facts["tries"]) == ("manifest", "", 40)
-    facts = module.begin(play(FRESH, allow_missing_manifest=True)).facts
+    facts = module.begin(play(FRESH, allow_missing_manifest=True)).result_fields()
     assert (facts["level"], facts["keys_of"]) == ("raft", "any")
 
 
@@ -110,7 +111,7 @@ DEMOTED = [node("m1", role="worker", state="down"), node("m2")]
 )
 def test_what_was_restored_stays(me: Json, options: Json, verify: bool, unlock: bool) -> None:
     """Also one that has moved, or is on its way to another address."""
-    facts = module.compare(play({"m1": me, "m2": info("m2", nodes=DEMOTED)}, **options)).facts
+    facts = module.compare(play({"m1": me, "m2": info("m2", nodes=DEMOTED)}, **options)).result_fields()
     assert (facts["verify"], facts["unlock"], facts["cluster_id"]) == (verify, unlock, "blue")
 
 
@@ -118,7 +119,7 @@ def test_a_swarm_that_lives_is_not_taken_for_one_that_moves() -> None:
     """It has lost the archived manager, and not demoted it."""
     nodes = [node("m1", manager=LOST), node("m2")]
     found = play({"m1": info("m1", "inactive"), "m2": info("m2", nodes=nodes)}, move_address=True)
-    assert module.compare(found).facts["verify"]
+    assert module.compare(found).verify
 
 
 def test_a_key_that_opens_nothing_is_named_as_it_is_typed() -> None:
@@ -132,14 +133,14 @@ def test_a_key_that_opens_nothing_is_named_as_it_is_typed() -> None:
 
 def test_it_is_restored_when_all_others_are_proven_stopped() -> None:
     found = module.plan(play({**FRESH, "m2": info("m2", "daemon_down")}))
-    assert (found.facts["through"], found.facts["restore"], found.facts["tidy"]) == ("m1", True, False)
+    assert (found.through, found.restore, found.tidy) == ("m1", True, False)
     assert found.intent == (
         "The restore will make m1 the first manager of swarm blue as it was 2026-01-31, and bring the managers and "
         "workers of the inventory back."
     )
     assert found.lines[0] == "proven stopped, or no part of this swarm: m2"
     checked = module.plan(dataclasses.replace(play(FRESH), check=True))
-    assert (checked.facts["through"], checked.facts["restore"]) == ("", False)
+    assert (checked.through, checked.restore) == ("", False)
 
 
 @pytest.mark.parametrize(
@@ -162,7 +163,7 @@ def test_another_manager_that_may_be_alive(others: Json, words: str) -> None:
 
 
 def test_a_worker_that_cannot_be_reached_needs_no_name() -> None:
-    assert module.plan(play({**FRESH, "w1": UNREACHABLE})).facts["restore"]
+    assert module.plan(play({**FRESH, "w1": UNREACHABLE})).restore
 
 
 def worker(state: str = "worker", *, of: str = "blue", root_ca: str = "old") -> Json:
@@ -173,7 +174,7 @@ def worker(state: str = "worker", *, of: str = "blue", root_ca: str = "old") -> 
 @pytest.mark.parametrize("host", ["w1", "m3"])
 @pytest.mark.parametrize("state", ["pending", "error"])
 def test_a_worker_is_not_fenced_whatever_its_group(host: str, state: str) -> None:
-    assert module.plan(play({**FRESH, host: worker(state)})).facts["restore"]
+    assert module.plan(play({**FRESH, host: worker(state)})).restore
 
 
 @pytest.mark.parametrize(
@@ -218,7 +219,7 @@ def test_a_host_that_may_not_be_restored_says_why() -> None:
 
 def test_one_that_was_locked_and_is_the_restored_manager_stays() -> None:
     found = module.plan(play({"m1": info("m1", "locked"), "m2": FRESH["m2"]}, checked=refusal("manager")))
-    assert (found.facts["through"], found.facts["restore"], found.facts["tidy"]) == ("m1", False, True)
+    assert (found.through, found.restore, found.tidy) == ("m1", False, True)
 
 
 def test_a_second_manager_on_its_way_in_is_no_reason_to_restore_again() -> None:
@@ -227,7 +228,7 @@ def test_a_second_manager_on_its_way_in_is_no_reason_to_restore_again() -> None:
     infos = {"m1": me, "m2": info("m2", "pending", state_directory={"cluster_id": "blue", "node_id": "id-new"})}
     me["node"]["remote_managers"] = [{"id": "id-m1", "address": ""}, {"id": "id-new", "address": ""}]
     found = module.plan(play(infos, checked=refusal("quorum_lost")))
-    assert (found.facts["through"], found.facts["restore"], found.facts["tidy"], found.failures) == (
+    assert (found.through, found.restore, found.tidy, found.failures) == (
         "m1",
         False,
         False,
@@ -245,7 +246,7 @@ def test_the_key_of_the_archive_is_rotated_where_an_escrow_keeps_the_new_one(opt
     found = play(FRESH, **options)
     manifest = {**MANIFEST, "autolock": True, "unlock_key_fingerprint": "uk1:0"}
     said: Json = {**found.said, "archive": {"m1": {"archives": [{"manifest": manifest}]}}}
-    assert module.plan(dataclasses.replace(found, said=said)).facts["rotate"] == rotated
+    assert module.plan(dataclasses.replace(found, said=said)).rotate == rotated
 
 
 # -- what is said in the end ---------------------------------------------------------------------------------------
@@ -278,7 +279,7 @@ def test_expectations_that_are_not_met_are_a_failure() -> None:
         "The swarm is restored, but it is not as expected: no service (length(services): it is 0, at least 1 is "
         "expected)"
     ]
-    assert answer.stats == {
+    assert encode(answer.stats) == {
         "parked": [],
         "good": False,
         "host": "m1",

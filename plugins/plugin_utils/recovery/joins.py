@@ -1,0 +1,112 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide which managers or workers of the inventory must join their swarm again."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.results.info import SwarmInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils import host_names, joining, node_changes
+from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.options.bring_nodes_back import BringNodesBackOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import JoinsPlan
+
+Role = t.Literal["manager", "worker"]
+
+
+def lost_hosts(play: Play) -> list[str]:
+    """Return the hosts of bring_nodes_back_lost_managers."""
+    lost = play.options_for(BringNodesBackOptions).lost_managers
+    return host_names.hosts_named(lost, play.latest("swarm_managers_group"))
+
+
+def add_joins(plan: JoinsPlan, play: Play, role: Role, view: HostInfo) -> None:
+    """Add the joins of one role's hosts to a plan. C(view) is what a manager reports about the swarm."""
+    play = _with_known_hosts(play)
+    options, lost, cluster_id = play.options_for(BringNodesBackOptions), lost_hosts(play), plan.through.cluster_id
+    members = {node.id for node in view.nodes if node.manager or node.state == "ready"}
+    for host, info in play.latest("swarm_managers_group" if role == "manager" else "swarm_workers_group").items():
+        if host not in play.hosts:
+            plan.lines.append(f"{host}: {info.why}")
+        if host in lost or info.is_silent or info.cluster_id not in ("", cluster_id):
+            continue
+        former = node_changes.former_nodes(info, view.nodes) or _wiped_workers(info, view.nodes)
+        is_member = info.node_id in members
+        is_unfinished = (
+            former or joining.unfinished_rejoin(info, cluster_id) or joining.predecessor(info, view, options.former)
+        )
+        if is_member and not (is_unfinished and info.state == role):
+            continue
+        if options.join:
+            _add_join(plan, play, _Candidate(host, info, role, former, is_member), view)
+        elif not is_member:
+            plan.not_joined.append(host)
+
+
+@dataclasses.dataclass(frozen=True)
+class _Candidate:
+    host: str
+    info: HostInfo
+    role: Role
+    former: list[Node]  #: the nodes that it replaces
+    is_member: bool  #: whether it has joined, and only the last steps of an interrupted run remain
+
+    def describe(self) -> str:
+        if self.is_member:
+            return f"{self.host} will get its previous labels and availability"
+        is_disconnected = self.info.cluster_id and self.info.state != "daemon_down"
+        reason = "it cannot reach the managers" if is_disconnected else self.info.why
+        return f"Will join {self.host} as a {self.role} ({reason})"
+
+
+def _add_join(plan: JoinsPlan, play: Play, candidate: _Candidate, view: HostInfo) -> None:
+    """Add one host's join, or the reason why it is refused."""
+    host, attempted = candidate.host, f"let {candidate.host} join"
+    try:
+        if candidate.role == "manager" and not candidate.is_member:
+            node_changes.require_joinable(attempted, view, candidate.info)
+        join = joining.plan_join(
+            play,
+            host,
+            view,
+            candidate.former,
+            rejoin=not candidate.is_member and candidate.info.state != "inactive",
+            address=play.address_of(host),
+            attempted=attempted,
+            removed=play.options_for(BringNodesBackOptions).former,
+        )
+    except Refused as error:
+        plan.kept_out[host] = str(error).rstrip(".")
+        plan.lines.append(f"{host}: {error}")
+        return
+    plan.joining[host] = join.step
+    plan.holds += join.holds
+    plan.lines += [candidate.describe(), *join.lines]
+
+
+def _with_known_hosts(play: Play) -> Play:
+    """Use bring_nodes_back_known for the hosts that were in no swarm and have not answered now."""
+    given = play.options_for(BringNodesBackOptions).known
+    known = {
+        host: encode(decode(SwarmInfo, given[host], f"bring_nodes_back_known.{host}", partial=True))
+        for host, info in play.infos.items()
+        if info.is_silent and given.get(host, {}).get("state") == "inactive"
+    }
+    return play.with_infos(known) if known else play
+
+
+def _wiped_workers(info: HostInfo, nodes: t.Iterable[Node]) -> list[Node]:
+    """Return the absent workers with the name and address of a host that has lost its swarm state and node ID."""
+    if info.node_id:
+        return []
+    names = {info.hostname} if info.hostname else info.aliases  # a stopped engine reports none
+    absent = [node for node in nodes if node.role == "worker" and node.state != "ready" and not node.manager]
+    return [node for node in absent if node.hostname in names and node.address in info.aliases]

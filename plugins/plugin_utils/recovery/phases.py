@@ -1,0 +1,82 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The plans of roles/swarm/tasks/bring_nodes_back.yml, which later phases and the reports read."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.plugin_utils.node_changes import NodeRef
+from ansible_collections.quorate.swarm.plugins.plugin_utils.node_steps import HeldNode, JoinStep
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import JoinEndpoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.timeline import Phase
+
+
+@dataclasses.dataclass(kw_only=True)
+class WakePlan(Plan):
+    """The engines to start, the managers to unlock, and what to wait for afterwards."""
+
+    cluster_id: str
+    start: dict[str, t.Literal["started", "restarted"]] = dataclasses.field(default_factory=dict)  #: by host
+    unlock: list[str] = dataclasses.field(default_factory=list)
+    skip_start: list[str] = dataclasses.field(default_factory=list)  #: hosts that stay stopped or locked on request
+    ask: list[str] = dataclasses.field(default_factory=list)  #: hosts that wait and then report again
+    awaited: list[str] = dataclasses.field(default_factory=list)  #: node IDs
+    seconds: int = 0  #: limit of the wait
+    transient_states: list[str] = dataclasses.field(default_factory=list)  #: states in which a host is polled again
+    goal: str = "a quorum"  #: for the name of the waiting task
+
+
+@dataclasses.dataclass(kw_only=True)
+class JoinsPlan(Plan):
+    """The joins of all hosts of one role."""
+
+    through: JoinEndpoint
+    joining: dict[str, JoinStep] = dataclasses.field(default_factory=dict)
+    holds: list[HeldNode] = dataclasses.field(default_factory=list)
+    kept_out: dict[str, str] = dataclasses.field(default_factory=dict)  #: why each refused host may not join
+    not_joined: list[str] = dataclasses.field(default_factory=list)  #: hosts that would join if joins were enabled
+
+
+@dataclasses.dataclass(kw_only=True)
+class ManagersPlan(JoinsPlan):
+    gone: list[NodeRef] = dataclasses.field(default_factory=list)  #: node entries to remove
+    excused: list[str] = dataclasses.field(default_factory=list)  #: hosts whose absence the operator asked for
+
+
+@dataclasses.dataclass(kw_only=True)
+class WaitPlan(Plan):
+    awaited: list[str]  #: IDs of the nodes that may reconnect by themselves
+    seconds: int
+    goal: str  #: for the name of the waiting task
+
+
+@dataclasses.dataclass(kw_only=True)
+class WorkersPlan(JoinsPlan):
+    expected: list[str]  #: IDs of the nodes that should be ready at the end
+    wait_began: float | None
+    leader: str = ""  #: the node ID of a leader that steps down first
+    steps_down_on: str = ""  #: the host that makes it step down
+
+
+def decided_at(play: Play, name: str) -> float | None:
+    """Return when a registered plan was made, or None if it was skipped."""
+    plan = play.outcome(name, Plan).value
+    return plan.decided_at if plan else None
+
+
+def rejoin_phases(play: Play) -> list[Phase]:
+    """Return the phases that have run, for a timeline."""
+    workers = play.outcome("workers", WorkersPlan).value
+    phases = [
+        ("start and unlock nodes", decided_at(play, "wake")),
+        ("join managers", decided_at(play, "managers")),
+        ("wait for nodes to reconnect", workers.wait_began if workers else None),
+        ("join workers", decided_at(play, "workers")),
+    ]
+    if not play.outcome("unparked", object).skipped:
+        phases.append(("start tasks on their data", decided_at(play, "hosts")))
+    return [Phase(title, began) for title, began in phases if began is not None]

@@ -1,0 +1,103 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Report which nodes are back after a restore, a quorum recovery or bring_nodes_back."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
+from ansible_collections.quorate.swarm.plugins.module_utils.results.member import MemberResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils import fencing, host_names, joining, parking
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import NO_ANSWER, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import ManagersPlan, WorkersPlan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import Baseline, status_lines
+
+
+@dataclasses.dataclass
+class _AbsentManagers:
+    lost: list[str] = dataclasses.field(default_factory=list)  #: hosts that the operator declared lost
+    left_out: list[str] = dataclasses.field(default_factory=list)  #: hosts that an option excludes
+    missing: list[str] = dataclasses.field(default_factory=list)  #: all others, each with the reason
+
+
+def final_view(play: Play) -> HostInfo:
+    """Return what the swarm's manager reported after all joins."""
+    return play.host_infos("after").get(play.required("managers", ManagersPlan).through.host, HostInfo(NO_ANSWER))
+
+
+def report_rejoins(play: Play, before: Baseline, lost: t.Sequence[str] = ()) -> Plan:
+    """Report the swarm's status. Missing nodes are failures, except for the managers in C(lost)."""
+    swarm = final_view(play)
+    if not swarm.nodes:
+        host = play.required("managers", ManagersPlan).through.host
+        return Plan(failures=[f"Could not read the final state of the swarm: {host}: {swarm.why}. Run again."])
+    report = Plan(lines=status_lines(swarm, before))
+    absent = _AbsentManagers() if play.check else _absent_managers(play, swarm.nodes, before, lost)
+    report.lines += [
+        f"{host} is declared lost: replace the host and run again, or remove it from the inventory"
+        for host in absent.lost
+    ]
+    workers = play.outcome("workers", WorkersPlan).value
+    if left_out := absent.left_out + (workers.not_joined if workers else []):
+        report.lines.append(
+            f"Left out as requested: {', '.join(left_out)}. "
+            "To bring them back, run: ansible-playbook quorate.swarm.bring_nodes_back"
+        )
+    lines, report.failures = joining.outcome(play)
+    report.lines += [*lines, *parking.report_lines(play)]
+    if workers:
+        report.failures += _missing_workers(play, workers)
+    if absent.missing:
+        report.failures.append(
+            f"The swarm works, but not all of its managers are back: {'; '.join(absent.missing)}. Repair or replace "
+            "these hosts, and run the same command again to join them. Remove permanently lost hosts from the group "
+            f"{play.site.swarm_managers_group}."
+        )
+    return report
+
+
+def _absent_managers(play: Play, nodes: t.Sequence[Node], before: Baseline, lost: t.Sequence[str]) -> _AbsentManagers:
+    plan, absent = play.required("managers", ManagersPlan), _AbsentManagers()
+    excused = set(plan.excused) - {*plan.joining, *plan.kept_out}
+    for host, info in play.latest("swarm_managers_group").items():
+        reason = _why_absent(play, host, info, nodes)
+        if not reason:
+            continue
+        aliases = fencing.aliases_of(host, info, before.nodes)
+        if info.is_silent and aliases.intersection(host_names.matching(lost, aliases)):
+            absent.lost.append(host)
+        elif host in excused:
+            absent.left_out.append(host)
+        else:
+            absent.missing.append(f"{host}: {reason}")
+    return absent
+
+
+def _why_absent(play: Play, host: str, info: HostInfo, nodes: t.Sequence[Node]) -> str:
+    """Return why a host is not a reachable manager; empty if it is one."""
+    plan = play.required("managers", ManagersPlan)
+    joined = play.outcomes("joined", MemberResult).get(host) if host in plan.joining else None
+    new_id = joined.value.node_id if joined and joined.value else None
+    node = next((node for node in nodes if node.id == (new_id or info.node_id)), None)
+    # A host that Ansible cannot reach may still be a healthy manager.
+    reachable = {place for node in nodes if node.is_reachable for place in node.places}
+    if (node and node.is_reachable) or (info.is_silent and not info.aliases.isdisjoint(reachable)):
+        return ""
+    if joined and joined.cause:
+        return joined.cause
+    if host in plan.kept_out:
+        return plan.kept_out[host]
+    if node:
+        return f"its node is not in the quorum ({node.role}, {node.state})"
+    return info.why if info.is_silent else "it is in another swarm"
+
+
+def _missing_workers(play: Play, plan: WorkersPlan) -> list[str]:
+    """Return a failure for each worker that had to join again and has not."""
+    joined = play.outcomes("joined", MemberResult)
+    causes = {host: joined[host].cause for host in plan.joining if host in joined} | plan.kept_out
+    return [f"The swarm works, but the worker {host} is not back: {cause}." for host, cause in causes.items() if cause]

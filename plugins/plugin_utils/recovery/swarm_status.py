@@ -1,0 +1,88 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Describe a recovered swarm, and compare its objects with an earlier inventory."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
+from ansible_collections.quorate.swarm.plugins.module_utils.results.info import SwarmInfo
+from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest import Inventory
+from ansible_collections.quorate.swarm.plugins.module_utils.state.inventory import KINDS
+from ansible_collections.quorate.swarm.plugins.plugin_utils.fencing import KnownNode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.reporting import quorum_line
+
+#: Above this number, workers that are ready and active share one line.
+_LISTED_WORKERS = 3
+
+#: Names by kind and ID.
+ObjectNames = dict[str, dict[str, str]]
+
+
+@dataclasses.dataclass(frozen=True)
+class Baseline:
+    """What a swarm had earlier. A kind that is absent is not compared."""
+
+    objects: ObjectNames = dataclasses.field(default_factory=dict)
+    nodes: list[KnownNode] = dataclasses.field(default_factory=list)
+
+    @classmethod
+    def of(cls, inventory: Inventory) -> Baseline:
+        nodes = [KnownNode(node.id, node.hostname or "", node.address or "") for node in inventory.nodes]
+        return cls(object_names(inventory), nodes)
+
+    @classmethod
+    def from_variable(cls, inventory: t.Mapping[str, t.Any]) -> Baseline:
+        """Parse a user's inventory, which may list only some kinds."""
+        whole = cls.of(
+            Inventory.from_json({kind: items for kind, items in inventory.items() if kind in KINDS and items})
+        )
+        return cls({kind: names for kind, names in whole.objects.items() if kind in inventory}, whole.nodes)
+
+
+def object_names(source: Inventory | SwarmInfo) -> ObjectNames:
+    return {
+        "services": {item.id: item.name or "" for item in source.services or ()},
+        "networks": {item.id: item.name or "" for item in source.networks or ()},
+        "secrets": {item.id: item.name or "" for item in source.secrets or ()},
+        "configs": {item.id: item.name or "" for item in source.configs or ()},
+    }
+
+
+def status_lines(swarm: HostInfo, before: Baseline) -> list[str]:
+    """Describe the objects, nodes and quorum that a manager reports."""
+    autolock = swarm.facts.cluster and swarm.facts.cluster.autolock
+    return [
+        f"swarm {swarm.cluster_id}, autolock {'on' if autolock else 'off'}",
+        *(f"{kind}: {_compare(before.objects.get(kind), now)}" for kind, now in object_names(swarm.facts).items()),
+        *_node_lines(swarm.nodes),
+        f"quorum: {quorum_line(swarm)}",
+    ]
+
+
+def _compare(before: dict[str, str] | None, now: dict[str, str]) -> str:
+    if before is None:
+        return f"{len(now)} ({', '.join(sorted(now.values())) or 'none'})"
+    changes = []
+    if missing := sorted(before[key] for key in before.keys() - now):
+        changes.append(f"missing: {', '.join(missing)}")
+    if added := sorted(now[key] for key in now.keys() - before):
+        changes.append(f"added since: {', '.join(added)}")
+    return f"before {len(before)}, now {len(now)}: {' '.join(changes) or 'IDs equal'}"
+
+
+def _node_lines(nodes: t.Sequence[Node]) -> t.Iterator[str]:
+    healthy = {node.id for node in nodes if (node.role, node.state, node.availability) == ("worker", "ready", "active")}
+    counted = healthy if len(healthy) > _LISTED_WORKERS else set()
+    for node in sorted(nodes, key=lambda node: (node.role, node.hostname)):
+        if node.id in counted:
+            continue
+        manager = node.manager
+        raft = f", {'leader' if manager.leader else manager.reachability} at {manager.address}" if manager else ""
+        yield f"{node.role} {node.name}: {node.state}, {node.availability}{raft}"
+    if counted:
+        yield f"{len(counted)} workers: ready, active"

@@ -61,7 +61,7 @@ def test_a_lost_manager_that_is_still_in_the_inventory_is_not_missed(site: Site)
     options = {"restore_host": "m1", "swarm_archive": str(archive), "restore_lost_managers": ["m3"]}
     run = site.play("restore", restore_confirmed=True, **options, **escrow)
     assert run.status == 0 and all_up(site, 2, 3), run.output
-    assert "m3 is lost, as you say" in run.output
+    assert "m3 is declared lost" in run.output
     assert site.world.swarms[RED]["key"] != KEY
 
 

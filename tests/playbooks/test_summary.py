@@ -44,7 +44,7 @@ def test_the_output_is_short(site: Site, playbook: str, most: int, result: str) 
 def test_an_unconfirmed_run_is_no_error(site: Site) -> None:
     run = site.play("restore", "restore_confirmed=no", **CASES["restore"](site).options)
     assert run.status == 2
-    assert run.output.index("\nAll checks passed.") < run.output.index("named as lost"), run.output
+    assert run.output.index("\nAll checks passed.") < run.output.index("declared lost"), run.output
     assert "Set restore_confirmed to true" in run.output
     assert "ERROR" not in run.output
     assert run.output.endswith("Stopped: the plan was not confirmed.\n")

@@ -137,7 +137,7 @@ def test_restore_at_undoes_a_removal(lab_factory, playbook, tmp_path):
         dry = restore(late, check_rc=False).readable()
         assert "AMBIGUOUS: service shop is kept" in dry and "a revoked manager join token" in dry
 
-        report = restore(early, "restore_confirmed=true").told("Report how the swarm is now")
+        report = restore(early, "restore_confirmed=true").told("Report the swarm's status")
         print("\n".join(report))
         assert (names(manager), token(manager)) == ([["shop"], ["db-password"]], old_token)
         assert "secrets: before 1, now 1: IDs equal" in report
@@ -166,9 +166,11 @@ def test_an_archive_from_before_renew_trust_with_a_rebooted_worker(lab_factory, 
         manager = lab.add("m1", address=manager.address)
 
         run = playbook(lab, "restore", {"restore_host": "m1", "swarm_archive": str(archive), "restore_confirmed": True})
-        for task in ("Check that no other manager is alive", "Report how the swarm is now"):
+        for task in ("Check that no other manager is alive", "Report the swarm's status"):
             assert any("a revoked root CA" in line and "renew_trust" in line for line in run.told(task))
         assert manager.docker("node", "ls", "--format", "{{.Status}}").split() == ["Ready", "Ready"]
         phases = re.findall(r"^ +(\d+) s  (.*)", run.stdout, re.MULTILINE)
         print(phases)
-        assert run.told("Report where the time went") == [f"{sum(int(seconds) for seconds, title in phases)} s in all:"]
+        assert run.told("Report the duration of each phase") == [
+            f"{sum(int(seconds) for seconds, title in phases)} s in all:"
+        ]

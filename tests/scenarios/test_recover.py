@@ -135,7 +135,7 @@ def test_a_majority_is_lost_for_good(
         confirmed = {**variables, "recover_quorum_confirmed": True}
         if len(survivors) == 1:
             checked = playbook(lab, "recover_quorum", confirmed, [*args, "--check"], inventory=inventory)
-            assert changes(checked) == ["Decide how the swarm gets its quorum back"]
+            assert changes(checked) == ["Plan the quorum recovery"]
         if len(survivors) > 1 and not variant.autolock:
             with meanwhile(
                 lambda: playbook(lab, "recover_quorum", confirmed, args, check_rc=False, inventory=inventory)

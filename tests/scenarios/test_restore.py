@@ -206,7 +206,7 @@ def test_refused_while_managers_are_not_named_as_lost(loss: Loss, playbook: RunP
     add_dead_manager(inventory, here, here_address)
     variables = loss.variables(restore_confirmed=True, restore_lost_managers=[])
     said = refuse(loss, playbook, variables, inventory)
-    assert "another manager of it may be alive, and the two would take each other over" in said
+    assert "another manager may be alive, which would cause a split brain" in said
     assert (
         f"{here}: the host cannot be reached; if it is switched off for good or wiped, name it in restore_lost_managers"
         in said
@@ -365,7 +365,7 @@ def test_old_managers_that_are_reachable(
     variables = {"their_archive": archive, "their_key": lab.unlock_key}
     run: AnsibleRun = playbook(lab, tmp_path / "theirs.yml", variables)
 
-    assert "proven stopped, or no part of this swarm: m1, m3" in run.readable()
+    assert "verified as stopped or outside this swarm: m1, m3" in run.readable()
     assert identity(m2) == before
     for host in hosts:
         assert managers(host) == {"m1", "m2", "m3"}

@@ -429,7 +429,7 @@ def test_living_quorum_that_the_host_does_not_see(quorum: Quorum, playbook: RunP
     finally:
         quorum.lab.heal()
     assert run.rc != 0
-    text = run.readable()
+    text = " ".join(run.readable().split())
     for name in ("m1", "m3"):
         assert f"{name}: its engine runs as a member of swarm {read_manifest(quorum.archive)['cluster']['id']}" in text
     assert "stop docker.socket and docker.service there" in text

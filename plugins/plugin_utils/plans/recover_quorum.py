@@ -106,12 +106,11 @@ def _add_quorum_wait(starts: WakePlan, infos: HostInfos, options: RecoverQuorumO
 def quorum_outlook(infos: HostInfos, lost: t.Iterable[str]) -> tuple[bool, int]:
     """Decide whether, and for how long, it makes sense to wait for a quorum.
 
-    A manager is gone when it is named as lost, or when the host that has its address is in no swarm, or another node.
-    No time will bring a quorum back where fewer managers than the majority can still exist. But the managers are those
-    that the survivors know, and one that was removed long ago may still be among them. So this is a reason to wait only
-    for the end of an election; and none to wait at all where nobody else could vote.
+    A manager is gone if it is declared lost, or if the host with its address is now another node or in no swarm. Without a
+    possible majority the quorum cannot return. However, the survivors may still list a manager that was removed long ago, so
+    one election is awaited unless only a single voter remains.
 
-    Returns: whether the quorum is lost for good, false where it cannot be told; and the seconds to wait.
+    Returns: whether the quorum is certainly lost, and the seconds to wait.
     """
     survivors = _members(infos)
     managers = {node: address for info in survivors.values() for node, address in info.known_managers.items()}

@@ -8,12 +8,12 @@
          if ansible_limit is not defined and ansible_play_hosts_all | length == 1 else [] }}
   run_once: true
 
-- name: Bring them back
+- name: Bring the nodes back
   ansible.builtin.include_role:
     name: quorate.swarm.swarm
     tasks_from: bring_nodes_back
 
-- name: Report how the swarm stands
+- name: Report the swarm's status
   quorate.swarm.swarm_plan:
     operation: bring_nodes_back
     phase: report

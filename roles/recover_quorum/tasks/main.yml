@@ -1,5 +1,5 @@
 ---
-# What to do is decided in plugins/plugin_utils/plans/recover_quorum.py, where the facts of each plan are explained.
+# What to do is decided in plugins/plugin_utils/plans/recover_quorum.py, which documents the fields of each plan.
 - name: List the hosts outside the play that are reached by delegation
   ansible.builtin.set_fact:
     __swarm_delegates: >- # noqa var-naming[no-role-prefix]
@@ -10,7 +10,7 @@
              == groups.get(lookup('quorate.swarm.setting', 'swarm_managers_group'), []) | sort else [] }}
   run_once: true
 
-- name: Bring back what is only stopped or locked
+- name: Start stopped managers and unlock locked ones
   ansible.builtin.include_role:
     name: quorate.swarm.swarm
     tasks_from: wake
@@ -26,7 +26,7 @@
   register: __recover_quorum_chosen
   run_once: true
 
-- name: Find out where the data of the applications is
+- name: Locate the application data
   ansible.builtin.include_role:
     name: quorate.swarm.swarm
     tasks_from: storage
@@ -34,7 +34,7 @@
     swarm_answer: "{{ __swarm_info }}"
   when: __recover_quorum_chosen.survivor | length > 0
 
-- name: Check that survivor, and predict what happens to the applications
+- name: Check the survivor and predict the impact on applications
   quorate.swarm.swarm_recover:
     preview: true
     escrow_cluster_id: "{{ __recover_quorum_chosen.cluster_id }}"
@@ -46,14 +46,14 @@
   run_once: true
   when: __recover_quorum_chosen.survivor | length > 0
 
-- name: Decide how the swarm gets its quorum back # a new cluster needs recover_quorum_confirmed
+- name: Plan the quorum recovery # a new cluster needs recover_quorum_confirmed
   quorate.swarm.swarm_plan:
     operation: recover_quorum
     seen: [__swarm_info, __swarm_later, __swarm_wake, __recover_quorum_preview]
   register: __recover_quorum_plan
   run_once: true
 
-- name: Clean up after a recovery that was cut off by a power failure # with a quorum, the module does nothing else
+- name: Clean up after a recovery that a power failure interrupted # with a quorum, the module does nothing else
   quorate.swarm.swarm_recover:
     settle_timeout: 10
   when: inventory_hostname in __recover_quorum_plan.with_quorum
@@ -69,7 +69,7 @@
       register: __recover_quorum_stopped
       when: inventory_hostname in __recover_quorum_plan.stop
 
-    - name: Check that all of them are stopped
+    - name: Verify that the other survivors are stopped
       quorate.swarm.swarm_plan:
         operation: recover_quorum
         phase: stopped
@@ -118,7 +118,7 @@
   ignore_errors: true # noqa ignore-errors -- the report fails
   when: inventory_hostname in __recover_quorum_plan.finish
 
-- name: Report how the swarm is now
+- name: Report the swarm's status
   quorate.swarm.swarm_plan:
     operation: recover_quorum
     phase: report

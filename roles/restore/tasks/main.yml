@@ -15,14 +15,14 @@
   register: __restore_start
   run_once: true
 
-- name: Look at every host
+- name: Inspect every host
   quorate.swarm.swarm_info:
     gather: [nodes, identity, addresses]
   register: __restore_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- one that cannot answer has to be named as lost
 
-- name: Look at the hosts outside the play
+- name: Inspect the hosts outside the play
   ansible.builtin.include_role:
     name: quorate.swarm.swarm
     tasks_from: delegated/look.yml
@@ -38,7 +38,7 @@
 
 - name: Restore on restore_host, and bring the others back
   block:
-    - name: Bring the archive to restore_host
+    - name: Fetch the archive to restore_host
       ansible.builtin.include_role:
         name: quorate.swarm.swarm
         tasks_from: fetch
@@ -46,17 +46,17 @@
         swarm_fetched_for: "{{ __restore_begin.lost_swarms }}"
       when: inventory_hostname == __restore_begin.host
 
-    - name: Find out where the data of the applications is
+    - name: Locate the application data
       ansible.builtin.include_role:
         name: quorate.swarm.swarm
         tasks_from: storage
       vars:
         swarm_answer: "{{ __restore_info }}"
 
-    - name: Verify it, check that no other manager is alive, and restore it
+    - name: Verify the archive, fence the other managers, and restore
       ansible.builtin.include_tasks: on_host.yml
 
-    - name: Change the raft address of the manager to one of its host
+    - name: Move the manager to its host's own address
       ansible.builtin.include_role:
         name: quorate.swarm.swarm
         tasks_from: move
@@ -97,7 +97,7 @@
         - inventory_hostname == __restore_plan.through
         - __restore_begin.expect | length > 0
 
-    - name: Report how the swarm is now
+    - name: Report the swarm's status
       quorate.swarm.swarm_plan:
         operation: restore
         phase: report
@@ -108,7 +108,7 @@
       run_once: true
       when: __restore_plan.through | length > 0
 
-    - name: Rotate the unlock key of the archive, which others may have
+    - name: Rotate the archived unlock key
       ansible.builtin.include_role:
         name: quorate.swarm.swarm
         tasks_from: rotate
@@ -118,7 +118,7 @@
         - __restore_report.rotate | default(false)
         - __swarm_delegates | length == 0
 
-    - name: Rotate that key by delegation
+    - name: Rotate the archived unlock key by delegation
       ansible.builtin.include_role:
         name: quorate.swarm.rotate_unlock_key
         tasks_from: delegated
@@ -128,7 +128,7 @@
         - __restore_report.rotate | default(false)
         - __swarm_delegates | length > 0
 
-    - name: Report where the time went
+    - name: Report the duration of each phase
       quorate.swarm.swarm_plan:
         operation: restore
         phase: times
@@ -138,13 +138,13 @@
       run_once: true
       when: __restore_plan.through | length > 0
 
-    - name: Fail when not all is as it should be
+    - name: Fail if the report has failures
       ansible.builtin.fail:
         msg: "{{ __restore_report.failures | join('\n') }}"
       run_once: true
       when: __restore_report.failures | default([]) | length > 0
   always:
-    - name: Remove what was brought to the host
+    - name: Remove the fetched archive
       ansible.builtin.include_role:
         name: quorate.swarm.swarm
         tasks_from: forget

@@ -7,7 +7,7 @@
   block:
     - name: Stop all hosts if the archive did not arrive
       ansible.builtin.fail:
-        msg: "Nothing was changed: the archive could not be brought to {{ __restore_begin.host }}, see above."
+        msg: "Nothing was changed: the archive could not be copied to {{ __restore_begin.host }}, see above."
       when: (hostvars[__restore_begin.host].swarm_archive_here | default({})).path is not defined
 
     - name: Read the archive
@@ -24,10 +24,10 @@
         seen: [__restore_info, __restore_archive]
       register: __restore_compare
 
-    - name: Unlock the manager of an earlier run that was cut off by a power failure
+    - name: Unlock the manager of an earlier run that a power failure interrupted
       quorate.swarm.swarm_unlock:
         escrow_cluster_id: "{{ __restore_compare.cluster_id }}"
-      ignore_errors: true # noqa ignore-errors -- what it is then decides
+      ignore_errors: true # noqa ignore-errors -- the next task checks its state
       when: __restore_compare.unlock
 
     - name: Verify the archive, the unlock key and this host
@@ -62,7 +62,7 @@
       register: __restore_result
       when: __restore_plan.restore
 
-    - name: Clean up after an earlier run that was cut off by a power failure
+    - name: Clean up after an earlier run that a power failure interrupted
       quorate.swarm.swarm_recover:
         settle_timeout: 10
       when: __restore_plan.tidy

@@ -1,7 +1,7 @@
 ---
 # For a play with all managers and workers. Brings them back into the swarm of the manager bring_nodes_back_host, or
 # into the only one that has a quorum. The operation reports the outcome, in its phase report.
-- name: Start and unlock what only needs that
+- name: Start stopped engines and unlock locked managers
   ansible.builtin.include_tasks: wake.yml
   vars:
     swarm_operation: bring_nodes_back
@@ -15,13 +15,13 @@
   register: __swarm_managers
   run_once: true
 
-- name: Hold their tasks
+- name: Hold the tasks of the joining managers
   ansible.builtin.include_tasks: hold.yml
   vars:
     swarm_holding: "{{ __swarm_managers }}"
   when: __swarm_managers.holds | length > 0
 
-- name: Let the managers join
+- name: Join the managers
   ansible.builtin.include_tasks: join.yml
   vars:
     swarm_role: manager
@@ -29,7 +29,7 @@
     swarm_through: "{{ __swarm_managers.through }}"
   when: inventory_hostname in __swarm_managers.joining
 
-- name: Let the managers outside the play join
+- name: Join the managers outside the play
   ansible.builtin.include_tasks: delegated/join.yml
   vars:
     swarm_role: manager
@@ -68,7 +68,7 @@
   register: __swarm_workers
   run_once: true
 
-- name: Let the leader step down that takes reachable managers for down, so that all nodes register anew
+- name: Make the leader step down if it lists reachable managers as Down
   quorate.swarm.swarm_node:
     node: "{{ __swarm_workers.leader }}"
     step_down: true
@@ -83,7 +83,7 @@
     swarm_holding: "{{ __swarm_workers }}"
   when: __swarm_workers.holds | length > 0
 
-- name: Let the workers join
+- name: Join the workers
   ansible.builtin.include_tasks: join.yml
   vars:
     swarm_role: worker
@@ -91,7 +91,7 @@
     swarm_through: "{{ __swarm_managers.through }}"
   when: inventory_hostname in __swarm_workers.joining
 
-- name: Let the workers outside the play join
+- name: Join the workers outside the play
   ansible.builtin.include_tasks: delegated/join.yml
   vars:
     swarm_role: worker
@@ -102,7 +102,7 @@
     loop_var: swarm_joiner
   when: inventory_hostname == __swarm_managers.through.host
 
-- name: Remove the entries of managers that are gone
+- name: Remove the node entries of lost managers
   quorate.swarm.swarm_node:
     node: "{{ item.id }}"
     state: absent
@@ -116,7 +116,7 @@
 - name: Release parked services
   ansible.builtin.include_tasks: unpark.yml
 
-- name: Look at the swarm as it is now
+- name: Read the final state of the swarm
   quorate.swarm.swarm_info:
     gather: [nodes, services, networks, secrets, configs]
     await_nodes: "{{ __swarm_workers.expected }}"
@@ -133,6 +133,6 @@
     - inventory_hostname in __swarm_wake.start
     - not ansible_check_mode
 
-- name: Start those outside the play
+- name: Start the standalone containers of hosts outside the play
   ansible.builtin.include_tasks: delegated/ready.yml
   when: __swarm_delegates | default([]) | length > 0

@@ -11,7 +11,7 @@
   ignore_errors: true # noqa ignore-errors -- tasks wait for data that was not seen
   when: swarm_answer.state is defined
 
-- name: List those of the hosts outside the play
+- name: List the storage of the hosts outside the play
   ansible.builtin.include_tasks: delegated/storage.yml
   when: __swarm_delegates | default([]) | length > 0
 

@@ -8,14 +8,14 @@
   delegate_to: "{{ __swarm_managers.through.host }}"
   run_once: true
 
-- name: Find their data
+- name: Locate the data of parked services
   ansible.builtin.include_tasks: storage.yml
   vars:
     swarm_answer: "{{ __swarm_info }}"
     swarm_look_for: "{{ __swarm_parked }}"
   when: __swarm_parked.found | default(false)
 
-- name: Start their tasks on the nodes with their data, and release them
+- name: Start parked tasks on the nodes with their data, and release the services
   quorate.swarm.swarm_unpark:
     host_storage: "{{ __swarm_hosts.storage }}"
   register: __swarm_unparked

@@ -7,21 +7,21 @@
     tasks_from: load
   when: unlock_key_escrow_tasks | default('', true) | length > 0
 
-- name: Look at every host
+- name: Inspect every host
   quorate.swarm.swarm_info:
     gather: "{{ swarm_gather }}"
     settle_timeout: 0
   register: __swarm_info
   ignore_unreachable: true
-  ignore_errors: true # noqa ignore-errors -- what a host cannot tell, the plans know
+  ignore_errors: true # noqa ignore-errors -- the plans handle hosts that do not answer
 
-- name: Look at the hosts outside the play
+- name: Inspect the hosts outside the play
   ansible.builtin.include_tasks: delegated/look.yml
   vars:
     swarm_look_seconds: 0
   when: __swarm_delegates | default([]) | length > 0
 
-- name: Decide what only has to be started, unlocked, or waited for
+- name: Plan engine starts, unlocks and waits
   quorate.swarm.swarm_plan:
     operation: "{{ swarm_operation }}"
     phase: wake

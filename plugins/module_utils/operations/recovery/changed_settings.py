@@ -1,10 +1,9 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Change settings of a swarm for a moment, and put them back after a power cut too.
+"""Change swarm settings temporarily, in a way that can be undone after a power failure.
 
-What they were stands in a label of the swarm meanwhile, which is written with the change. A host that loses its power starts
-with the changed ones; whoever looks after it next puts them back.
+The same update stores the original values in a swarm label, from which the next run restores them.
 """
 
 from __future__ import annotations
@@ -45,5 +44,5 @@ def put_back(engine: Engine) -> bool:
     if NOTE not in labels:
         return False
     usual = {**json.loads(labels.pop(NOTE)), "Labels": labels}
-    engine.update_swarm(lambda spec: {**spec, **usual}, attempted="put the usual settings of the swarm back")
+    engine.update_swarm(lambda spec: {**spec, **usual}, attempted="restore the original swarm settings")
     return True

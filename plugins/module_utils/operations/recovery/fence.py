@@ -44,7 +44,7 @@ def probe(address: str, *, cluster_id: str, timeout: float = 3.0) -> Peer:
     try:
         certificate = certificates.describe(ssl.DER_cert_to_PEM_cert(der).encode())
     except BadArchive as error:
-        return Peer(address, "unclear", f"its certificate is not one of a swarm ({error.cause})")
+        return Peer(address, "unclear", f"its certificate is not a swarm certificate ({error.cause})")
     if certificate.cluster_id == cluster_id:
         return Peer(address, "alive", f"manager {certificate.node_id} of this swarm answers")
     return Peer(address, "other", f"it is a manager of swarm {certificate.cluster_id}")

@@ -8,10 +8,9 @@ renames. From before the stop until the swarm is proven, the dead man's switch w
 copy, and start the engine. How the engine comes to lead is in lone_manager.py; where the copy comes from, in recover.py
 and restore.py.
 
-The engine does not look for the other managers of the copy: it is started outside its swarm (host/daemon.py), because
-it would wait for them in vain. Only where one of them may be alive, and the copy is one of this engine's own state, it
-is let in. A manager without others is let in too: it leads by itself, and has then lost nothing (docs/raft_store.md,
-Commit index).
+The engine starts outside its swarm (host/daemon.py), because it would otherwise wait for the lost managers. It starts inside
+in two cases: the copy is its own state and another manager may be alive; or it is the only manager, and so elects itself
+without losing entries (docs/raft_store.md, Commit index).
 """
 
 from __future__ import annotations
@@ -72,7 +71,7 @@ _SNAPSHOT_TIMEOUT = 30
 
 
 def living(peers: t.Iterable[Peer]) -> list[Peer]:
-    """Where a manager of the swarm answers, or something listens and does not say what it is."""
+    """Return the peers that are, or may be, running managers of the swarm."""
     return [peer for peer in peers if peer.state in ("alive", "unclear")]
 
 
@@ -292,7 +291,7 @@ class ForceNewCluster:
         result = self.lone.take_over(facts)
         if self.parking is not None:
             hold(self.engine, self.parking.global_impact)  # notes the tasks that their restart policy leaves dead
-        put_back(self.engine)  # what a run has changed that lost its power
+        put_back(self.engine)  # settings that an interrupted run left changed
         if any(node.role == "worker" for node in self.engine.nodes()):
             with self.steps.step("give the workers time"):
                 self._give_workers_time(facts)
@@ -323,7 +322,7 @@ class ForceNewCluster:
             require_of_engine(self.state.path, self.engine.root_dir())
 
     def _give_workers_time(self, facts: StateFacts) -> None:
-        """Lead once more, with more patience for the workers: the tasks of one that is taken for down are started anew.
+        """Restart as leader with a longer grace period, because the tasks of a worker that is marked down are rescheduled.
 
         How long a leader waits for them is settled when it begins to lead, by the heartbeat period of the swarm.
         """
@@ -348,7 +347,7 @@ class ForceNewCluster:
             wait_for(
                 lambda: newest_snapshot_index(self.state.path),
                 lambda index: index > asked_at,
-                attempted="see a snapshot of the raft log",
+                attempted="create a snapshot of the raft log",
                 timeout=_SNAPSHOT_TIMEOUT,
                 sleep=0.1,
             )
@@ -356,7 +355,7 @@ class ForceNewCluster:
             self.host.warn(
                 f"The raft log could not be shortened: {error} A manager that joins now is sent 64 KB of it a second, and "
                 "the swarm has no quorum until the first one has all of it. If docker info shows a snapshot interval of 1, run "
-                "this again, which puts the usual one back"
+                "this again, which restores the original interval"
             )
 
     def _roll_back(self, error: Exception) -> None:
@@ -371,9 +370,9 @@ class ForceNewCluster:
         except (SwarmError, OSError) as second:
             # The dead man's switch stays armed: it tries the same once more when this process has ended.
             raise DaemonFailed(
-                f"put the old state back after a failed {self.what}",
+                f"roll back after a failed {self.what}",
                 f"{second} The {self.what} had failed because of: {error}",
-                "The host tries the same once more by itself now, unless dead_man_timeout is 0. "
+                "The host now retries the rollback automatically, unless dead_man_timeout is 0. "
                 f"The old state is in {self.aside} unless it is in {self.state.path} again; stop the engine, rename it "
                 "back and start the engine",
                 quarantine=str(self.aside),
@@ -386,4 +385,4 @@ class ForceNewCluster:
         if isinstance(error, SwarmError):
             error.details["rolled_back"] = True
             remedy = f"{error.remedy.rstrip('.')}. " if error.remedy else ""
-            error.remedy = f"{remedy}Everything was put back as it was, and the engine runs on the old state"
+            error.remedy = f"{remedy}The change was rolled back, and the engine runs on the old state"

@@ -107,7 +107,7 @@ class LoneManager:
 
     def wait_until_loaded(self, *, remedy: str = "") -> None:
         """Wait until the engine, which was just started, has loaded the state."""
-        attempted = "see the state loaded by the engine"
+        attempted = "confirm that the engine loaded the state"
         self._poll(attempted, lambda: self.engine.local_state().control_available, remedy=remedy)
 
     def wait_until_leading(self, node_id: str | None) -> None:
@@ -117,11 +117,11 @@ class LoneManager:
             me = next((node for node in self.engine.nodes() if node.id == node_id), None)
             return me is not None and me.state in ("ready", "down") and me.manager is not None and me.manager.leader
 
-        self._poll("see this manager lead its swarm", leads)
+        self._poll("confirm that this manager is the leader", leads)
 
     def members(self, *, timeout: float) -> list[Node]:
         """The managers of its swarm, if it has a leader within so many seconds; else none."""
-        attempted = "see whether there is a leader already"
+        attempted = "check for an existing leader"
         try:
             return self._poll(attempted, lambda: managers_of(self.engine.nodes()), timeout=timeout)
         except TimedOut:
@@ -164,7 +164,7 @@ class LoneManager:
         if others:
             raise Refused(
                 "force a new cluster on this manager",
-                f"it has found a living quorum of its swarm, with {', '.join(others)}",
+                f"it has found a working quorum of its swarm, with {', '.join(others)}",
                 "Leave that swarm alone, and rejoin the broken manager",
             )
         return bool(managers)
@@ -193,7 +193,7 @@ class LoneManager:
         if facts.autolock:
             problems.extend(self.key_problems())
         if problems:
-            raise EngineError("find the swarm as it was", "; ".join(problems), "", difference=difference)
+            raise EngineError("verify the recovered swarm", "; ".join(problems), "", difference=difference)
         return TakenOver(
             cluster_id=cluster.id,
             node_id=facts.node_id or "",
@@ -210,7 +210,7 @@ class LoneManager:
             node_key = wait_for(
                 lambda: node_keys.parse_node_key(path.read_bytes()),
                 lambda node_key: node_key.sealed,
-                attempted="see the key sealed again",
+                attempted="confirm that the key is sealed again",
                 timeout=15,
             )
         except TimedOut:

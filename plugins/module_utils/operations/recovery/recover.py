@@ -50,7 +50,7 @@ def is_lost(found: Survey) -> bool:
         raise Unsettled(
             _ATTEMPTED,
             f"it is not certain that its quorum is lost, because the engine gave no decisive answer: {error.cause}",
-            "An election may be running. Run again; give settle_timeout more seconds if it stays",
+            "An election may be running. Run again, and increase settle_timeout if this persists",
             state=found.state,
         )
     remedies = {
@@ -68,7 +68,7 @@ def require_own_state(facts: StateFacts, *, node_id: str, addresses: t.Container
         raise Refused(
             _ATTEMPTED,
             f"the state directory is that of node {facts.node_id}, and the engine is node {node_id}",
-            "Give the state directory of this engine as state_directory",
+            "Set state_directory to this engine's state directory",
         )
     address = host_of(facts.address or "")
     if address not in addresses:
@@ -76,7 +76,7 @@ def require_own_state(facts: StateFacts, *, node_id: str, addresses: t.Container
             _ATTEMPTED,
             f"its raft address is {address}, which is not an address of this host; a forced new cluster keeps it, and the "
             "first manager that joins loses the quorum",
-            f"Give this host that address as well (ip address add {address}/PREFIX dev INTERFACE)",
+            f"Add that address to this host (ip address add {address}/PREFIX dev INTERFACE)",
             address=address,
         )
 
@@ -99,7 +99,7 @@ def require_down(facts: StateFacts, peers: t.Sequence[Peer], *, down: t.Iterable
     if missing:
         raise Refused(
             _ATTEMPTED,
-            "not every other manager is known to be down, and one that lives would be taken over and lose writes: "
+            "not every other manager is known to be down, and a running manager would be taken over and lose writes: "
             + "; ".join(f"{node_id} at {peer.address}: {peer.detail}" for node_id, peer in missing),
             "Stop docker.socket and docker.service there, or make sure that it is off or wiped, and name it in "
             "down_managers",
@@ -204,7 +204,7 @@ class Recover(ForceNewCluster):
         return not position.uncommitted or position.term > wal.newest_entry(self.state.path)[0]
 
     def complete(self) -> StateFacts:
-        """Copy the state of the stopped engine, and insist that the copy is good."""
+        """Copy the state of the stopped engine, and verify the copy."""
         self.state.copy_to(self.copy)
         facts = check_state(self.copy, unlock_key=self._key, decode=True)
         if facts.contents is None:
@@ -215,8 +215,7 @@ class Recover(ForceNewCluster):
         return facts
 
     def tidy(self) -> bool:
-        """Remove what a run has left that lost its power, and put back what it had changed, when there is nothing to recover
-        any more. Returns whether there was anything."""
+        """Remove an interrupted run's leftovers and undo its settings. Returns whether there were any."""
         removed = self.state.remove_leftovers()
         # A label is newer than a file, so it is undone first.
         had_label = put_back(self.engine)
@@ -235,7 +234,7 @@ def _identity(facts: StateFacts) -> ManagerIdentity:
 
 
 def _is_certain(found: Survey) -> bool:
-    """Whether a state is no passing one, and a quorum that is shown answers: as many managers as it needs, from here."""
+    """Whether the state is settled and, if it shows a quorum, a majority of managers really answers."""
     if found.state in ("pending", "unsettled"):
         return False
     here, health = found.local, found.health

@@ -62,7 +62,7 @@ def host_decision(
         raise Refused(
             attempted,
             f"the archive is of swarm {cluster_id}, and this host has the state of another one, {host.cluster_id}",
-            "Take an archive of that swarm, or set allow_other_cluster (and replace_state) to change the swarm of this host",
+            "Use an archive of that swarm, or set allow_other_cluster (and replace_state) to change the swarm of this host",
             cluster_id=host.cluster_id,
             archived_cluster_id=cluster_id,
         )
@@ -71,9 +71,9 @@ def host_decision(
             attempted,
             f"the archived manager has the address {address}, this host has "
             f"{', '.join(sorted(host.addresses)) or 'none'}; a restored manager keeps its address in the raft store, "
-            "and the first manager that joins it at another one loses the quorum",
-            f"Restore on a host with the address {address}. Where none can have it, run the playbook quorate.swarm.restore "
-            "with restore_move_address=true: it lends this host the address until the manager has moved to one of its own",
+            "so the quorum would be lost as soon as another manager joins",
+            f"Restore on a host with the address {address}. If that is impossible, run the playbook quorate.swarm.restore "
+            "with restore_move_address=true: it adds the address to this host until the manager has moved to the host's own",
             archived_address=address,
         )
     if version_tuple(host.engine_version) < version_tuple(engine_version) and not allowed["allow_engine_downgrade"]:
@@ -84,13 +84,13 @@ def host_decision(
         )
     if allowed["replace_state"] or (host.is_archived and state != "manager"):
         return
-    remedy = "Set replace_state to put that state aside"
+    remedy = "Set replace_state to quarantine that state"
     if state not in ("inactive", "daemon_down"):
         cluster = f", cluster {host.found.local.cluster_id}" if host.found.local and host.found.local.cluster_id else ""
         cause = f"its engine is in a swarm already (state {state}{cluster})"
         raise Refused(attempted, cause, f"{remedy}, or leave the swarm first", state=state)
     if host.has_state:
-        engine = "is down" if state == "daemon_down" else "is in none"
+        engine = "is down" if state == "daemon_down" else "is in no swarm"
         cause = f"its state directory holds the state of a swarm, although the engine {engine}"
         raise Refused(attempted, cause, remedy)
 

@@ -33,7 +33,7 @@ def put_back(engine: Engine, state_directory: Path) -> bool:
     swarm = engine.swarm()
     if swarm["ID"] == note.cluster_id and swarm["Spec"].get(note.section) != note.usual:
         usual = {note.section: note.usual}
-        engine.update_swarm(lambda spec: {**spec, **usual}, attempted="put the usual settings of the swarm back")
+        engine.update_swarm(lambda spec: {**spec, **usual}, attempted="restore the original swarm settings")
     discard(state_directory)
     return True
 

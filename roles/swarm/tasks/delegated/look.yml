@@ -1,6 +1,6 @@
 ---
 # The results of swarm_info, for hosts outside the play (plugins/plugin_utils/delegation.py).
-- name: Look at every host outside the play
+- name: Inspect every host outside the play
   quorate.swarm.swarm_info:
     gather: [nodes, identity, addresses, workloads, volumes, start]
     settle_timeout: "{{ swarm_look_seconds | default(30) }}"

@@ -14,6 +14,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive import listing
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.backups import check as archive_check
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery import force_new_cluster
@@ -47,7 +48,7 @@ def test_all_of_them_are_listed() -> None:
 @pytest.mark.parametrize("name", UNLOCK_KEYS)
 def test_it_verifies(name: str, at: None, tmp_path: Path) -> None:
     keys = [parse_unlock_key(UNLOCK_KEYS[name])]
-    found = archive_check.contents_of(ARCHIVES / name, level="raft", unlock_keys=keys, folder=tmp_path)
+    found = encode(archive_check.contents_of(ARCHIVES / name, level="raft", unlock_keys=keys, folder=tmp_path))
     assert [secret["name"] for secret in found["inventory"]["secrets"]] == ["token"]
     assert (found["unlock_key_is_current"], found["uncommitted"]) == (True, [])
 

@@ -288,7 +288,7 @@ def test_managers_that_are_not_back_are_named_with_the_reason() -> None:
     (said,) = outcome(infos, nodes, joined)
     assert said.startswith(
         "The swarm works, but not all of its managers are back: m3: the host cannot be reached; "
-        "m4: Could not join: no answer; m5: its node has no part in the quorum (worker, ready); m6: it is in another "
+        "m4: Could not join: no answer; m5: its node is not in the quorum (worker, ready); m6: it is in another "
         "swarm; m8: it is kept out. "
     )
 

@@ -86,7 +86,7 @@ def test_the_only_survivor_is_taken() -> None:
         "lost": ["192.0.2.3", "m2"],
     }
     assert "will make m1 its only manager" in found.intent
-    assert "You say that these are lost: 192.0.2.3, m2. Be sure" in found.intent
+    assert "Declared lost: 192.0.2.3, m2. Make sure" in found.intent
     assert found.so_far == "Checked, and nothing changed."
 
 
@@ -97,7 +97,7 @@ def test_in_check_mode_nothing_follows() -> None:
 
 def test_what_was_started_before_the_question_is_said() -> None:
     found = module.plan(play({"m1": manager(1)}, "id-m2", "id-m3", started={"m1": "started"}))
-    assert found.so_far == "Nothing was changed but engines that were started or unlocked."
+    assert found.so_far == "Nothing was changed, apart from starting or unlocking engines."
 
 
 @pytest.mark.parametrize("lost", [[], ["m2"], ["m2", "m33"]])
@@ -196,17 +196,19 @@ def test_the_minority_of_a_partition_is_refused(state: str) -> None:
 
 def test_an_election_that_is_not_over_is_refused() -> None:
     said = refused({"m1": manager(1, "unsettled"), "m2": UNREACHABLE, "m3": UNREACHABLE}, "m2", "m3")
-    assert "no manager is left on which it could be recovered" in said
+    assert "no surviving manager can be used" in said
     assert "m1: its swarm gave no decisive answer" in said
 
 
 def test_hosts_of_two_swarms_are_refused() -> None:
-    assert "the hosts are of the swarms blue, green" in refused({"m1": manager(1), "m2": manager(2, cluster="green")})
+    assert "the hosts belong to the swarms blue, green" in refused(
+        {"m1": manager(1), "m2": manager(2, cluster="green")}
+    )
 
 
 def test_hosts_of_no_swarm_are_refused() -> None:
     said = refused({"m1": FRESH, "m2": UNREACHABLE})
-    assert "no host has the state of a swarm: m1: it is in no swarm; m2: the host cannot be reached" in said
+    assert "no host has swarm state: m1: it is in no swarm; m2: the host cannot be reached" in said
 
 
 # -- what comes before ---------------------------------------------------------------------------------------------

@@ -138,7 +138,7 @@ def test_it_is_restored_when_all_others_are_proven_stopped() -> None:
         "The restore will make m1 the first manager of swarm blue as it was 2026-01-31, and bring the managers and "
         "workers of the inventory back."
     )
-    assert found.lines[0] == "proven stopped, or no part of this swarm: m2"
+    assert found.lines[0] == "verified as stopped or outside this swarm: m2"
     checked = module.plan(dataclasses.replace(play(FRESH), check=True))
     assert (checked.through, checked.restore) == ("", False)
 
@@ -158,7 +158,7 @@ def test_it_is_restored_when_all_others_are_proven_stopped() -> None:
 def test_another_manager_that_may_be_alive(others: Json, words: str) -> None:
     with pytest.raises(Refused) as refused:
         module.plan(play({"m1": FRESH["m1"], **others}))
-    assert "another manager of it may be alive" in str(refused.value)
+    assert "another manager may be alive" in str(refused.value)
     assert words in str(refused.value)
 
 
@@ -200,7 +200,7 @@ def test_a_lent_address_needs_a_second_manager_and_the_archived_one_stopped() ->
         "managers": [{**MANAGERS[0], "id": "id-gone", "address": "10.0.0.99"}],
     }
     found = module.plan(play(FRESH, checked=lent, lost_managers=["10.0.0.99"]))
-    assert f"lend this host the address {address_of('m1')} until" in found.intent
+    assert f"add the address {address_of('m1')} until" in found.intent
     with pytest.raises(Refused, match="manager m1 .10.0.0.99. of the swarm does not answer"):
         module.plan(play(FRESH, checked=lent))
     with pytest.raises(Refused, match="Add a second host to the group swarm_managers"):

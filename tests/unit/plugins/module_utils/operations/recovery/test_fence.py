@@ -127,7 +127,7 @@ def test_a_manager_of_another_swarm_is_told_by_its_certificate(tmp_path: Path) -
 def test_a_certificate_that_is_not_one_of_a_swarm_is_unclear(tmp_path: Path) -> None:
     peer = probe(speaking_tls(tmp_path, certificate(COMMON_NAME="www.example.org")))
     assert peer.state == "unclear"
-    assert peer.detail == "its certificate is not one of a swarm (it is not the certificate of a swarm node)"
+    assert peer.detail == "its certificate is not a swarm certificate (it is not the certificate of a swarm node)"
 
 
 def test_a_port_that_nobody_listens_on_is_closed() -> None:

@@ -416,7 +416,7 @@ def test_settings_are_put_back_where_the_quorum_is_lost_once_more(
 def test_settings_that_cannot_be_changed_are_a_failure(world: World) -> None:
     before, update = world.host.tree(), world.host.api.answers["POST /swarm/update"]
     world.host.api.answers["POST /swarm/update"] = in_turn(update, [500, {"message": "no"}])
-    with pytest.raises(EngineError, match="Could not put the usual settings of the swarm back"):
+    with pytest.raises(EngineError, match="Could not restore the original swarm settings"):
         world.make()
     assert world.effects == [*UP[:-2], *BACK, "disarm"]
     assert (world.host.tree(), world.names()) == (before, ["swarm"])

@@ -147,7 +147,7 @@ def test_host_that_is_in_a_swarm_is_refused(state: str) -> None:
 
 
 @pytest.mark.parametrize(
-    ("state", "why"), [("daemon_down", "the engine is down"), ("inactive", "the engine is in none")]
+    ("state", "why"), [("daemon_down", "the engine is down"), ("inactive", "the engine is in no swarm")]
 )
 def test_host_with_state_on_disk_is_refused(state: str, why: str) -> None:
     decide(state, has_state=True, cluster_id="blue", replace_state=True)
@@ -530,7 +530,7 @@ def test_a_living_quorum_that_the_fence_did_not_see_is_left_alone(world: World) 
     world.host.peers_alive = True
     with pytest.raises(Refused) as caught:
         world.make(replace_state=True)
-    assert "it has found a living quorum of its swarm, with m1 (id-m1), m3 (id-m3)" in str(caught.value)
+    assert "it has found a working quorum of its swarm, with m1 (id-m1), m3 (id-m3)" in str(caught.value)
     assert world.effects == ["arm", "stop", "swap", "start", *BACK]
     assert world.host.tree() == before
 
@@ -871,11 +871,11 @@ FAILURES: list[tuple[Callable[[World], None], list[str], type[Exception], str]] 
     (no_stop, ["arm", "stop"], DaemonFailed, "Could not stop docker and its socket"),
     (no_start, STARTED[:5], DaemonFailed, "Could not start docker"),
     (no_uncover, STARTED, DaemonFailed, "Could not take away what lies over"),
-    (no_load, ["arm", "stop", "swap", "start"], TimedOut, "see the state loaded by the engine"),
+    (no_load, ["arm", "stop", "swap", "start"], TimedOut, "confirm that the engine loaded the state"),
     (no_force, UP, EngineError, "candidate KEK"),
-    (no_decision, UP, SwarmError, "did not decide in time"),
-    (no_leader, UP, TimedOut, "see this manager lead its swarm"),
-    (never_ready, UP, TimedOut, "see this manager lead its swarm"),
+    (no_decision, UP, SwarmError, "did not respond in time"),
+    (no_leader, UP, TimedOut, "confirm that this manager is the leader"),
+    (never_ready, UP, TimedOut, "confirm that this manager is the leader"),
     (no_service, UP, EngineError, "1 services are missing: web"),
     (moved, UP, EngineError, "its raft address is 192.0.2.99, which is not an address of this host"),
     (another_cluster, UP, EngineError, "the cluster ID is new-and-empty, and was blue"),
@@ -899,7 +899,7 @@ def test_every_failure_puts_everything_back(
     assert world.names() == ["swarm"]
     assert (world.host.switch, world.host.stale) == (None, 0)
     assert cause in str(caught.value)
-    assert str(caught.value).endswith("Everything was put back as it was, and the engine runs on the old state.")
+    assert str(caught.value).endswith("The change was rolled back, and the engine runs on the old state.")
     assert isinstance(caught.value, SwarmError)
     assert caught.value.details["rolled_back"] is True
 

@@ -5,12 +5,13 @@
 
 from __future__ import annotations
 
-import dataclasses
 import typing as t
 
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow import EscrowResult
 from ansible_collections.quorate.swarm.plugins.module_utils.argspec import register_secret
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadEscrow, SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.keys import parse_unlock_keys
@@ -48,8 +49,8 @@ class ActionModule(ActionBase):
             return {**result, **failure(error)}
         for entry in entries or ():
             register_secret(entry.key)
-        show = dataclasses.asdict if args["return_keys"] else lambda entry: entry.shown()
-        return {**result, "changed": changed, "entries": entries and [show(entry) for entry in entries]}
+        shown = None if entries is None else [entry.as_result(with_key=args["return_keys"]) for entry in entries]
+        return {**result, **encode(EscrowResult(changed=changed, entries=shown))}
 
     def _change(self, escrow: Escrow | None, args: dict[str, t.Any]) -> bool:
         """Put the keys into the escrow, and retire others. Returns: whether that changed anything."""
@@ -61,6 +62,5 @@ class ActionModule(ActionBase):
         entries = merge_entries([], args.get("entries", []))
         imported = bool(entries) and escrow.import_entries(entries, check=check)
         added = escrow.add(args["cluster_id"], args["keys"], check=check)
-        return (
-            escrow.retire(args["cluster_id"], parse_list(args["retire"], names=True), check=check) or added or imported
-        )
+        retired = escrow.retire(args["cluster_id"], parse_list(args["retire"], names=True), check=check)
+        return imported or added or retired

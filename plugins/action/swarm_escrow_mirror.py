@@ -5,12 +5,13 @@
 
 from __future__ import annotations
 
-import dataclasses
 import typing as t
 
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow_mirror import EscrowMirrorResult
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow import Escrow, without_keys
@@ -37,18 +38,21 @@ class ActionModule(ActionBase):
             raise AnsibleActionFail("held contains unlock keys: set no_log to true for this task")
         try:
             mirror = Mirror(parse_path(self._templar.template(task_vars.get("unlock_key_escrow_tasks"))))
-            if args["step"] == "begin_save":
-                return {**result, "due": mirror.begin_save(args["cluster_id"])}
-            if args["held"] is not None:
-                held = stored_entries(args["held"])
-                escrow = Escrow(mirror.file)
-                escrow.import_entries(
-                    held
-                )  # the mirror's entries win, because a store such as AWX returns an old state
-                entries = escrow.entries(args["cluster_id"])
-                result["entries"] = [dataclasses.asdict(entry) for entry in entries]
-                result["unsaved"] = [dataclasses.asdict(entry) for entry in entries if entry not in held]
-            mirror.record(args["step"], args["cluster_id"], without_keys(args["problem"]))
+            return {**result, **encode(_run_step(mirror, args))}
         except SwarmError as error:
             return {**result, **failure(error)}
-        return result
+
+
+def _run_step(mirror: Mirror, args: dict[str, t.Any]) -> EscrowMirrorResult:
+    if args["step"] == "begin_save":
+        return EscrowMirrorResult(due=mirror.begin_save(args["cluster_id"]))
+    result = EscrowMirrorResult()
+    if args["held"] is not None:
+        held = stored_entries(args["held"])
+        escrow = Escrow(mirror.file)
+        escrow.import_entries(held)  # the mirror's entries win, because a store such as AWX returns an old state
+        entries = escrow.entries(args["cluster_id"])
+        result.entries = [entry.as_result(with_key=True) for entry in entries]
+        result.unsaved = [entry.as_result(with_key=True) for entry in entries if entry not in held]
+    mirror.record(args["step"], args["cluster_id"], without_keys(args["problem"]))
+    return result

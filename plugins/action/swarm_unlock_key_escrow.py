@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import dataclasses
 import typing as t
 from pathlib import Path
 
@@ -13,6 +12,8 @@ from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock_key_escrow import UnlockKeyEscrowResult
 from ansible_collections.quorate.swarm.plugins.module_utils.argspec import register_secret
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
@@ -53,14 +54,13 @@ class ActionModule(ActionBase):
             return {**result, **failure(error)}
         for entry in after:
             register_secret(entry.key)
-        show: t.Callable[[Entry], object] = dataclasses.asdict if args["return_keys"] else Entry.shown
-        written = [show(entry) for entry in after if entry not in before]
+        written = [entry.as_result(with_key=args["return_keys"]) for entry in after if entry not in before]
         selected = [
-            show(entry)
+            entry.as_result(with_key=args["return_keys"])
             for entry in after
             if args["cluster_id"] in ("", entry.cluster_id) and args["fingerprint"] in ("", entry.fingerprint)
         ]
-        return {**result, "changed": bool(written), "entries": selected, "written": written}
+        return {**result, **encode(UnlockKeyEscrowResult(changed=bool(written), entries=selected, written=written))}
 
     def _merge(self, args: dict[str, t.Any]) -> tuple[list[Entry], list[Entry]]:
         """Add the entries of the task. Returns the content of the store before and afterwards."""

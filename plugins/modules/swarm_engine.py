@@ -112,6 +112,7 @@ healed:
 
 import typing as t
 
+from ..module_utils.results.engine import EngineResult
 from ..module_utils.argspec import DAEMON, DEAD_MAN, DOCKER
 from ..module_utils.engine.survey import DECISIVE
 from ..module_utils.host.critical import uninterrupted
@@ -136,13 +137,13 @@ def check_before_stop(host: Host) -> None:
         require_startable(host)
 
 
-def prepare(host: Host) -> dict[str, t.Any]:
+def prepare(host: Host) -> EngineResult:
     check_before_stop(host)
     recorded = recorded_containers(host)
-    return {"changed": any(container not in recorded for container in remember_containers(host))}
+    return EngineResult(changed=any(container not in recorded for container in remember_containers(host)))
 
 
-def stop(host: Host) -> dict[str, t.Any]:
+def stop(host: Host) -> EngineResult:
     """Stop the engine, with a timer that starts it again."""
     changed = bool(host.daemon.active_units())
     check_before_stop(host)
@@ -151,10 +152,10 @@ def stop(host: Host) -> dict[str, t.Any]:
         with uninterrupted():
             host.daemon.start_later(host.params["dead_man_timeout"])
             host.daemon.stop()
-    return {"changed": changed}
+    return EngineResult(changed=changed)
 
 
-def start(host: Host) -> dict[str, t.Any]:
+def start(host: Host) -> EngineResult:
     """Start or restart the engine, then bring back the node and its standalone containers."""
     state = host.params["state"]
     restarts = state == "restarted" or (state == "current" and host.daemon.is_outdated())
@@ -162,7 +163,7 @@ def start(host: Host) -> dict[str, t.Any]:
     if restarts:
         check_before_stop(host)
     if host.check and starts:
-        return {"changed": True}
+        return EngineResult(changed=True)
     if restarts:
         restart_engine(host)
     elif not host.check:
@@ -177,13 +178,14 @@ def start(host: Host) -> dict[str, t.Any]:
     finally:
         containers = start_containers(host, drained=host.params["drained"])
         changed = starts or healed or bool(containers.started)
-        host.known.update(changed=changed, healed=healed, containers=containers.as_dict())
+        result = EngineResult(changed=changed, healed=healed, containers=containers)
+        host.report(result)
     if state == "ready":
         containers.require_started()
-    return host.known
+    return result
 
 
-def switch(host: Host) -> dict[str, t.Any]:
+def set_state(host: Host) -> EngineResult:
     host.daemon.claim()
     result = {"prepared": prepare, "stopped": stop}.get(host.params["state"], start)(host)
     host.daemon.release()
@@ -191,7 +193,7 @@ def switch(host: Host) -> dict[str, t.Any]:
 
 
 def main() -> None:
-    run(switch, {**DOCKER, **DAEMON, **DEAD_MAN, **ARGUMENTS})
+    run(set_state, {**DOCKER, **DAEMON, **DEAD_MAN, **ARGUMENTS})
 
 
 if __name__ == "__main__":

@@ -162,10 +162,11 @@ error_details: {description: Facts about the error., returned: failure, type: di
 
 import typing as t
 
+from ..module_utils.results.unlock_key import UnlockKeyResult
 from ..module_utils.argspec import DAEMON, DOCKER, ESCROW, SETTLE, UNLOCK_KEYS
 from ..module_utils.errors import Refused
 from ..module_utils.module import Host, run
-from ..module_utils.operations.keys.unlock_key import look_after_key
+from ..module_utils.operations.keys.unlock_key import manage_unlock_key
 
 ARGUMENTS: dict[str, t.Any] = {
     "autolock": {"type": "bool"},
@@ -180,16 +181,16 @@ ARGUMENTS: dict[str, t.Any] = {
 }
 
 
-def change(host: Host) -> dict[str, t.Any]:
+def change(host: Host) -> UnlockKeyResult:
     if host.params["known_keys"]:
         host.warn("known_keys is deprecated. Use unlock_keys instead.")
     returns_key = host.params["return_key"]
     if returns_key and not host.module.no_log and not host.params["escrow_cluster_id"]:
         raise Refused("return the unlock key", "this task would show it", "Set no_log to true for it")
-    result, key = look_after_key(host)
+    result, key = manage_unlock_key(host)
     if returns_key:
         host.module.no_log_values.discard(key)
-        result["unlock_key"] = key
+        result.unlock_key = key
     return result
 
 

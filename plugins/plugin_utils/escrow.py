@@ -17,6 +17,8 @@ from pathlib import Path
 from ansible import constants
 from ansible.plugins.action import ActionBase
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow import EscrowEntry
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadEscrow, WrongKey
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
@@ -51,9 +53,13 @@ class Entry:
     retired: str | None  #: since when no manager needs it; None while one may. It still opens old archives
     key: str = dataclasses.field(repr=False)  #: as docker swarm unlock-key prints it
 
+    def as_result(self, *, with_key: bool = False) -> EscrowEntry:
+        """Return the entry as modules report it."""
+        return EscrowEntry(cluster_id=self.cluster_id, fingerprint=self.fingerprint, created=self.created, retired=self.retired, key=self.key if with_key else None)
+
     def shown(self) -> dict[str, str | None]:
-        """Everything but the key."""
-        return {name: value for name, value in dataclasses.asdict(self).items() if name != "key"}
+        """Return the entry as JSON, without the key."""
+        return dict(encode(self.as_result()))
 
 
 def entry_of(cluster_id: t.Any, key: t.Any) -> Entry:

@@ -7,19 +7,20 @@ from __future__ import annotations
 
 from simulated_swarm import Json
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.results.engine import ContainerStarts, EngineResult
 from simulated.call import Call
 
 
 def swarm_engine(call: Call) -> Json:
     state = call.options["state"]
     if state == "prepared":
-        return {"changed": False}
+        return encode(EngineResult(changed=False))
     call.host["starts_by_itself"] = state == "stopped" and bool(call.options["dead_man_timeout"])
     changed = run_engine(call, state)
     if state == "stopped":
-        return {"changed": changed}
-    containers: Json = {"started": [], "removed": [], "waiting": {}, "failed": {}}
-    return {"changed": changed, "healed": False, "containers": containers}
+        return encode(EngineResult(changed=changed))
+    return encode(EngineResult(changed=changed, healed=False, containers=ContainerStarts()))
 
 
 def run_engine(call: Call, wanted: str) -> bool:

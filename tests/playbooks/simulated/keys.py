@@ -9,9 +9,17 @@ import time
 
 from simulated_swarm import Json
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.results.ca import CaResult
+from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock import QuorumNumbers, UnlockFacts, UnlockResult
+from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock_key import KeyFile, UnlockKeyResult
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.keys.unlock_key import rotation_policy
 from simulated.call import STEPS, Call, Failed
 from simulated.facts import fingerprint, new_key, root_ca_of
+
+
+def with_steps(result: object) -> Json:
+    return {**encode(result), "steps": encode(STEPS)}
 
 
 def swarm_unlock(call: Call) -> Json:
@@ -19,41 +27,26 @@ def swarm_unlock(call: Call) -> Json:
     locked, cluster = host["locked"], host["cluster"]
     if not cluster or world.role(call.name) == "worker" or not host["engine"]:
         state = world.state(call.name)
-        raise Failed(f"Could not unlock: this host is {state}.", "not_a_manager", **unlock_facts(call, None))
+        raise Failed(f"Could not unlock: this host is {state}.", "not_a_manager", **with_steps(unlock_facts(call, None)))
     key, keys = world.seal(call.name), call.options["unlock_keys"]
     recovered = key not in keys and host.get("copy") in keys
     if locked and key not in keys and not recovered:
-        raise Failed("Could not unlock: none of these keys fits.", "wrong_key", **unlock_facts(call, None))
+        raise Failed("Could not unlock: none of these keys fits.", "wrong_key", **with_steps(unlock_facts(call, None)))
     if locked and not call.check:
         host["locked"] = False
         world.return_to_quorum(call.name)
         host.pop("seal", None)
-    return {
-        "changed": locked,
-        "outcome": "already_unlocked" if not locked else "unlocked",
-        "stuck": False,
-        **unlock_facts(call, key if locked else None),
-        "recovered": locked and recovered,
-    }
+    facts = unlock_facts(call, key if locked else None)
+    facts.recovered = locked and recovered
+    outcome = "unlocked" if locked else "already_unlocked"
+    return with_steps(UnlockResult(**vars(facts), changed=locked, outcome=outcome, stuck=False))
 
 
-def unlock_facts(call: Call, key: str | None) -> Json:
+def unlock_facts(call: Call, key: str | None) -> UnlockFacts:
     world, cluster = call.world, call.host["cluster"]
     members = world.members(cluster) if cluster else {}
     led = world.state(call.name) == "manager"
-    return {
-        "state": world.state(call.name),
-        "quorum": {
-            "managers": len(members) or None,
-            "majority": len(members) // 2 + 1 if members else None,
-            "reachable": sum(members.values()) if led else None,
-        },
-        "unlock_key_fingerprint": fingerprint(key or ""),
-        "kek_version": 0,
-        "recovered": False,
-        "cluster_id": cluster or None,
-        "steps": STEPS,
-    }
+    return UnlockFacts(state=world.state(call.name), quorum=QuorumNumbers(managers=len(members) or None, majority=len(members) // 2 + 1 if members else None, reachable=sum(members.values()) if led else None), unlock_key_fingerprint=fingerprint(key or ""), kek_version=0, recovered=False, cluster_id=cluster or None)
 
 
 def swarm_unlock_key(call: Call) -> Json:
@@ -76,26 +69,9 @@ def swarm_unlock_key(call: Call) -> Json:
     key = swarm["key"]
     if options["keep_key_file"] is False and (not key or key in options["unlock_keys"]):
         call.host.pop("copy", None)
-    return {
-        "changed": change != "none",
-        "change": change,
-        "autolock": bool(key),
-        "unlock_key_fingerprint": fingerprint(key),
-        "previous_fingerprint": fingerprint(before),
-        **({"unlock_key": key or swarm["former_key"]} if options["return_key"] else {}),
-        "key_file": {
-            "sealed": bool(key),
-            "kek_version": 0,
-            "opened_by": [fingerprint(key)] if key else [],
-            "proven": True,
-        },
-        "cluster_id": call.host["cluster"],
-        "node_id": call.host["node"],
-        "unreachable_managers": [
-            world.host_of(node) or node for node, is_up in world.members(call.host["cluster"]).items() if not is_up
-        ],
-        "steps": STEPS,
-    }
+    current = fingerprint(key)
+    result = UnlockKeyResult(changed=change != "none", change=change, autolock=bool(key), unlock_key_fingerprint=current, previous_fingerprint=fingerprint(before), unlock_key=(key or swarm["former_key"]) if options["return_key"] else None, key_file=KeyFile(sealed=bool(key), kek_version=0, opened_by=[current] if current else [], proven=True), cluster_id=call.host["cluster"], node_id=call.host["node"], unreachable_managers=[world.host_of(node) or node for node, is_up in world.members(call.host["cluster"]).items() if not is_up])
+    return with_steps(result)
 
 
 def swarm_ca(call: Call) -> Json:
@@ -105,5 +81,5 @@ def swarm_ca(call: Call) -> Json:
     if away:
         raise Failed(f"Could not rotate the root CA: {away} are down.")
     swarm["root_ca"] = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
-    answer = {"cluster_id": cluster, "root_ca_sha256": root_ca_of(world, cluster), "root_ca_issued": swarm["root_ca"]}
-    return {"changed": True, **answer}
+    digest = root_ca_of(world, cluster)
+    return encode(CaResult(changed=True, cluster_id=cluster, root_ca_sha256=digest, root_ca_issued=swarm["root_ca"]))

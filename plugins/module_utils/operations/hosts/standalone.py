@@ -17,6 +17,7 @@ import shlex
 import typing as t
 from pathlib import Path
 
+from ...results.engine import ContainerStarts
 from ...engine.client import Engine, Json
 from ...engine.survey import survey
 from ...errors import EngineError, Refused, SwarmError, Unreachable, Unsettled
@@ -53,35 +54,6 @@ class Container:
     engine_instance: str
 
 
-@dataclasses.dataclass
-class Outcome:
-    """What became of the recorded containers, by name. Those that were running already are left out.
-
-    Attributes:
-        started: They run again.
-        removed: They no longer exist.
-        waiting: Why each cannot start yet. They stay in the record.
-        failed: The engine's error for each. They stay in the record.
-    """
-
-    started: list[str] = dataclasses.field(default_factory=list)
-    removed: list[str] = dataclasses.field(default_factory=list)
-    waiting: dict[str, str] = dataclasses.field(default_factory=dict)
-    failed: dict[str, str] = dataclasses.field(default_factory=dict)
-
-    def as_dict(self) -> dict[str, t.Any]:
-        return dataclasses.asdict(self)
-
-    def require_started(self) -> None:
-        """Raise EngineError if the engine has refused to start a container."""
-        if self.failed:
-            raise EngineError(
-                "start all standalone containers again",
-                "; ".join(f"{name}: {cause}" for name, cause in self.failed.items()),
-                f"Fix the cause, then run on this host: docker start {' '.join(self.failed)}",
-            )
-
-
 def remember_containers(host: Host) -> list[Container]:
     """Record the running standalone containers, and return them. Check mode writes nothing.
 
@@ -105,7 +77,7 @@ def stopped_containers(host: Host) -> list[Container]:
     return [each for each in _interrupted(host) if _is_left_stopped(each, _inspect(host.engine, each.id))]
 
 
-def start_containers(host: Host, *, drained: bool = False) -> Outcome:
+def start_containers(host: Host, *, drained: bool = False) -> ContainerStarts:
     """Start the recorded containers in their original order, and warn about each that does not run afterwards.
 
     Without a record it makes no request. Check mode only reports.
@@ -114,7 +86,7 @@ def start_containers(host: Host, *, drained: bool = False) -> Outcome:
         host: This host. Its engine answers.
         drained: The caller knows that the node is drained, which a worker cannot find out, and will call again later.
     """
-    outcome, stopped = Outcome(), []
+    outcome, stopped = ContainerStarts(), []
     for container in sorted(_interrupted(host), key=lambda each: each.started_at):
         found = _inspect(host.engine, container.id)
         if _is_left_stopped(container, found):

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ...results.ca import CaResult, RootCa
 from ...engine.model import Cluster, Node
 from ...engine.survey import survey
 from ...errors import QuorumLost, Refused, TimedOut, Unsettled
@@ -32,49 +33,53 @@ def require_all_nodes(nodes: t.Iterable[Node]) -> None:
         raise Refused(_ATTEMPTED, cause, "Bring these nodes back, or remove them with quorate.swarm.remove_node")
 
 
-def rotate_root_ca(host: Host) -> dict[str, t.Any]:
-    """Rotate the root CA when it is old enough, and both join tokens with it, and return the result of swarm_ca.
+def rotate_root_ca(host: Host) -> CaResult:
+    """Rotate the root CA and both join tokens if the CA is old enough.
 
-    One that is being rotated is waited for first. When that takes too long, the rotation goes on.
+    A rotation in progress is awaited first. After a timeout, the swarm continues the rotation.
     """
     found = survey(host.engine, timeout=host.params["settle_timeout"], settled=True)
     found.require_manager()
-    cluster = _look(host)
-    rotates = cluster.root_rotation_in_progress
-    if not rotates and not _is_due(host, cluster):
-        return {"changed": False}
+    cluster = _read_cluster(host)
+    if not cluster.root_rotation_in_progress and not _is_due(host, cluster):
+        return _result(cluster, changed=False)
     if (host.engine.swarm()["Spec"].get("CAConfig") or {}).get("ExternalCAs"):
         raise Refused(_ATTEMPTED, "an external CA issues the certificates of this swarm", "Rotate it there")
     require_all_nodes(found.nodes)
     if host.check:
-        return {"changed": True}
-    if rotates:
-        cluster = _wait(host)
+        return _result(cluster, changed=True)
+    if cluster.root_rotation_in_progress:
+        cluster = _wait_for_rotation(host)
     if _is_due(host, cluster):
         host.engine.rotate_root_ca()
-        _wait(host)
-    return {"changed": True}
+        cluster = _wait_for_rotation(host)
+    return _result(cluster, changed=True)
+
+
+def _result(cluster: Cluster, *, changed: bool) -> CaResult:
+    return CaResult(**vars(_root_ca(cluster)), changed=changed)
+
+
+def _root_ca(cluster: Cluster) -> RootCa:
+    pem = cluster.root_ca.encode()
+    return RootCa(cluster_id=cluster.id, root_ca_sha256=certificates.digest(pem), root_ca_issued=certificates.issued(pem))
 
 
 def _is_due(host: Host, cluster: Cluster) -> bool:
     return days_since(certificates.issued(cluster.root_ca.encode())) >= float(host.params["older_than"])
 
 
-def _look(host: Host) -> Cluster:
+def _read_cluster(host: Host) -> Cluster:
     cluster = host.engine.cluster()
-    pem = cluster.root_ca.encode()
-    host.known.update(
-        cluster_id=cluster.id, root_ca_sha256=certificates.digest(pem), root_ca_issued=certificates.issued(pem)
-    )
+    host.report(_root_ca(cluster))
     return cluster
 
 
-def _wait(host: Host) -> Cluster:
-    """Wait until a rotation has ended."""
+def _wait_for_rotation(host: Host) -> Cluster:
     seconds = host.params["wait_timeout"]
     try:
         return wait_for(
-            lambda: _look(host),
+            lambda: _read_cluster(host),
             lambda cluster: not cluster.root_rotation_in_progress,
             attempted=_ATTEMPTED,
             timeout=seconds,

@@ -6,8 +6,9 @@
 from __future__ import annotations
 
 import time
-import typing as t
 
+from ...results.unlock import QuorumNumbers, UnlockFacts, UnlockResult
+from ...host.critical import Steps
 from ...engine.client import PATIENT, QUICK
 from ...engine.model import LocalState
 from ...engine.quorum import QuorumHealth, majority
@@ -30,72 +31,73 @@ _WITHOUT_QUORUM = ("pending", "quorum_lost", "unsettled")
 _CONTROL_LOCK = 3.0
 
 
-def quorum_numbers(health: QuorumHealth | None, known_managers: int = 0) -> dict[str, int | None]:
-    """C(managers), C(majority) and C(reachable), as the swarm shows them, or by the number of managers that the state directory
-    knows. What is not known is None."""
+def quorum_numbers(health: QuorumHealth | None, known_managers: int = 0) -> QuorumNumbers:
+    """Count the managers as the swarm reports them, or else as the state directory lists them."""
     if health is not None:
-        return {"managers": health.managers, "majority": health.majority, "reachable": health.reachable}
-    least = majority(known_managers) if known_managers else None
-    return {"managers": known_managers or None, "majority": least, "reachable": None}
+        return QuorumNumbers(managers=health.managers, majority=health.majority, reachable=health.reachable)
+    if known_managers:
+        return QuorumNumbers(managers=known_managers, majority=majority(known_managers))
+    return QuorumNumbers()
 
 
-def unlock(host: Host) -> dict[str, t.Any]:
-    """Unlock the manager on this host with the first key that fits, and wait for a quorum.
+def unlock(host: Host) -> UnlockResult:
+    """Unlock the manager on this host with the first matching key, and wait for a quorum.
 
-    What is known so far is in the result, also of an error. In check mode, whether there will be a quorum cannot be told.
+    A failure returns the facts known so far. Check mode cannot predict whether there will be a quorum.
 
     Raises:
-        WrongKey: A key is malformed, or none fits.
-        NotAManager: There is nothing that could be locked.
-        SwarmError: The manager is locked still, or is none any more; or the state directory cannot be used.
+        WrongKey: A key is malformed, or none matches.
+        NotAManager: This host is not a manager.
+        SwarmError: The node is still locked or is no longer a manager, or the state directory is unusable.
     """
-    steps = host.steps
-    host.known.update(
-        state=None,
-        cluster_id=None,
-        quorum=quorum_numbers(None),
-        unlock_key_fingerprint=None,
-        kek_version=None,
-        recovered=False,
-    )
-    key = _find_key(host)
+    facts = UnlockFacts(state=None, cluster_id=None, quorum=QuorumNumbers(), unlock_key_fingerprint=None, kek_version=None, recovered=False)
+    try:
+        return _unlock_and_wait(host, host.steps, facts)
+    finally:
+        host.report(facts)
+
+
+def _unlock_and_wait(host: Host, steps: Steps, facts: UnlockFacts) -> UnlockResult:
+    key = _find_key(host, facts)
     end = time.monotonic() + host.params["wait_timeout"]
     if key is not None:
-        host.known["unlock_key_fingerprint"] = node_keys.fingerprint(key)
+        facts.unlock_key_fingerprint = node_keys.fingerprint(key)
         if host.check:
-            return {"changed": True, "outcome": "unlocked", "stuck": False}
+            return UnlockResult(**vars(facts), changed=True, outcome="unlocked", stuck=False)
         with steps.step("unlock"):
-            _hand_in(host, node_keys.unlock_key_text(key))
+            _submit_key(host, node_keys.unlock_key_text(key))
     with steps.step("wait for a quorum"):
         found = survey(host.engine, timeout=max(0.0, end - time.monotonic()))
-    host.known["state"] = found.state
+    facts.state = found.state
     if found.health is not None:
-        host.known["quorum"] = quorum_numbers(found.health)
+        facts.quorum = quorum_numbers(found.health)
     waits = found.state in _WITHOUT_QUORUM
     if found.error is not None and not waits and found.state != "worker":
         raise found.error
     stuck = waits and _is_stuck(host)
     if stuck and host.params["restart_if_stuck"]:
-        _restart(host)
-        return {"changed": True, "outcome": "locked_again", "stuck": host.check}
-    outcome = "already_unlocked" if key is None else "unlocked_without_quorum" if waits else "unlocked"
-    return {"changed": key is not None, "outcome": outcome, "stuck": stuck}
+        _restart(host, facts)
+        return UnlockResult(**vars(facts), changed=True, outcome="locked_again", stuck=host.check)
+    if key is None:
+        return UnlockResult(**vars(facts), changed=False, outcome="already_unlocked", stuck=stuck)
+    outcome = "unlocked_without_quorum" if waits else "unlocked"
+    return UnlockResult(**vars(facts), changed=True, outcome=outcome, stuck=stuck)
 
 
-def _restart(host: Host) -> None:
+def _restart(host: Host, facts: UnlockFacts) -> None:
     """Free an engine that waits for a quorum. Its manager is locked afterwards."""
     require_startable(host)
     if host.check:
         return
     with host.steps.step("restart"):
         restart_engine(host)
-    host.known["state"] = host.engine.local_state().state
+    facts.state = host.engine.local_state().state
     containers = start_containers(host)
     for name, reason in {**containers.waiting, **containers.failed}.items():
         host.warn(f"The container {name} is not running after the restart: {reason}")
 
 
-def _find_key(host: Host) -> bytes | None:
+def _find_key(host: Host, facts: UnlockFacts) -> bytes | None:
     """Find the unlock key that fits, and ask nothing of the swarm. None when the manager is not locked."""
     keys = node_keys.parse_unlock_keys(host.params["unlock_keys"])
     # An engine that is just being started answers late; an unlocked one without a leader, after 20 s
@@ -108,15 +110,13 @@ def _find_key(host: Host) -> bytes | None:
         tolerate=(Unsettled,),
         remedy=host.daemon.see_journal,
     )
-    host.known["state"] = local.state
+    facts.state = local.state
     _require_member(local)
     directory = host.state.path
-    facts = read_state(directory, live=True)
-    host.known.update(
-        cluster_id=local.cluster_id or facts.cluster_id,
-        kek_version=facts.kek_version,
-        quorum=quorum_numbers(None, len(facts.known_managers)),
-    )
+    stored = read_state(directory, live=True)
+    facts.cluster_id = local.cluster_id or stored.cluster_id
+    facts.kek_version = stored.kek_version
+    facts.quorum = quorum_numbers(None, len(stored.known_managers))
     if local.state != "locked":
         return None
     path = directory / NODE_KEY
@@ -133,7 +133,7 @@ def _find_key(host: Host) -> bytes | None:
         found = kept_key.lost_key(directory, keys)
         if found is None:
             raise
-        host.known["recovered"] = True
+        facts.recovered = True
         host.hide(node_keys.unlock_key_text(found))
         return found
 
@@ -148,7 +148,7 @@ def _require_member(local: LocalState) -> None:
         raise NotAManager(_UNLOCK, causes[local.state], "Run this on a manager; swarm_info tells what a host is")
 
 
-def _hand_in(host: Host, key: str) -> None:
+def _submit_key(host: Host, key: str) -> None:
     """Hand the key to the engine. It takes the key at once, but answers only when there is a quorum."""
     try:
         host.engine.unlock(key, timeout=QUICK)
@@ -158,14 +158,14 @@ def _hand_in(host: Host, key: str) -> None:
         if error.details.get("status") != 409:  # not locked: somebody else was faster
             raise
 
-    def has_taken_it() -> bool:
+    def is_unlocked() -> bool:
         try:
             return host.engine.local_state().state != "locked"
         except Unsettled:
             return True  # a locked engine answers at once; one that hangs asks its swarm, so it is unlocked
 
     wait_for(
-        has_taken_it,
+        is_unlocked,
         bool,
         attempted="see this manager unlocked",
         timeout=QUICK,

@@ -9,6 +9,8 @@ import typing as t
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
+from ...results.unlock_key import KeyFile, UnlockKeyFacts, UnlockKeyResult
+from ...host.critical import Steps
 from ...engine.survey import survey
 from ...errors import QuorumLost, Refused, Unsettled
 from ...file_names import NODE_KEY
@@ -91,62 +93,83 @@ def require_kept(*, change: str, current: str | None, named: str | None, unreach
         )
 
 
-def look_after_key(host: Host) -> tuple[dict[str, t.Any], str]:
-    """Switch autolock or rotate the key if that is wanted, and look whether this manager's own disk has followed.
+def manage_unlock_key(host: Host) -> tuple[UnlockKeyResult, str]:
+    """Switch autolock or rotate the key if requested, and verify this manager's key file.
 
-    It fails for no reason that comes after the change, so that the new key gets to whoever keeps it.
+    Every check runs before the change, so that a failure cannot keep the new key from the caller.
 
-    Returns: the result of swarm_unlock_key, and apart from it the key: the current one, or the last one when autolock
-        is off now.
+    Returns: the result, and separately the current key, or the last key if autolock was just switched off.
 
     Raises:
-        Refused: A guard said no. Nothing was changed.
-        SwarmError: This is no manager with a leader; or the engine refused, or did not tell the new key, which the next
-            run gets then.
+        Refused: A check failed. Nothing was changed.
+        SwarmError: This is not a manager with a leader, the engine refused the change, or it did not return the new key.
+            The next run then reads that key.
     """
-    params, wanted = host.params, host.params["autolock"]
-    unknown = ("cluster_id", "node_id", "autolock", "previous_fingerprint", "unlock_key_fingerprint")
-    host.known.update(dict.fromkeys(unknown), unreachable_managers=[], steps=host.steps.taken)
+    facts = UnlockKeyFacts(cluster_id=None, node_id=None, autolock=None, previous_fingerprint=None, unlock_key_fingerprint=None, unreachable_managers=[])
+    try:
+        return _change_and_verify(host, host.steps, facts)
+    finally:
+        host.report(facts)
+
+
+def _change_and_verify(host: Host, steps: Steps, facts: UnlockKeyFacts) -> tuple[UnlockKeyResult, str]:
+    params = host.params
     policy = rotation_policy(params["rotate"])
     due = is_due(policy, older_than=params["older_than"], created=params["created"])
     known_keys = node_keys.parse_unlock_keys([*params["unlock_keys"], *params["known_keys"]])
-    found = survey(host.engine, timeout=params["settle_timeout"])
-    found.require_manager()
-    cluster = host.engine.cluster()
-    key = _current_key(host) if cluster.autolock else ""
-    fingerprint = _fingerprint(key)
-    unreachable = [node.name for node in found.nodes if node.manager is not None and not node.manager.reachable]
-    host.known.update(
-        cluster_id=cluster.id,
-        node_id=found.local.node_id if found.local else None,
-        unreachable_managers=unreachable,
-        autolock=cluster.autolock,
-        previous_fingerprint=fingerprint,
-        unlock_key_fingerprint=fingerprint,
-    )
-    if policy != "never" and not (cluster.autolock if wanted is None else wanted):
-        raise Refused(
-            _ATTEMPTED["rotate"],
-            "autolock is off, so there is no unlock key; an engine that is asked all the same says yes and does nothing",
-            "Set autolock to true, or rotate to false",
-        )
-    change = decide(autolock=cluster.autolock, wanted=wanted, rotate=due)
-    require_kept(change=change, current=fingerprint, named=params["current_fingerprint"], unreachable=unreachable)
+    key = _inspect_swarm(host, facts)
+    change = _checked_change(host, facts, policy=policy, due=due)
     _key_file(host, key, known_keys, timeout=0)  # whatever fails here would fail after the change too
     copied = params["keep_key_file"] is True and not host.check and kept_key.keep(host.state.path)
     current = key
     if change != "none" and not host.check:
-        with uninterrupted(), host.steps.step(_ATTEMPTED[change]):
+        with uninterrupted(), steps.step(_ATTEMPTED[change]):
             current = _change(host, change, key)
-        host.known.update(autolock=bool(current), unlock_key_fingerprint=_fingerprint(current))
-    with host.steps.step("look at the key file"):
+        facts.autolock = bool(current)
+        facts.unlock_key_fingerprint = _fingerprint(current)
+    with steps.step("look at the key file"):
         key_file = _key_file(host, current, known_keys, timeout=params["wait_timeout"])
-    checks_keys = params["unlock_keys"] or params["escrow_cluster_id"]
-    kept = not current or not checks_keys or node_keys.parse_unlock_key(current) in known_keys
-    drop = params["keep_key_file"] is False and not host.check and key_file["proven"] and kept
-    dropped = drop and kept_key.discard(host.state.path)
-    changed = change != "none" or copied or dropped
-    return {"changed": changed, "change": change, "key_file": key_file}, current or key
+    discarded = key_file.proven and _discard_key_file_copy(host, current, known_keys)
+    changed = change != "none" or copied or discarded
+    return UnlockKeyResult(**vars(facts), changed=changed, change=change, key_file=key_file), current or key
+
+
+def _inspect_swarm(host: Host, facts: UnlockKeyFacts) -> str:
+    """Fill in the facts, and return the current key; empty if autolock is off."""
+    found = survey(host.engine, timeout=host.params["settle_timeout"])
+    found.require_manager()
+    cluster = host.engine.cluster()
+    key = _current_key(host) if cluster.autolock else ""
+    facts.previous_fingerprint = facts.unlock_key_fingerprint = _fingerprint(key)
+    facts.cluster_id = cluster.id
+    facts.node_id = found.local.node_id if found.local else None
+    facts.autolock = cluster.autolock
+    facts.unreachable_managers = [node.name for node in found.nodes if node.manager and not node.manager.reachable]
+    return key
+
+
+def _checked_change(host: Host, facts: UnlockKeyFacts, *, policy: str, due: bool) -> str:
+    """Return the change to make. Raises Refused if it is impossible or could lose a key."""
+    wanted = host.params["autolock"]
+    if policy != "never" and not (facts.autolock if wanted is None else wanted):
+        raise Refused(
+            _ATTEMPTED["rotate"],
+            "autolock is off, so there is no unlock key; the engine would accept the request and do nothing",
+            "Set autolock to true, or rotate to false",
+        )
+    change = decide(autolock=bool(facts.autolock), wanted=wanted, rotate=due)
+    require_kept(change=change, current=facts.unlock_key_fingerprint, named=host.params["current_fingerprint"], unreachable=facts.unreachable_managers)
+    return change
+
+
+def _discard_key_file_copy(host: Host, current: str, known_keys: t.Sequence[bytes]) -> bool:
+    """Delete the copy of the key file on request, unless the caller lacks the current key. Returns whether it did."""
+    if host.params["keep_key_file"] is not False or host.check:
+        return False
+    checks_keys = host.params["unlock_keys"] or host.params["escrow_cluster_id"]
+    if current and checks_keys and node_keys.parse_unlock_key(current) not in known_keys:
+        return False
+    return kept_key.discard(host.state.path)
 
 
 def _change(host: Host, change: str, key: str) -> str:
@@ -180,28 +203,20 @@ def _current_key(host: Host) -> str:
     return key
 
 
-def _key_file(host: Host, key: str, known: t.Sequence[bytes], *, timeout: float) -> dict[str, t.Any]:
-    """What the key file of this manager says about the unlock key that it needs. It is looked at until it proves the key, or
-    the time is up.
-
-    Returns: C(sealed), C(kek_version), C(opened_by), the fingerprints of the keys that open it when it is sealed, and C(proven): it is
-        sealed by the current key and by no other one, or open when there is none.
-    """
+def _key_file(host: Host, key: str, known: t.Sequence[bytes], *, timeout: float) -> KeyFile:
+    """Poll this manager's key file until only the current key decrypts it, or the timeout expires."""
     current = [node_keys.parse_unlock_key(key)] if key else []
     expected = [node_keys.fingerprint(each) for each in current]
 
-    def look() -> dict[str, t.Any]:
+    def inspect() -> KeyFile:
         node_key = node_keys.parse_node_key(kept_key.read_key_file(host.state.path / NODE_KEY))
         tried = dict.fromkeys([*current, *known]) if node_key.sealed else ()
         opened_by = [node_keys.fingerprint(each) for each in tried if node_keys.opens(node_key, each)]
-        return {
-            "sealed": node_key.sealed,
-            "kek_version": node_key.kek_version,
-            "opened_by": opened_by,
-            "proven": node_key.sealed == bool(key) and opened_by == expected,
-        }
+        proven = node_key.sealed == bool(key) and opened_by == expected
+        return KeyFile(sealed=node_key.sealed, kek_version=node_key.kek_version, opened_by=opened_by, proven=proven)
 
-    return watch(look, lambda seen: bool(seen["proven"]), first={}, timeout=timeout)
+    unread = KeyFile(sealed=False, kek_version=None, opened_by=[], proven=False)
+    return watch(inspect, lambda key_file: key_file.proven, first=unread, timeout=timeout)
 
 
 def _fingerprint(key: str) -> str | None:

@@ -10,6 +10,7 @@ import shutil
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.results.engine import ContainerStarts
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import EngineError, Refused, TimedOut, WrongKey
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts.restart import (
     heal_down_node,
@@ -17,7 +18,6 @@ from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts.res
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts.standalone import (
     RECORD,
-    Outcome,
     remember_containers,
     start_containers,
 )
@@ -102,7 +102,7 @@ def test_containers_start_in_their_original_order_and_lost_ones_are_named(machin
     machine.add("web.1", labels={"com.docker.swarm.task.id": "1"})
     restart_engine(machine.seen())
     warnings = []
-    assert start_containers(machine.seen(warnings=warnings)) == Outcome(started=["vpn", "client"], removed=["shell"])
+    assert start_containers(machine.seen(warnings=warnings)) == ContainerStarts(started=["vpn", "client"], removed=["shell"])
     assert machine.up == ["client", "vpn"]
     assert "shell was created with --rm" in warnings[0]
     assert RECORD not in machine.tree()
@@ -126,7 +126,7 @@ def test_a_container_that_the_user_has_started_and_stopped_since_stays_stopped(m
     restart_engine(machine.seen())
     machine.start("tool")
     machine.stop_containers()
-    assert (start_containers(machine.seen()), machine.up) == (Outcome(), [])
+    assert (start_containers(machine.seen()), machine.up) == (ContainerStarts(), [])
 
 
 def test_a_container_that_ends_without_an_engine_stop_is_not_run_again(machine):
@@ -134,7 +134,7 @@ def test_a_container_that_ends_without_an_engine_stop_is_not_run_again(machine):
     machine.add("migration")
     remember_containers(machine.seen())
     machine.stop_containers()
-    assert (start_containers(machine.seen()), machine.up) == (Outcome(), [])
+    assert (start_containers(machine.seen()), machine.up) == (ContainerStarts(), [])
     assert RECORD not in machine.tree()
 
 

@@ -10,13 +10,14 @@ module: swarm_ca
 short_description: Rotate the root CA and the join tokens of a Docker Swarm
 version_added: 0.1.0
 description:
-  - Lets the swarm make a new root CA when the present one is old enough, and waits until every node has a certificate of it.
-    It takes seconds, and no node, service or task is restarted.
-  - No host can join with an old token from then on.
-  - It refuses while a node is not ready, because the rotation would wait for that node. So does the entry of a node that has
-    left, until it is removed.
-  - When it is interrupted, the swarm goes on. The next call waits for the end of that rotation, and begins no other one.
-  - To rotate the unlock key too, and to see the new certificates on the disk of every node, use the role
+  - Rotates the root CA if it is old enough, and waits until every node has a new certificate. This takes seconds and
+    restarts no node, service or task.
+  - Old join tokens become invalid.
+  - Refuses while a node is not ready, because the rotation would wait for it. This includes nodes that have left but
+    are still listed.
+  - If the module is interrupted, the swarm continues the rotation. The next call waits for it instead of starting
+    another.
+  - To rotate the unlock key too, and to verify the new certificates on the disk of every node, use the role
     P(quorate.swarm.renew_trust#role).
 extends_documentation_fragment:
   - quorate.swarm.docker
@@ -36,7 +37,7 @@ attributes:
       - Not with O(older_than=0), which rotates each time.
 options:
   older_than:
-    description: Days after which the root CA is rotated. V(0) rotates it in any case.
+    description: Age in days at which the root CA is rotated. V(0) always rotates it.
     type: float
     required: true
 seealso:
@@ -58,11 +59,11 @@ cluster_id:
   returned: success
   type: str
 root_ca_sha256:
-  description: SHA-256 of the root CA certificate that the swarm has now.
+  description: SHA-256 of the current root CA certificate.
   returned: success
   type: str
 root_ca_issued:
-  description: When it was made, in UTC.
+  description: When that certificate was issued, in UTC.
   returned: success
   type: str
   sample: "2026-01-31T02:03:00Z"

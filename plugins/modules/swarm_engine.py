@@ -10,15 +10,16 @@ module: swarm_engine
 short_description: Stop or start the Docker Engine of this host, and never leave it stopped
 version_added: 0.1.0
 description:
-  - Stops the engine so that no request starts it again, or starts it and waits until it answers.
-  - An engine that is stopped starts again by itself after O(dead_man_timeout), also when the controller is lost meanwhile.
+  - Stops the engine and its socket activation, or starts it and waits until it responds.
+  - A stopped engine starts automatically after O(dead_man_timeout), even if the controller is lost.
   - Refuses to stop an engine that could not start again as a member of its swarm. It checks the daemon configuration, the
     listen address, the state files, the certificates and the raft store.
   - Records the running standalone containers on the host before a stop, and starts them again afterwards. A container on an
     overlay network has to wait while the node is locked or drained; O(state=ready) starts it later.
-  - A swarm occasionally lists a node as down for good after its engine has restarted. The module detects this on an unlocked
+  - A swarm occasionally lists a node as permanently down after its engine has restarted. The module detects this on an
+    unlocked
     manager and restarts the engine once more.
-  - It does not ask whether the quorum holds without this manager. M(quorate.swarm.swarm_quorum) does.
+  - Does not check whether the quorum holds without this manager. M(quorate.swarm.swarm_quorum) does.
 extends_documentation_fragment:
   - quorate.swarm.docker
   - quorate.swarm.daemon
@@ -32,8 +33,8 @@ attributes:
 options:
   state:
     description:
-      - What the engine should be.
-      - V(current) is like V(started), and restarts an engine that runs on as it was before its program was upgraded.
+      - Desired state of the engine.
+      - V(current) is like V(started), and restarts an engine that still runs the old binary after an upgrade.
       - V(prepared) stops nothing. It checks that the engine could start again and records the standalone containers. Use it
         before a reboot or a package upgrade.
       - V(ready) completes a restart or a reboot, once the node is unlocked. It is like V(started), and also restarts and
@@ -55,15 +56,16 @@ options:
     default: false
   dead_man_timeout:
     description:
-      - With O(state=stopped), seconds after which this host starts the engine by itself. Every run counts anew.
-      - Where the engine is restarted, seconds that the engine may take to stop or to start.
-      - This needs systemd. V(0) goes without it.
+      - With O(state=stopped), seconds after which this host starts the engine automatically. Every run resets the
+        timer.
+      - For a restart, seconds that the engine may take to stop or to start.
+      - Requires systemd. V(0) disables the timer.
 seealso:
   - module: quorate.swarm.swarm_quorum
 """
 
 EXAMPLES = r"""
-- name: Stop the engine for some minutes, whatever happens to this run
+- name: Stop the engine for at most 15 minutes, even if this run is interrupted
   quorate.swarm.swarm_engine:
     state: stopped
     dead_man_timeout: 900
@@ -86,7 +88,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 containers:
-  description: What became of the standalone containers that were running before the stop.
+  description: Status of the standalone containers that were running before the stop.
   returned: when the engine runs, except with O(state=prepared)
   type: dict
   contains:

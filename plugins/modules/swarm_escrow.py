@@ -9,20 +9,19 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_escrow
-short_description: Read the escrow of unlock keys, and put keys into it
+short_description: Read and store unlock keys in the escrow
 version_added: 0.1.0
 description:
-  - The escrow keeps the unlock keys of all swarms outside of them, with their history. No key is ever removed, because old
+  - The escrow stores the current and past unlock keys outside the swarms. No key is ever removed, because old
     keys open old archives and managers that were down during a rotation.
-  - It is set by the variables of the role P(quorate.swarm.swarm#role), for instance C(swarm_escrow_file).
-  - The playbooks of this collection use it by themselves. This module is for keys that are not in it yet, and for a look at what
-    there is.
+  - It is configured by the variables of the role P(quorate.swarm.swarm#role), for instance C(swarm_escrow_file).
+  - The collection's playbooks use the escrow automatically. Use this module to add keys manually or to list them.
 extends_documentation_fragment:
   - quorate.swarm.attributes
 attributes:
   platform:
     details:
-      - It runs on the controller, whatever the host of the task is. That need not even be reachable.
+      - Runs on the controller. The task's host need not be reachable.
 options:
   cluster_id:
     description: ID of the swarm, which O(keys) and O(retire) need. By default the keys of all swarms are returned.
@@ -45,7 +44,7 @@ options:
     elements: str
     default: []
   return_keys:
-    description: Return the keys too. The task must have C(no_log=true) then.
+    description: Return the keys too. Requires C(no_log=true) on the task.
     type: bool
     default: false
 seealso:
@@ -60,7 +59,7 @@ EXAMPLES = r"""
     keys: ["{{ vault_key_from_the_wiki }}"]
   no_log: true
 
-- name: See which keys of a swarm there are
+- name: List the keys of a swarm
   quorate.swarm.swarm_escrow:
     cluster_id: "{{ info.cluster.id }}"
   register: escrow
@@ -69,7 +68,7 @@ EXAMPLES = r"""
 RETURN = r"""
 entries:
   description:
-    - The keys, newest first, those that are not retired before the others. Null when the site has no escrow.
+    - The keys, newest first, retired keys last. Null if no escrow is configured.
   returned: success
   type: list
   elements: dict
@@ -80,9 +79,9 @@ entries:
       type: str
       sample: uk1:5feceb66ffc86f38d952786c6d696c79
     created:
-      description: When the key was made, or when the escrow heard of it first.
+      description: When the key was created or first stored.
       type: str
       sample: "2026-01-31T02:03:04Z"
-    retired: {description: Since when no manager needs it; null while one may., type: str}
+    retired: {description: When the key was retired; null while a manager may need it., type: str}
     key: {description: The key. Only with O(return_keys=true)., type: str}
 """

@@ -10,11 +10,11 @@ module: swarm_unlock
 short_description: Unlock a locked Docker Swarm manager
 version_added: 0.1.0
 description:
-  - Unlocks the manager on this host with the first key that fits. Keys are tried on its key file, so that its engine gets only
-    the one that fits.
+  - Unlocks the manager on this host. The keys are tested against its key file, and only the first match is sent to the
+    engine.
   - After a power cut, a swarm has a quorum again when a majority of its managers is unlocked. Unlock all of them at the same
     time, without C(serial), as the role P(quorate.swarm.unlock#role) does.
-  - A manager that was down while the key was rotated needs the key from before, so give older keys too.
+  - A manager that was down while the key was rotated needs the previous key, so pass older keys too.
 extends_documentation_fragment:
   - quorate.swarm.docker
   - quorate.swarm.daemon
@@ -39,13 +39,13 @@ options:
     default: false
   wait_timeout:
     description:
-      - Seconds to wait for a leader after the manager was unlocked. With three managers that were unlocked together, it took up
-        to 16 seconds; with one of them missing, up to 34.
+      - Seconds to wait for a leader after the unlock. An election took up to 16 seconds with three managers unlocked
+        together, and up to 34 with one of them missing.
     default: 30
 seealso:
   - module: quorate.swarm.swarm_info
   - name: Lock your swarm to protect its encryption key
-    description: What autolock is, in Docker's documentation.
+    description: Docker's documentation of autolock.
     link: https://docs.docker.com/engine/swarm/swarm_manager_locking/
 """
 
@@ -57,7 +57,7 @@ EXAMPLES = r"""
       - "{{ vault_previous_unlock_key }}"
   register: unlock
 
-- name: Say where managers are missing
+- name: Report a missing quorum
   ansible.builtin.debug:
     msg: "no quorum yet, {{ unlock.quorum.majority }} of {{ unlock.quorum.managers }} managers are needed"
   when: unlock.state != 'manager'
@@ -66,9 +66,9 @@ EXAMPLES = r"""
 RETURN = r"""
 outcome:
   description:
-    - V(unlocked) - it was locked, and is a manager with a leader now. In check mode, a key fits.
-    - V(unlocked_without_quorum) - it took the key and waits for other managers. Unlock those too.
-    - V(already_unlocked) - it was not locked. Nothing was done.
+    - V(unlocked) - the manager was unlocked and has a leader. In check mode, a key matches.
+    - V(unlocked_without_quorum) - the manager accepted the key and waits for other managers. Unlock those too.
+    - V(already_unlocked) - the manager was not locked. Nothing was done.
     - V(locked_again) - there was no quorum in time, and O(restart_if_stuck) restarted the engine.
   returned: success
   type: str
@@ -78,28 +78,28 @@ state:
   type: str
 stuck:
   description:
-    - Whether the engine is held up by an unlock that waits for a quorum. Requests to init, join or leave a swarm hang then, and a
-      stop takes 90 seconds. The quorum frees the engine; to stop waiting for it, restart the engine with
-      O(restart_if_stuck) or M(quorate.swarm.swarm_engine).
+    - Whether the engine is blocked by an unlock that waits for a quorum. Init, join and leave requests then hang, and a
+      stop takes 90 seconds. The quorum unblocks the engine, as does a restart with O(restart_if_stuck) or
+      M(quorate.swarm.swarm_engine).
   returned: success
   type: bool
 quorum:
-  description: The numbers that matter for a quorum; null where nobody can tell.
+  description: Manager counts; null where unknown.
   returned: always
   type: dict
   contains:
-    managers: {description: Managers of the swarm., type: int}
-    majority: {description: How many of them must be unlocked and reach one another., type: int}
-    reachable: {description: How many do. Null without a leader., type: int}
+    managers: {description: Number of managers., type: int}
+    majority: {description: Number of managers that must be unlocked and reach one another., type: int}
+    reachable: {description: Number of reachable managers. Null without a leader., type: int}
 unlock_key_fingerprint:
-  description: Fingerprint of the key that fits; null when the manager was not locked, or none fits.
+  description: Fingerprint of the matching key; null if the manager was not locked or no key matches.
   returned: always
   type: str
   sample: uk1:5feceb66ffc86f38d952786c6d696c79
 recovered:
   description:
-    - Whether none of O(unlock_keys) fits, and the key was found on the disk of this manager all the same. A rotation was cut off
-      then before anybody kept the new key. Put it into the escrow, as P(quorate.swarm.rotate_unlock_key#role) does.
+    - Whether none of O(unlock_keys) matched and the key was recovered from the manager's disk, after an interrupted
+      rotation. Store it in the escrow with P(quorate.swarm.rotate_unlock_key#role).
   returned: always
   type: bool
 cluster_id: {description: ID of the swarm., returned: always, type: str}

@@ -11,11 +11,11 @@ short_description: Switch autolock of a Docker Swarm, and rotate its unlock key
 version_added: 0.1.0
 description:
   - Switches autolock on or off, or rotates the unlock key. Without options it changes nothing.
-  - It also says which key opens the key file of the manager on this host. To prove that on every manager, use the role
+  - Reports which key opens this manager's key file. To verify all managers, use the role
     P(quorate.swarm.rotate_unlock_key#role).
-  - A manager that is away while the key is rotated, or autolock switched off, comes back locked and needs the key from before,
-    which the swarm does not tell any more. With O(escrow_cluster_id), the escrow of the site gets the current key before it is
-    changed, and the new one afterwards.
+  - A manager that is down while the key is rotated or autolock is disabled returns locked. It needs the previous key,
+    which the swarm no longer reveals. With O(escrow_cluster_id), the current key is stored in the escrow before the
+    change, and the new key after it.
 extends_documentation_fragment:
   - quorate.swarm.docker
   - quorate.swarm.daemon
@@ -32,14 +32,14 @@ attributes:
       - Not with O(rotate=always), which rotates the key each time.
 options:
   autolock:
-    description: Whether managers have to be unlocked after a start. By default it stays as it is.
+    description: Whether managers have to be unlocked after a start. Unchanged by default.
     type: bool
   rotate:
     description:
       - V(always) or V(true) replaces the unlock key, V(never) or V(false) keeps it, and V(older_than) replaces it once it is
         O(older_than) days old.
       - A rotation is an error while autolock is off.
-      - Autolock that is switched on in the same call comes with a new key, which is not rotated.
+      - Enabling autolock in the same call creates a new key, which is not rotated.
     type: raw
     default: never
   older_than:
@@ -56,34 +56,34 @@ options:
     elements: str
     default: []
   wait_timeout:
-    description: Seconds to wait until the key file of this manager is sealed with the current key.
+    description: Seconds to wait until the key file of this manager is encrypted with the current key.
     type: int
     default: 30
   current_fingerprint:
     description:
-      - Fingerprint of the key that you keep. Nothing is changed when the current key is another one.
+      - Fingerprint of the key that you have stored. Nothing is changed if the current key differs.
       - Needed to rotate the key, or to switch autolock off, while a manager cannot be reached.
     type: str
   unlock_keys:
     description:
-      - Older unlock keys to try on the key file of this manager too, to see that it no longer opens with them.
+      - Older unlock keys, to verify that they no longer open this manager's key file.
   keep_key_file:
     description:
-      - V(true) keeps a copy of the key file beside the state directory, sealed as it is, before anything is changed. If the new
-        key is lost before anybody kept it, M(quorate.swarm.swarm_unlock) finds it with this copy and the old key.
+      - V(true) saves an encrypted copy of the key file beside the state directory before any change. If the new key is
+        lost before it is stored, M(quorate.swarm.swarm_unlock) recovers it with this copy and the old key.
       - V(false) removes the copy when RV(key_file.proven=true). If O(unlock_keys) or an escrow is given, one of them must
         also have the current key.
       - By default neither is done.
     type: bool
   return_key:
-    description: Return the key as RV(unlock_key). The task must have C(no_log=true) then.
+    description: Return the key as RV(unlock_key). Requires C(no_log=true) on the task.
     type: bool
     default: false
 seealso:
   - module: quorate.swarm.swarm_unlock
   - module: quorate.swarm.swarm_escrow
   - name: Lock your swarm to protect its encryption key
-    description: What autolock is, in Docker's documentation.
+    description: Docker's documentation of autolock.
     link: https://docs.docker.com/engine/swarm/swarm_manager_locking/
 """
 
@@ -100,7 +100,7 @@ EXAMPLES = r"""
   register: unlock_key
   no_log: true
 
-- name: See whether this manager has the current key
+- name: Verify that this manager has the current key
   quorate.swarm.swarm_unlock_key:
   register: unlock_key
   failed_when: not unlock_key.key_file.proven
@@ -108,38 +108,38 @@ EXAMPLES = r"""
 
 RETURN = r"""
 change:
-  description: What was done, or in check mode would be, V(none), V(enable), V(disable) or V(rotate).
+  description: The change made, or planned in check mode. One of V(none), V(enable), V(disable) or V(rotate).
   returned: success
   type: str
-autolock: {description: "Whether autolock is on now. In check mode, as it is.", returned: success, type: bool}
+autolock: {description: "Whether autolock is on now. Check mode reports the unchanged setting.", returned: success, type: bool}
 unlock_key_fingerprint:
-  description: Fingerprint of the key that is current now; null when autolock is off.
+  description: Fingerprint of the current key; null when autolock is off.
   returned: success
   type: str
   sample: uk1:5feceb66ffc86f38d952786c6d696c79
-previous_fingerprint: {description: Fingerprint of the key that was current before., returned: success, type: str}
+previous_fingerprint: {description: Fingerprint of the key before this call., returned: success, type: str}
 unlock_key:
-  description: The key that is current now. When autolock is off, the last one, if it was on before, else an empty text.
+  description: The current key; the last key if this call disabled autolock; otherwise an empty string.
   returned: with O(return_key=true)
   type: str
 escrow:
-  description: The keys of the swarm that the escrow had before, as M(quorate.swarm.swarm_escrow) returns them, without the keys.
+  description: The swarm's escrow entries before this call, as M(quorate.swarm.swarm_escrow) returns them, without the keys.
   returned: with an escrow and O(escrow_cluster_id)
   type: list
   elements: dict
 key_file:
-  description: What the key file of this manager says.
+  description: State of this manager's key file.
   returned: success
   type: dict
   contains:
-    sealed: {description: Whether it is sealed by an unlock key., type: bool}
+    sealed: {description: Whether it is encrypted with an unlock key., type: bool}
     kek_version: {description: Version index at which this manager adopted its unlock key., type: int}
     opened_by:
-      description: Fingerprints of the keys that open it, of the current one and O(unlock_keys).
+      description: Fingerprints of the keys that open it, among the current key and O(unlock_keys).
       type: list
       elements: str
     proven:
-      description: It opens with the current key and with none of O(unlock_keys); with autolock off, it is not sealed.
+      description: It opens with the current key and with none of O(unlock_keys); with autolock off, it is not encrypted.
       type: bool
 cluster_id: {description: ID of the swarm., returned: success, type: str}
 node_id: {description: ID of this manager., returned: success, type: str}

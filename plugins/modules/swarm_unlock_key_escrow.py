@@ -19,17 +19,17 @@ extends_documentation_fragment:
 attributes:
   platform:
     details:
-      - It runs on the controller, whatever the host of the task is. That need not even be reachable.
+      - Runs on the controller. The task's host need not be reachable.
 options:
   path:
     description:
-      - The encrypted file on the controller. It is made when the first key is put into it; its directory has to be there.
+      - The encrypted file on the controller. The first key creates it; its directory must exist.
       - Exactly one of O(path) and O(held) is needed.
     type: path
   vault_id:
     description:
-      - ID of the vault secret that encrypts the file. By default the one that encrypted it before, else the one that
-        C(ansible-vault) takes.
+      - ID of the vault secret that encrypts the file. Defaults to the file's current vault ID, then to the default of
+        C(ansible-vault).
     type: str
     default: ""
   held:
@@ -40,7 +40,7 @@ options:
   entries:
     description:
       - Keys to put into the escrow. Without them, it is only read.
-      - A key that is there keeps its time of creation.
+      - An existing key keeps its creation time.
     type: list
     elements: dict
     default: []
@@ -54,15 +54,15 @@ options:
         type: str
         required: true
       fingerprint:
-        description: Its fingerprint. It is computed, and has to be the same when it is given.
+        description: Fingerprint of the key. If given, it must match the computed one.
         type: str
       created:
-        description: When it was made, as V(2026-01-31T02:03:04Z). By default now.
+        description: Creation time, such as V(2026-01-31T02:03:04Z). By default now.
         type: str
       retired:
         description:
-          - Since when no manager needs it. Empty when it is needed again, as after the restore of an old archive.
-          - When it is not given, it stays what it is.
+          - When the key was retired. Empty if it is needed again, for example after restoring an old archive.
+          - Unchanged by default.
         type: str
   cluster_id:
     description: Return the entries of this swarm only.
@@ -74,7 +74,7 @@ options:
     default: ""
   return_keys:
     description:
-      - Return the keys too. The task must have C(no_log=true) then.
+      - Return the keys too. Requires C(no_log=true) on the task.
     type: bool
     default: false
   lock_timeout:
@@ -95,7 +95,7 @@ EXAMPLES = r"""
         key: "{{ key_from_the_wiki }}"
   no_log: true
 
-- name: See which keys of a swarm there are
+- name: List the keys of a swarm
   quorate.swarm.swarm_unlock_key_escrow:
     path: /srv/escrow/unlock_keys.json
     cluster_id: "{{ info.cluster.id }}"
@@ -112,7 +112,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 entries:
-  description: The entries that were asked for, newest first, those that are not retired before the others.
+  description: The requested entries, newest first, retired keys last.
   returned: success
   type: list
   elements: dict
@@ -125,17 +125,17 @@ entries:
       type: str
       sample: uk1:5feceb66ffc86f38d952786c6d696c79
     created:
-      description: When the key was made, or when the escrow heard of it first.
+      description: When the key was created or first stored.
       type: str
       sample: "2026-01-31T02:03:04Z"
     retired:
-      description: Since when no manager needs it; null while one may.
+      description: When the key was retired; null while a manager may need it.
       type: str
     key:
       description: The key. Only with O(return_keys=true).
       type: str
 written:
-  description: Those of O(entries) that the escrow did not hold before, or not so, as it holds them now.
+  description: The O(entries) that were added or changed, as now stored.
   returned: success
   type: list
   elements: dict

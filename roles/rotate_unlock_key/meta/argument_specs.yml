@@ -1,13 +1,12 @@
 ---
 argument_specs:
   main:
-    short_description: Rotate the unlock key of every swarm in the inventory, and lose no key
+    short_description: Rotate the unlock key of every swarm in the inventory without losing a key
     description:
-      - Puts the current key of each swarm into the escrow, rotates it with M(quorate.swarm.swarm_unlock_key), puts
-        the new key into the escrow, proves on the disk of every manager that its key file opens with the new key and
-        no longer with the old one, and only then marks the old one as retired.
-      - A run that was interrupted is finished by the next one.
-      - Can also switch autolock on or off, likewise.
+      - Stores each swarm's current key in the escrow, rotates it with M(quorate.swarm.swarm_unlock_key) and stores the
+        new key. Retires the old key after verifying that only the new key opens every manager's key file.
+      - The next run completes an interrupted rotation.
+      - Can also switch autolock on or off, with the same safeguards.
       - Run it on all managers of all swarms in one play without C(serial). It needs an escrow, see
         P(quorate.swarm.swarm#role).
     options:
@@ -21,8 +20,8 @@ argument_specs:
       # End of the deprecated names
       rotate_unlock_key_policy: &policy
         description:
-          - V(always) rotates the key, V(older_than) does so when the escrow knows it for
-            O(rotate_unlock_key_older_than) days, V(never) only puts it into the escrow and proves it.
+          - V(always) rotates the key. V(older_than) rotates it after O(rotate_unlock_key_older_than) days in the
+            escrow. V(never) only stores and verifies the current key.
         type: str
         choices: [always, older_than, never]
         default: always
@@ -32,23 +31,21 @@ argument_specs:
         default: 90
       rotate_unlock_key_only:
         description:
-          - Fingerprints of keys that became known, by the IDs of their swarms. Only these swarms take part, and a key
-            is rotated only when it is still this one, or where the text is empty. A restore gives the key of its
-            archive.
+          - Fingerprints of exposed keys, by cluster ID. Only these swarms are processed, and a key is rotated only if
+            it still has this fingerprint or the value is an empty string. A restore passes the key of its archive.
         type: dict
         default: {}
       rotate_unlock_key_autolock: &autolock
         description:
-          - V(enabled) switches autolock on where it is off, V(disabled) switches it off where it is on. Neither
-            rotates.
+          - V(enabled) switches autolock on, and V(disabled) switches it off. Neither rotates the key.
           - The last key stays in the escrow, because old archives and managers that were down need it.
         type: str
         choices: [unchanged, enabled, disabled]
         default: unchanged
       rotate_unlock_key_missing_managers: &missing_managers
         description:
-          - Managers that are not there and should not keep the rotation from happening. They come back with their old
-            key, which stays marked as needed until a later run proves that they have the new one.
+          - Unavailable managers that should not block the rotation. Their old key stays marked as needed until a later
+            run verifies that they have the new key.
           - Name them as inventory hosts, host names, addresses or node IDs.
         type: list
         elements: str

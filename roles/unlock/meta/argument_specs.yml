@@ -3,11 +3,11 @@ argument_specs:
   main:
     short_description: Unlock all locked managers of every swarm in the inventory
     description:
-      - Unlocks every manager of the play with M(quorate.swarm.swarm_unlock), all at the same time, and waits until
-        each swarm has a quorum.
+      - Unlocks all managers of the play in parallel with M(quorate.swarm.swarm_unlock), and waits until each swarm has
+        a quorum.
       - Run it on all managers of all swarms in one play without C(serial). After a power cut, a swarm has a quorum
         again when a majority of its managers is unlocked.
-      - Hosts that cannot be reached are reported and left out.
+      - Unreachable hosts are reported and skipped.
       - Fails at the end when a manager is still locked, or a swarm has no quorum.
     options:
       # Deprecated names, written from settings/old_names.py by make generate
@@ -27,8 +27,8 @@ argument_specs:
       # End of the deprecated names
       unlock_restart_if_stuck:
         description:
-          - Restart the engine of a manager whose swarm got no quorum, when the unlock holds up its engine. It takes 90
-            seconds, and the manager is locked again.
-          - The quorum frees the engine by itself when other managers come back.
+          - Restart an engine that is blocked by an unlock waiting for a quorum. This takes 90 seconds and locks the
+            manager again.
+          - Not needed if the other managers will return, because the quorum unblocks the engine.
         type: bool
         default: false

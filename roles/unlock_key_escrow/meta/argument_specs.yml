@@ -10,9 +10,9 @@ argument_specs:
     short_description: Read unlock keys from the escrow
     description:
       - Sets the fact C(unlock_key_escrow_entries) to the entries of a swarm, of a key, or to all of them, newest first,
-        those that are not retired before the others. Each has C(cluster_id), C(fingerprint), C(created), C(retired)
+        retired keys last. Each has C(cluster_id), C(fingerprint), C(created), C(retired)
         and C(key).
-      - It works on the controller. The host of the play need not be reachable.
+      - Runs on the controller. The host of the play need not be reachable.
     options:
       unlock_key_escrow_file: &file
         description:
@@ -22,18 +22,18 @@ argument_specs:
         default: ""
       unlock_key_escrow_vault_id: &vault_id
         description:
-          - ID of the vault secret that encrypts O(unlock_key_escrow_file). By default the one that encrypted it before,
-            else the one that C(ansible-vault) takes.
+          - ID of the vault secret that encrypts O(unlock_key_escrow_file). Defaults to the file's current vault ID,
+            then to the default of C(ansible-vault).
         type: str
         default: ""
       unlock_key_escrow_tasks: &tasks
         description:
-          - File on the controller with tasks that read and write another store. The README of this role says what they
-            are given and what they have to set.
+          - Task file on the controller that reads and writes another store. The role's README lists its input and
+            output variables.
         type: path
         default: ""
       unlock_key_escrow_cluster_id: &cluster_id
-        description: ID of the swarm whose keys are read. Empty for those of all swarms.
+        description: ID of the swarm whose keys are read. Empty for all swarms.
         type: str
         default: ""
       unlock_key_escrow_fingerprint: &fingerprint
@@ -49,7 +49,7 @@ argument_specs:
     short_description: Write an unlock key to the escrow
     description:
       - Adds a key, or changes when it was retired. No key is ever removed.
-      - Reads it back before it goes on. Sets the fact C(unlock_key_escrow_entries) to the entries of the swarm.
+      - Verifies the write by reading it back. Sets the fact C(unlock_key_escrow_entries) to the entries of the swarm.
     options:
       unlock_key_escrow_file: *file
       unlock_key_escrow_vault_id: *vault_id
@@ -58,8 +58,8 @@ argument_specs:
       unlock_key_escrow_fingerprint: *fingerprint
       unlock_key_escrow_entry:
         description:
-          - The key. C(cluster_id) and C(key) are needed; C(created), by default now, and C(retired) are times such as
-            V(2026-01-31T02:03:04Z).
-          - A key that is there keeps its time of creation, and its retirement too when C(retired) is not given.
+          - The entry to store. C(cluster_id) and C(key) are required. C(created), which defaults to now, and C(retired)
+            are times such as V(2026-01-31T02:03:04Z).
+          - An existing key keeps its creation time, and its retirement time unless C(retired) is given.
         type: dict
         default: {}

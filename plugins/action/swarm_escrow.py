@@ -10,12 +10,12 @@ import typing as t
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
-from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow import EscrowResult
 from ansible_collections.quorate.swarm.plugins.module_utils.argspec import register_secret
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadEscrow, SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.keys import parse_unlock_keys
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
+from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow import EscrowResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow import Escrow, escrow_of_task
 from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow_entries import merge_entries
 

@@ -11,9 +11,9 @@ from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
-from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow_mirror import EscrowMirrorResult
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
+from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow_mirror import EscrowMirrorResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow import Escrow, without_keys
 from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow_entries import stored_entries
 from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow_mirror import Mirror

@@ -12,11 +12,12 @@ from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
-from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
-from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock_key_escrow import UnlockKeyEscrowResult
 from ansible_collections.quorate.swarm.plugins.module_utils.argspec import register_secret
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
+from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock_key_escrow import UnlockKeyEscrowResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.ansible_internals import vault_secrets
 from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow import Entry, dump, load
 from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow_entries import merge_entries, stored_entries
 from ansible_collections.quorate.swarm.plugins.plugin_utils.vault_file import VaultFile
@@ -67,7 +68,7 @@ class ActionModule(ActionBase):
         if args["held"] is not None:
             held = stored_entries(args["held"])
             return held, merge_entries(held, args["entries"])
-        file = VaultFile(Path(parse_path(args["path"])), list(self._loader._vault.secrets or []), args["vault_id"])
+        file = VaultFile(Path(parse_path(args["path"])), vault_secrets(self), args["vault_id"])
         file.warn_if_missing()
         if not args["entries"]:
             held = load(file.read())

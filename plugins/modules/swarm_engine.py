@@ -114,7 +114,6 @@ healed:
 
 import typing as t
 
-from ..module_utils.results.engine import EngineResult
 from ..module_utils.argspec import DAEMON, DEAD_MAN, DOCKER
 from ..module_utils.engine.survey import DECISIVE
 from ..module_utils.host.critical import uninterrupted
@@ -122,6 +121,7 @@ from ..module_utils.module import Host, run
 from ..module_utils.operations.hosts.restart import heal_down_node, restart_engine
 from ..module_utils.operations.hosts.standalone import recorded_containers, remember_containers, start_containers
 from ..module_utils.operations.hosts.startable import require_startable
+from ..module_utils.results.engine import EngineResult
 
 ARGUMENTS: dict[str, t.Any] = {
     "state": {

@@ -162,11 +162,11 @@ error_details: {description: Facts about the error., returned: failure, type: di
 
 import typing as t
 
-from ..module_utils.results.unlock_key import UnlockKeyResult
 from ..module_utils.argspec import DAEMON, DOCKER, ESCROW, SETTLE, UNLOCK_KEYS
 from ..module_utils.errors import Refused
 from ..module_utils.module import Host, run
 from ..module_utils.operations.keys.unlock_key import manage_unlock_key
+from ..module_utils.results.unlock_key import UnlockKeyResult
 
 ARGUMENTS: dict[str, t.Any] = {
     "autolock": {"type": "bool"},

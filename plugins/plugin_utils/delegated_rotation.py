@@ -8,10 +8,12 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Answers, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import swarms_of
 
 _LOOP_VARIABLE = "__rotate_unlock_key_host"
+#: The registered JSON of a task, by host.
+_Registered = t.Mapping[str, t.Mapping[str, t.Any]]
 
 
 def delegated(phase: t.Callable[[Play], Plan]) -> t.Callable[[Play], Plan]:
@@ -20,16 +22,15 @@ def delegated(phase: t.Callable[[Play], Plan]) -> t.Callable[[Play], Plan]:
     def decide(play: Play) -> Plan:
         (caller,) = play.hosts
         spread = dataclasses.replace(play, said={name: _by_host(answers) for name, answers in play.said.items()})
-        own = [swarm.infos for swarm in fleet.swarms_of(spread.infos) if caller in swarm.infos]
+        own = [swarm.infos for swarm in swarms_of(spread.infos) if caller in swarm.infos]
         infos = own[0] if own else {caller: spread.infos[caller]}
-        # After a restore, the escrow has unretired keys of the lost swarm. They do not indicate an interrupted rotation.
-        options = {**play.options, "resume": False}
-        plan = phase(dataclasses.replace(play, hosts=list(infos), said={**spread.said, "info": infos}, options=options))
+        registered = {**spread.said, "info": {host: info.raw for host, info in infos.items()}}
+        plan = phase(dataclasses.replace(play, hosts=list(infos), said=registered))
         return dataclasses.replace(plan, stats=None)
 
     return decide
 
 
-def _by_host(answers: Answers) -> Answers:
+def _by_host(answers: _Registered) -> _Registered:
     items = [item for answer in answers.values() for item in answer.get("results", ())]
-    return {item[_LOOP_VARIABLE]: Answer(item) for item in items} if items else answers
+    return {item[_LOOP_VARIABLE]: item for item in items} if items else answers

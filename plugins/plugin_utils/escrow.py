@@ -18,11 +18,12 @@ from ansible import constants
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
-from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow import EscrowEntry
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadEscrow, WrongKey
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
+from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow import EscrowEntry
 from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
+from ansible_collections.quorate.swarm.plugins.plugin_utils import ansible_internals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow_mirror import Mirror
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.vault_file import VaultFile
@@ -55,7 +56,13 @@ class Entry:
 
     def as_result(self, *, with_key: bool = False) -> EscrowEntry:
         """Return the entry as modules report it."""
-        return EscrowEntry(cluster_id=self.cluster_id, fingerprint=self.fingerprint, created=self.created, retired=self.retired, key=self.key if with_key else None)
+        return EscrowEntry(
+            cluster_id=self.cluster_id,
+            fingerprint=self.fingerprint,
+            created=self.created,
+            retired=self.retired,
+            key=self.key if with_key else None,
+        )
 
     def shown(self) -> dict[str, str | None]:
         """Return the entry as JSON, without the key."""
@@ -295,7 +302,7 @@ def escrow_of_task(action: ActionBase, task_vars: t.Mapping[str, t.Any]) -> Escr
     names = ("swarm_escrow_program", "unlock_key_escrow_tasks", "unlock_key_escrow_vault_id")
     settings = {name: action._templar.template(task_vars[name]) for name in names if name in task_vars}
     settings["swarm_escrow_file"] = Settings.of(action, task_vars).get("swarm_escrow_file")
-    escrow = escrow_of(settings, list(action._loader._vault.secrets or []))
+    escrow = escrow_of(settings, ansible_internals.vault_secrets(action))
     if isinstance(escrow, MirroredEscrow):
         _refuse_unsaved_write(action._task)
     return escrow

@@ -8,26 +8,34 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
-from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet
+from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow import EscrowEntry
+from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock_key import UnlockKeyResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.key_rotation import (
+    Rotation,
+    new_rotations,
+    verification_failures,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.old_filters.plays import (
     Addresses,
     Infos,
+    answers_of,
     other_host,
-    play_of,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Info, Json, part
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import rotate_unlock_key
+from ansible_collections.quorate.swarm.plugins.plugin_utils.options.rotate_unlock_key import RotateUnlockKeyOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json
+from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import Swarm, strays
 
-_NO_SWARM = fleet.Swarm("", {}, None, "")
+_NO_SWARM = Swarm("", {}, None, "")
 
 
 def rotation_plan(infos: Infos, *, missing: object = (), addresses: Addresses | None = None) -> Json:
     """The managers of each swarm that take part, and those that are away."""
     away = parse_list(missing)
-    play = play_of("rotate_unlock_key", infos, addresses, missing_managers=away, only={})
-    everybody = play.infos
-    play.said = {"info": {host: info for host, info in everybody.items() if info.state != "worker"}}
-    rotations = rotate_unlock_key._rotations(play)
+    everybody = answers_of(infos, addresses)
+    managers = {host: info for host, info in everybody.items() if info.state != "worker"}
+    rotations = new_rotations(managers, RotateUnlockKeyOptions(missing_managers=away))
     swarms = [
         {
             "cluster_id": rotation.swarm.cluster_id,
@@ -39,14 +47,14 @@ def rotation_plan(infos: Infos, *, missing: object = (), addresses: Addresses | 
         for rotation in rotations
     ]
     others = [
-        other_host(host, everybody[host], problem if everybody[host].words.isdisjoint(away) else None)
-        for host, problem in fleet.strays(everybody, [rotation.swarm for rotation in rotations]).items()
+        other_host(host, everybody[host], problem if everybody[host].aliases.isdisjoint(away) else None)
+        for host, problem in strays(everybody, [rotation.swarm for rotation in rotations]).items()
     ]
     return {"swarms": swarms, "others": others}
 
 
 def rotation_step(
-    entries: t.Sequence[Info],
+    entries: t.Sequence[Json],
     *,
     current: str | None,
     missing: t.Sequence[str] = (),
@@ -55,12 +63,8 @@ def rotation_step(
     anew: bool = False,
 ) -> Json:
     """The options for swarm_unlock_key, given the entries of the escrow."""
-    rotation = rotate_unlock_key.Rotation(_NO_SWARM, missing=list(missing), current=current)
-    for entry in entries:
-        if entry["fingerprint"] == current:
-            rotation.created = entry["created"]
-        elif not entry["retired"]:
-            rotation.older.append(entry["fingerprint"])
+    rotation = Rotation(_NO_SWARM, missing=list(missing), current=current)
+    rotation.record_escrow(decode(EscrowEntry, entry, partial=True) for entry in entries)
     interrupted = rotation.interrupted and not anew and autolock == "unchanged"
     return {
         "rotate": "never" if interrupted or autolock != "unchanged" else policy,
@@ -71,25 +75,38 @@ def rotation_step(
     }
 
 
-def rotation_unproven(results: t.Sequence[Info], *, current: str | None) -> list[str]:
+def rotation_unproven(results: t.Sequence[Json], *, current: str | None) -> list[str]:
     """A reason for each manager whose disk does not show the current key."""
-    answers = {each["__rotate_unlock_key_host"]: Answer(each, failed=not each.get("key_file")) for each in results}
-    return rotate_unlock_key._unproven(answers, answers, current)
+    outcomes = {
+        each["__rotate_unlock_key_host"]: Outcome(
+            UnlockKeyResult, {**each, "failed": not each.get("key_file")}, partial=True
+        )
+        for each in results
+    }
+    return verification_failures(outcomes, outcomes, current)
 
 
-def rotation_result(plan: Info, outcomes: Infos) -> Json:
+def rotation_result(plan: t.Mapping[str, t.Any], outcomes: Infos) -> Json:
     """The outcome of a rotation as values."""
     swarms = []
     for swarm in plan["swarms"]:
         outcome = outcomes.get(swarm["host"]) or {}
         problem = _problem(swarm, outcome) or "; ".join(outcome["unproven"])
-        keys = part(outcome, "change", "previous", "current")
-        swarms.append({**part(swarm, "cluster_id", "host"), "good": not problem, "problem": problem, **keys})
+        keys = _key_fields(outcome)
+        swarms.append(
+            {
+                "cluster_id": swarm.get("cluster_id"),
+                "host": swarm["host"],
+                "good": not problem,
+                "problem": problem,
+                **keys,
+            }
+        )
     good = bool(swarms) and not any(each["problem"] for each in [*swarms, *plan["others"]])
     return {"good": good, "swarms": swarms}
 
 
-def rotation_report(plan: Info, outcomes: Infos) -> Json:
+def rotation_report(plan: t.Mapping[str, t.Any], outcomes: Infos) -> Json:
     """The outcome of a rotation as lines: for each swarm the change, then the verification."""
     lines, failures = [], []
     for swarm in plan["swarms"]:
@@ -110,20 +127,23 @@ def rotation_report(plan: Info, outcomes: Infos) -> Json:
     return {"lines": lines + failures, "failures": failures}
 
 
-def _problem(swarm: Info, outcome: Info) -> str:
+def _problem(swarm: t.Mapping[str, t.Any], outcome: t.Mapping[str, t.Any]) -> str:
     return swarm["problem"] or outcome.get("problem") or ("" if outcome else "its host was lost meanwhile; run again")
 
 
-def _described(swarm: Info, outcome: Info) -> tuple[str, str]:
-    check, keys = bool(outcome.get("check")), part(outcome, "change", "previous", "current")
+def _described(swarm: t.Mapping[str, t.Any], outcome: t.Mapping[str, t.Any]) -> tuple[str, str]:
+    check, keys = bool(outcome.get("check")), _key_fields(outcome)
     # A rotation counts as interrupted when it has an older key.
-    changed = rotate_unlock_key.Rotation(_NO_SWARM, older=[""] if outcome.get("interrupted") else [], **keys)
-    verified = rotate_unlock_key.Rotation(
+    changed = Rotation(_NO_SWARM, older=[""] if outcome.get("interrupted") else [], **keys)
+    verified = Rotation(
         _NO_SWARM,
         hosts=outcome.get("proven") or [],
         missing=swarm["missing"],
         older=outcome.get("needed" if swarm["missing"] else "retired") or [],
         current=keys["current"],
     )
-    verification = rotate_unlock_key._told(verified, check=check).partition("; ")[2]
-    return rotate_unlock_key._what(changed, check=check), verification
+    return changed.describe_change(check=check), verified.describe_verification(check=check)
+
+
+def _key_fields(outcome: t.Mapping[str, t.Any]) -> Json:
+    return {name: outcome.get(name) for name in ("change", "previous", "current")}

@@ -1,143 +1,249 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Unlock all locked managers at the same time, and wait for the quorum of each swarm."""
+"""Unlock all locked managers in parallel, and wait for the quorum of each swarm."""
 
 from __future__ import annotations
 
+import dataclasses
+
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
-from ansible_collections.quorate.swarm.plugins.plugin_utils.fleet import LEADERLESS, swarms_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Answers, Info, Plan, Play
+from ansible_collections.quorate.swarm.plugins.module_utils.results.engine import EngineResult
+from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock import (
+    QuorumNumbers,
+    UnlockFacts,
+    UnlockResult,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.failed_results import if_returned
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.options.unlock import UnlockOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import LEADERLESS, swarms_of
 
 #: Seconds to wait for a leader. With one of three managers missing, it took up to 34.
 WAIT = 60
 
 
-def plan(play: Play) -> Plan:
-    """Give each manager without a quorum the ID of its swarm, whose keys it gets from the escrow."""
-    found = {host: info for host, info in sorted(play.infos.items()) if info.state in ("locked", *LEADERLESS)}
-    locked = ", ".join(host for host, info in found.items() if info.state == "locked")
+@dataclasses.dataclass(kw_only=True)
+class UnlockPlan(Plan):
+    #: For each manager without a quorum, the cluster ID whose keys it gets from the escrow.
+    steps: dict[str, str] = dataclasses.field(default_factory=dict)
+
+
+@dataclasses.dataclass(kw_only=True)
+class WaitPlan(Plan):
+    steps: dict[str, int] = dataclasses.field(default_factory=dict)  #: seconds that each manager waits for a leader
+
+
+@dataclasses.dataclass(kw_only=True)
+class FollowUpPlan(Plan):
+    restart: list[str]  #: the managers whose blocked engine is restarted
+    inspect: list[str]  #: the managers that found a leader, and are checked for an unfinished restart
+
+
+@dataclasses.dataclass(kw_only=True)
+class CompletionPlan(Plan):
+    hosts: list[str]  #: the managers that are listed as down, or have standalone containers to start
+
+
+@dataclasses.dataclass(frozen=True)
+class HostStatus:
+    """The latest state of a host, from swarm_info or swarm_unlock."""
+
+    state: str
+    description: str  #: the state as a phrase
+    error: str
+    quorum: QuorumNumbers
+    key_matches: bool = False  #: in check mode, the state is still C(locked)
+    stuck: bool = False
+
+    @property
+    def is_unlocked(self) -> bool:
+        """Whether the manager is unlocked, or would be."""
+        return not self.error and (self.state in ("manager", *LEADERLESS) or self.key_matches)
+
+
+@dataclasses.dataclass(frozen=True)
+class SwarmStatus:
+    cluster_id: str
+    managers: dict[str, HostStatus]
+
+    @property
+    def unlocked(self) -> list[HostStatus]:
+        return [status for status in self.managers.values() if status.is_unlocked]
+
+    @property
+    def has_leader(self) -> bool:
+        return any(status.state == "manager" for status in self.unlocked)
+
+    @property
+    def quorum(self) -> QuorumNumbers:
+        """The counts from the manager that reaches the most others."""
+        known = [status.quorum for status in self.managers.values() if status.quorum.managers]
+        return max(known, key=lambda quorum: quorum.reachable or 0, default=QuorumNumbers())
+
+    @property
+    def can_have_quorum(self) -> bool:
+        return len(self.unlocked) >= (self.quorum.majority or 1)
+
+
+def plan(play: Play) -> UnlockPlan:
+    """Select the managers that are locked or have no leader."""
+    selected = {host: info for host, info in sorted(play.infos.items()) if info.state in ("locked", *LEADERLESS)}
+    locked = ", ".join(host for host, info in selected.items() if info.state == "locked")
     lines = [f"Will unlock {locked}"] if locked else []
-    if play.options["restart_if_stuck"]:
-        lines += [f"If its engine has to be restarted, {line}" for line in _restart_impact(found)]
-    return Plan(lines=lines, steps={host: info.cluster_id for host, info in found.items()})
+    if play.options_for(UnlockOptions).restart_if_stuck:
+        lines += [f"If its engine has to be restarted, {line}" for line in _restart_impact(selected)]
+    return UnlockPlan(lines=lines, steps={host: info.cluster_id for host, info in selected.items()})
 
 
-def _restart_impact(infos: Answers) -> list[str]:
-    """What restarts would stop. A manager that has had no quorum since its unlock runs only standalone containers."""
-    workloads = Workloads(containers={host: info.get("containers") or () for host, info in infos.items()})
-    return impact_of(workloads, list(infos), Event.RESTART).lines()
+def wait(play: Play) -> WaitPlan:
+    """Decide how long each manager waits for a leader.
 
-
-def wait(play: Play) -> Plan:
-    """Give each manager that knows no leader yet the seconds to wait for one.
-
-    Where too few managers are unlocked there is nothing to wait for, and only an engine that should be restarted is asked again.
+    Without an unlocked majority there is nothing to wait for, and an engine is queried only if it may be restarted.
     """
-    answer = Plan()
-    for members in _swarms(play).values():
-        seconds = (play.options["swarm_wait_timeout"] or WAIT) if _can_have_quorum(members) else 0
-        if seconds or play.options["restart_if_stuck"]:
-            answer.steps.update({host: seconds for host, last in members.items() if last.state in LEADERLESS})
-    return answer
+    steps: dict[str, int] = {}
+    for swarm in _swarm_statuses(play, _host_statuses(play)):
+        seconds = (play.site.swarm_wait_timeout or WAIT) if swarm.can_have_quorum else 0
+        if seconds or play.options_for(UnlockOptions).restart_if_stuck:
+            steps.update({host: seconds for host, status in swarm.managers.items() if status.state in LEADERLESS})
+    return WaitPlan(steps=steps)
+
+
+def follow_up(play: Play) -> FollowUpPlan:
+    """Select the engines to restart and the managers to check, now that the wait is over."""
+    tried, waited = _unlock_statuses(play, "tried"), _unlock_statuses(play, "waited")
+    may_restart = play.options_for(UnlockOptions).restart_if_stuck
+    return FollowUpPlan(
+        restart=[host for host, status in waited.items() if status.stuck and may_restart],
+        inspect=[host for host, status in {**tried, **waited}.items() if status.state == "manager"],
+    )
+
+
+def complete(play: Play) -> CompletionPlan:
+    """Select the managers on which the check found an unfinished restart."""
+    results = {host: outcome.read_as(EngineResult) for host, outcome in play.outcomes("checked", EngineResult).items()}
+    return CompletionPlan(hosts=[host for host, result in results.items() if result.healed or _started(result)])
 
 
 def report(play: Play) -> Plan:
-    """Report what became of each swarm and each host. A manager that is locked, or a swarm without a quorum, is a failure."""
-    swarms = _swarms(play)
-    lines = [f"swarm {cluster}: {_swarm(members, check=play.check)}" for cluster, members in swarms.items()]
-    led = {host for members in swarms.values() if _has_leader(members) for host in members}
-    lines += [f"host {host}: {_host(play, host, last, host in led)}" for host, last in sorted(_last(play).items())]
-    lines += [f"host {host}: {note}" for host in sorted(play.infos) for note in _completion(play, host)]
+    """Report on each swarm and host. A locked manager, or a swarm without a quorum, is a failure."""
+    statuses = _host_statuses(play)
+    swarms = _swarm_statuses(play, statuses)
+    lines = [f"swarm {swarm.cluster_id}: {_describe_swarm(swarm, check=play.check)}" for swarm in swarms]
+    with_leader = {host for swarm in swarms if swarm.has_leader for host in swarm.managers}
+    for host, status in sorted(statuses.items()):
+        lines.append(f"host {host}: {_describe_host(play, host, status, swarm_has_leader=host in with_leader)}")
+    lines += [f"host {host}: {note}" for host in sorted(play.infos) for note in _describe_completion(play, host)]
     if not swarms:
         lines.append("FAILED: no swarm was found: no host of this play is a manager")
-    # Hosts that were skipped are a reason as well, once there is a failure.
-    failures = [line for line in lines if "FAILED: " in line or ": skipped, " in line]
-    return Plan(lines=lines, failures=failures if any("FAILED: " in line for line in failures) else [])
+    if not any("FAILED: " in line for line in lines):
+        return Plan(lines=lines)
+    # A skipped host may be the cause of the failure.
+    return Plan(lines=lines, failures=[line for line in lines if "FAILED: " in line or ": skipped, " in line])
 
 
-def _completion(play: Play, host: str) -> list[str]:
-    """What was done on a host after its unlock, or could not be done."""
-    result = play.said.get("completed", {}).get(host) or play.said.get("checked", {}).get(host, Answer())
-    notes, done = [], "would be" if play.check else "was"
-    if result.get("healed"):
-        notes.append(f"the swarm listed it as down, so its engine {done} restarted and unlocked again")
-    notes += [f"container {name} {done} started again" for name in result.get("containers", {}).get("started", ())]
-    if result.get("failed"):
-        notes.append(f"FAILED: {result.cause}")
-    return notes
+def _restart_impact(infos: HostInfos) -> list[str]:
+    """What restarts would stop. A manager that has had no quorum since its unlock runs only standalone containers."""
+    workloads = Workloads(containers={host: info.facts.containers or () for host, info in infos.items()})
+    return impact_of(workloads, list(infos), Event.RESTART).lines()
 
 
-def _last(play: Play) -> dict[str, Answer]:
-    """The last that each host has said."""
-    last = {**play.infos, **play.said.get("tried", {}), **play.said.get("waited", {})}
-    for host, restarted in play.said.get("restarted", {}).items():
-        again = {"state": "locked", "failed": True, "msg": "locked again by the restart of its engine"}
-        last[host] = Answer({**last[host], **again, **(restarted if restarted.cause else {})})
-    return last
+def _host_statuses(play: Play) -> dict[str, HostStatus]:
+    statuses = {host: _initial_status(info) for host, info in play.infos.items()}
+    statuses.update(_unlock_statuses(play, "tried"))
+    statuses.update(_unlock_statuses(play, "waited"))
+    for host, restart in play.outcomes("restarted", EngineResult).items():
+        statuses[host] = dataclasses.replace(
+            statuses[host],
+            state="unreachable" if restart.unreachable else "locked",
+            error=restart.cause or "locked again by the restart of its engine",
+        )
+    return statuses
 
 
-def _swarms(play: Play) -> dict[str, dict[str, Answer]]:
-    """The last that the managers of each swarm have said, by its ID."""
-    last, swarms = _last(play), {}
+def _initial_status(info: HostInfo) -> HostStatus:
+    health = info.quorum
+    quorum = QuorumNumbers(health.managers, health.majority, health.reachable) if health else QuorumNumbers()
+    return HostStatus(state=info.state, description=info.why, error=info.cause, quorum=quorum)
+
+
+def _unlock_statuses(play: Play, name: str) -> dict[str, HostStatus]:
+    return {host: _status_after_unlock(outcome) for host, outcome in play.outcomes(name, UnlockResult).items()}
+
+
+def _status_after_unlock(outcome: Outcome[UnlockResult]) -> HostStatus:
+    facts, result = if_returned(outcome, UnlockFacts), outcome.value
+    if outcome.unreachable:
+        state = "unreachable"
+    else:
+        state = facts.state if facts and facts.state else "failed"
+    return HostStatus(
+        state=state,
+        description=HostInfo({"state": state}, partial=True).why,
+        error=outcome.cause,
+        quorum=facts.quorum if facts else QuorumNumbers(),
+        key_matches=result is not None and result.outcome == "unlocked",
+        stuck=result is not None and result.stuck,
+    )
+
+
+def _swarm_statuses(play: Play, statuses: dict[str, HostStatus]) -> list[SwarmStatus]:
+    swarms = []
     for swarm in swarms_of(play.infos):
-        able = [host for host, info in swarm.infos.items() if info.state not in ("worker", "unreachable")]
-        swarms.update({swarm.cluster_id: {host: last[host] for host in able}} if able else {})
+        hosts = [host for host, info in swarm.infos.items() if info.state not in ("worker", "unreachable")]
+        if hosts:
+            swarms.append(SwarmStatus(swarm.cluster_id, {host: statuses[host] for host in hosts}))
     return swarms
 
 
-def _unlocked(members: Answers) -> list[Answer]:
-    """Those of some managers that are unlocked, or would be."""
-    return [
-        last
-        for last in members.values()
-        if not last.cause and (last.state in ("manager", *LEADERLESS) or last.get("outcome") == "unlocked")
-    ]
+def _describe_swarm(swarm: SwarmStatus, *, check: bool) -> str:
+    quorum = swarm.quorum
+    if swarm.has_leader:
+        return f"has a quorum, {quorum.reachable} of {quorum.managers} managers reachable"
+    unlocked = f"{len(swarm.unlocked)} of {quorum.managers or 'its'} managers"
+    if check and swarm.can_have_quorum:
+        return f"{unlocked} would be unlocked"
+    return f"FAILED: no quorum: {unlocked} known to be unlocked, {quorum.majority or 'a majority'} needed"
 
 
-def _has_leader(members: Answers) -> bool:
-    return any(last.state == "manager" for last in _unlocked(members))
-
-
-def _numbers(members: Answers) -> Info:
-    """How many managers their swarm has, how many are a majority, and how many are reachable; nothing when nobody can tell."""
-    known = [last["quorum"] for last in members.values() if (last.get("quorum") or {}).get("managers")]
-    return max(known, key=lambda quorum: quorum["reachable"] or 0, default={})
-
-
-def _can_have_quorum(members: Answers) -> bool:
-    return len(_unlocked(members)) >= _numbers(members).get("majority", 1)
-
-
-def _swarm(members: Answers, *, check: bool) -> str:
-    numbers, unlocked = _numbers(members), len(_unlocked(members))
-    if _has_leader(members):
-        return f"has a quorum, {numbers['reachable']} of {numbers['managers']} managers reachable"
-    of_all = f"{unlocked} of {numbers.get('managers', 'its')} managers"
-    if check and _can_have_quorum(members):
-        return f"{of_all} would be unlocked"
-    return f"FAILED: no quorum: {of_all} known to be unlocked, {numbers.get('majority', 'a majority')} needed"
-
-
-def _host(play: Play, host: str, last: Answer, has_leader: bool) -> str:
-    """What became of a host, whose swarm may have a leader."""
-    tried = play.said.get("tried", {}).get(host, Answer())
-    if last.state == "unreachable":
+def _describe_host(play: Play, host: str, status: HostStatus, *, swarm_has_leader: bool) -> str:
+    if status.state == "unreachable":
         return "skipped, it cannot be reached"
-    if last.state in ("inactive", "worker"):
-        return f"nothing to unlock, {last.why}"
-    if last.cause:
-        return f"FAILED: {last.cause}"
-    if last.state in LEADERLESS and has_leader:
+    if status.state in ("inactive", "worker"):
+        return f"nothing to unlock, {status.description}"
+    if status.error:
+        return f"FAILED: {status.error}"
+    if status.state in LEADERLESS and swarm_has_leader:
         return "FAILED: it is unlocked, but has not found the leader of its swarm; see the journal of its engine"
-    if not _unlocked({host: last}):
-        return f"FAILED: {last.why}"
+    if not status.is_unlocked:
+        return f"FAILED: {status.description}"
+    attempt = if_returned(play.outcome("tried", UnlockResult, host), UnlockFacts)
     text = "was not locked"
-    if tried.get("unlock_key_fingerprint"):
-        text = f"{'would be unlocked' if play.check else 'unlocked'} with key {tried['unlock_key_fingerprint']}"
-    if tried.get("recovered"):
+    if attempt and attempt.unlock_key_fingerprint:
+        text = f"{'would be unlocked' if play.check else 'unlocked'} with key {attempt.unlock_key_fingerprint}"
+    if attempt and attempt.recovered:
         text += ", which nobody keeps: a rotation was cut off; run quorate.swarm.rotate_unlock_key now"
-    if last.get("stuck"):
-        text += " and waits for the others; until they come, its engine hangs in requests to a swarm, and takes 90 s to stop"
+    if status.stuck:
+        text += " and waits for the others; until they come, swarm requests hang and its engine takes 90 s to stop"
     return text
+
+
+def _describe_completion(play: Play, host: str) -> list[str]:
+    """What was done on a host after its unlock, or could not be done."""
+    outcome = play.outcomes("completed", EngineResult).get(host) or play.outcome("checked", EngineResult, host)
+    result = outcome.read_as(EngineResult)
+    verb = "would be" if play.check else "was"
+    notes = []
+    if result.healed:
+        notes.append(f"the swarm listed it as down, so its engine {verb} restarted and unlocked again")
+    notes += [f"container {name} {verb} started again" for name in _started(result)]
+    if outcome.failed:
+        notes.append(f"FAILED: {outcome.cause}")
+    return notes
+
+
+def _started(result: EngineResult) -> list[str]:
+    return result.containers.started if result.containers else []

@@ -47,15 +47,21 @@
   ignore_errors: true # noqa ignore-errors -- likewise
   when: inventory_hostname in __unlock_wait.steps
 
+- name: Select the engines to restart or check
+  quorate.swarm.swarm_plan:
+    operation: unlock
+    phase: follow_up
+    seen: [__unlock_tried, __unlock_waited]
+  register: __unlock_follow_up
+  run_once: true
+
 - name: Restart the engine that the unlock holds up
   quorate.swarm.swarm_engine:
     state: restarted
   register: __unlock_restarted
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- likewise
-  when:
-    - unlock_restart_if_stuck | bool
-    - __unlock_waited.stuck | default(false)
+  when: inventory_hostname in __unlock_follow_up.restart
 
 - name: Check for managers that stay down, and for standalone containers that waited for the unlock
   quorate.swarm.swarm_engine:
@@ -65,7 +71,15 @@
   register: __unlock_checked
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- likewise
-  when: __unlock_waited.state | default(__unlock_tried.state) | default('') == 'manager'
+  when: inventory_hostname in __unlock_follow_up.inspect
+
+- name: Select the managers with an unfinished restart
+  quorate.swarm.swarm_plan:
+    operation: unlock
+    phase: complete
+    seen: [__unlock_checked]
+  register: __unlock_completion
+  run_once: true
 
 - name: Get these nodes ready, and start these containers
   quorate.swarm.swarm_engine:
@@ -74,7 +88,7 @@
   register: __unlock_completed
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- likewise
-  when: __unlock_checked.healed | default(false) or __unlock_checked.containers.started | default([]) | length > 0
+  when: inventory_hostname in __unlock_completion.hosts
 
 - name: Report what became of each swarm and host
   quorate.swarm.swarm_plan:

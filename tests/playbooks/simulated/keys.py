@@ -10,10 +10,14 @@ import time
 from simulated_swarm import Json
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
-from ansible_collections.quorate.swarm.plugins.module_utils.results.ca import CaResult
-from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock import QuorumNumbers, UnlockFacts, UnlockResult
-from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock_key import KeyFile, UnlockKeyResult
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.keys.unlock_key import rotation_policy
+from ansible_collections.quorate.swarm.plugins.module_utils.results.ca import CaResult
+from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock import (
+    QuorumNumbers,
+    UnlockFacts,
+    UnlockResult,
+)
+from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock_key import KeyFile, UnlockKeyResult
 from simulated.call import STEPS, Call, Failed
 from simulated.facts import fingerprint, new_key, root_ca_of
 
@@ -27,7 +31,9 @@ def swarm_unlock(call: Call) -> Json:
     locked, cluster = host["locked"], host["cluster"]
     if not cluster or world.role(call.name) == "worker" or not host["engine"]:
         state = world.state(call.name)
-        raise Failed(f"Could not unlock: this host is {state}.", "not_a_manager", **with_steps(unlock_facts(call, None)))
+        raise Failed(
+            f"Could not unlock: this host is {state}.", "not_a_manager", **with_steps(unlock_facts(call, None))
+        )
     key, keys = world.seal(call.name), call.options["unlock_keys"]
     recovered = key not in keys and host.get("copy") in keys
     if locked and key not in keys and not recovered:
@@ -46,7 +52,18 @@ def unlock_facts(call: Call, key: str | None) -> UnlockFacts:
     world, cluster = call.world, call.host["cluster"]
     members = world.members(cluster) if cluster else {}
     led = world.state(call.name) == "manager"
-    return UnlockFacts(state=world.state(call.name), quorum=QuorumNumbers(managers=len(members) or None, majority=len(members) // 2 + 1 if members else None, reachable=sum(members.values()) if led else None), unlock_key_fingerprint=fingerprint(key or ""), kek_version=0, recovered=False, cluster_id=cluster or None)
+    return UnlockFacts(
+        state=world.state(call.name),
+        quorum=QuorumNumbers(
+            managers=len(members) or None,
+            majority=len(members) // 2 + 1 if members else None,
+            reachable=sum(members.values()) if led else None,
+        ),
+        unlock_key_fingerprint=fingerprint(key or ""),
+        kek_version=0,
+        recovered=False,
+        cluster_id=cluster or None,
+    )
 
 
 def swarm_unlock_key(call: Call) -> Json:
@@ -70,7 +87,20 @@ def swarm_unlock_key(call: Call) -> Json:
     if options["keep_key_file"] is False and (not key or key in options["unlock_keys"]):
         call.host.pop("copy", None)
     current = fingerprint(key)
-    result = UnlockKeyResult(changed=change != "none", change=change, autolock=bool(key), unlock_key_fingerprint=current, previous_fingerprint=fingerprint(before), unlock_key=(key or swarm["former_key"]) if options["return_key"] else None, key_file=KeyFile(sealed=bool(key), kek_version=0, opened_by=[current] if current else [], proven=True), cluster_id=call.host["cluster"], node_id=call.host["node"], unreachable_managers=[world.host_of(node) or node for node, is_up in world.members(call.host["cluster"]).items() if not is_up])
+    result = UnlockKeyResult(
+        changed=change != "none",
+        change=change,
+        autolock=bool(key),
+        unlock_key_fingerprint=current,
+        previous_fingerprint=fingerprint(before),
+        unlock_key=(key or swarm["former_key"]) if options["return_key"] else None,
+        key_file=KeyFile(sealed=bool(key), kek_version=0, opened_by=[current] if current else [], proven=True),
+        cluster_id=call.host["cluster"],
+        node_id=call.host["node"],
+        unreachable_managers=[
+            world.host_of(node) or node for node, is_up in world.members(call.host["cluster"]).items() if not is_up
+        ],
+    )
     return with_steps(result)
 
 

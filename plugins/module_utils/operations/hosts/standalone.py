@@ -17,13 +17,13 @@ import shlex
 import typing as t
 from pathlib import Path
 
-from ...results.engine import ContainerStarts
 from ...engine.client import Engine, Json
 from ...engine.survey import survey
 from ...errors import EngineError, Refused, SwarmError, Unreachable, Unsettled
 from ...host.disk import replace_file
 from ...host.files import told_as
 from ...module import Host
+from ...results.engine import ContainerStarts
 from ...wait import watch
 
 #: The record is beside the state directory, which a restore replaces and an engine may empty.

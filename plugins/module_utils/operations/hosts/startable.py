@@ -10,19 +10,20 @@ next start. By then the last good copy is gone. Nothing is changed here, and no 
 from __future__ import annotations
 
 import contextlib
-import dataclasses
 import ipaddress
 import os
 import typing as t
 from pathlib import Path
 
 from ...address import host_of
+from ...encoding import encode
 from ...engine.model import LocalState
 from ...errors import MissingLibrary, Refused, SwarmError, Unreachable, Unsettled
 from ...file_names import DOCKER_STATE, NODE_CERTIFICATE, RAFT, WAL
 from ...host.daemon_config import read_config
 from ...host.unsupported import REMEDY, unsupported_engine
 from ...module import Host
+from ...results.info import StartProblem
 from ...state.facts import StateFacts, read_state
 from ...wait import watch
 
@@ -36,18 +37,6 @@ _REPLACE_MANAGER = (
     "first join a second one while it still runs, or else restore a backup"
 )
 _REPLACE_WORKER = "Run 'docker swarm leave' on this host, then quorate.swarm.bring_nodes_back"
-
-
-@dataclasses.dataclass(frozen=True)
-class StartProblem:
-    """One reason why the engine would not start, or would start without its swarm. C(kind) is one of KINDS."""
-
-    kind: str
-    message: str
-    remedy: str
-
-    def as_dict(self) -> dict[str, str]:
-        return dataclasses.asdict(self)
 
 
 def start_problems(host: Host, *, kinds: t.Collection[str] = KINDS) -> list[StartProblem]:
@@ -71,7 +60,7 @@ def require_startable(host: Host, *, kinds: t.Collection[str] = KINDS, attempted
             attempted,
             f"the engine would not start again: {'; '.join(problem.message for problem in problems)}",
             ". ".join(dict.fromkeys(problem.remedy for problem in problems)),
-            start_problems=[problem.as_dict() for problem in problems],
+            start_problems=encode(problems),
         )
 
 

@@ -11,12 +11,12 @@ from __future__ import annotations
 
 import typing as t
 
-from ...results.ca import CaResult, RootCa
 from ...engine.model import Cluster, Node
 from ...engine.survey import survey
 from ...errors import QuorumLost, Refused, TimedOut, Unsettled
 from ...module import Host
 from ...moment import days_since
+from ...results.ca import CaResult, RootCa
 from ...state import certificates
 from ...wait import wait_for
 
@@ -62,7 +62,9 @@ def _result(cluster: Cluster, *, changed: bool) -> CaResult:
 
 def _root_ca(cluster: Cluster) -> RootCa:
     pem = cluster.root_ca.encode()
-    return RootCa(cluster_id=cluster.id, root_ca_sha256=certificates.digest(pem), root_ca_issued=certificates.issued(pem))
+    return RootCa(
+        cluster_id=cluster.id, root_ca_sha256=certificates.digest(pem), root_ca_issued=certificates.issued(pem)
+    )
 
 
 def _is_due(host: Host, cluster: Cluster) -> bool:

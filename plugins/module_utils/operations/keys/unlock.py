@@ -7,15 +7,15 @@ from __future__ import annotations
 
 import time
 
-from ...results.unlock import QuorumNumbers, UnlockFacts, UnlockResult
-from ...host.critical import Steps
 from ...engine.client import PATIENT, QUICK
 from ...engine.model import LocalState
 from ...engine.quorum import QuorumHealth, majority
 from ...engine.survey import DECISIVE, survey
 from ...errors import EngineError, NotAManager, Refused, SwarmError, Unreachable, Unsettled, WrongKey
 from ...file_names import NODE_KEY
+from ...host.critical import Steps
 from ...module import Host
+from ...results.unlock import QuorumNumbers, UnlockFacts, UnlockResult
 from ...state import kept_key, node_keys
 from ...state.facts import read_state
 from ...wait import wait_for
@@ -50,7 +50,14 @@ def unlock(host: Host) -> UnlockResult:
         NotAManager: This host is not a manager.
         SwarmError: The node is still locked or is no longer a manager, or the state directory is unusable.
     """
-    facts = UnlockFacts(state=None, cluster_id=None, quorum=QuorumNumbers(), unlock_key_fingerprint=None, kek_version=None, recovered=False)
+    facts = UnlockFacts(
+        state=None,
+        cluster_id=None,
+        quorum=QuorumNumbers(),
+        unlock_key_fingerprint=None,
+        kek_version=None,
+        recovered=False,
+    )
     try:
         return _unlock_and_wait(host, host.steps, facts)
     finally:

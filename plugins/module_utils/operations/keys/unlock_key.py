@@ -9,15 +9,14 @@ import typing as t
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ...results.unlock_key import KeyFile, UnlockKeyFacts, UnlockKeyResult
-from ...host.critical import Steps
 from ...engine.survey import survey
 from ...errors import QuorumLost, Refused, Unsettled
 from ...file_names import NODE_KEY
-from ...host.critical import uninterrupted
+from ...host.critical import Steps, uninterrupted
 from ...module import Host
 from ...moment import days_since
 from ...parsing.times import parse_time
+from ...results.unlock_key import KeyFile, UnlockKeyFacts, UnlockKeyResult
 from ...state import kept_key, node_keys
 from ...wait import wait_for, watch
 
@@ -105,7 +104,14 @@ def manage_unlock_key(host: Host) -> tuple[UnlockKeyResult, str]:
         SwarmError: This is not a manager with a leader, the engine refused the change, or it did not return the new key.
             The next run then reads that key.
     """
-    facts = UnlockKeyFacts(cluster_id=None, node_id=None, autolock=None, previous_fingerprint=None, unlock_key_fingerprint=None, unreachable_managers=[])
+    facts = UnlockKeyFacts(
+        cluster_id=None,
+        node_id=None,
+        autolock=None,
+        previous_fingerprint=None,
+        unlock_key_fingerprint=None,
+        unreachable_managers=[],
+    )
     try:
         return _change_and_verify(host, host.steps, facts)
     finally:
@@ -158,7 +164,12 @@ def _checked_change(host: Host, facts: UnlockKeyFacts, *, policy: str, due: bool
             "Set autolock to true, or rotate to false",
         )
     change = decide(autolock=bool(facts.autolock), wanted=wanted, rotate=due)
-    require_kept(change=change, current=facts.unlock_key_fingerprint, named=host.params["current_fingerprint"], unreachable=facts.unreachable_managers)
+    require_kept(
+        change=change,
+        current=facts.unlock_key_fingerprint,
+        named=host.params["current_fingerprint"],
+        unreachable=facts.unreachable_managers,
+    )
     return change
 
 

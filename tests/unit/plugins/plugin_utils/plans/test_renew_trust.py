@@ -44,7 +44,7 @@ def asked(infos: dict[str, Any], *, days: float = 30, **options: Any) -> Play:
 def test_an_old_swarm_is_renewed_after_a_yes() -> None:
     answer = renew_trust.plan(asked(looked()))
     assert answer.steps == {"m1": "blue"}
-    assert answer.facts == {"unlock_keys": {"blue": ""}, "former": dict.fromkeys(HOSTS, "old")}
+    assert answer.result_fields() == {"unlock_keys": {"blue": ""}, "former": dict.fromkeys(HOSTS, "old")}
     assert "Swarm blue (m1, m2, m3, w1) will get a new root CA" in answer.intent
     assert "no host joins with an old token" in answer.intent
 
@@ -60,7 +60,7 @@ def test_an_old_swarm_is_renewed_after_a_yes() -> None:
 )
 def test_what_is_young_stays(days: float, options: dict[str, Any], cluster: dict[str, Any], renewed: bool) -> None:
     answer = renew_trust.plan(asked(looked(cluster=cluster), days=days, **options))
-    assert (bool(answer.steps), bool(answer.intent), bool(answer.facts["unlock_keys"])) == (renewed, renewed, renewed)
+    assert (bool(answer.steps), bool(answer.intent), bool(answer.unlock_keys)) == (renewed, renewed, renewed)
     assert renewed or "Set renew_trust_older_than to 0" in answer.lines[0]
 
 
@@ -68,7 +68,7 @@ def test_the_escrow_is_needed_for_an_unlock_key_only() -> None:
     with pytest.raises(Refused, match="Set swarm_escrow_file"):
         renew_trust.plan(asked(looked(), swarm_escrow_file=""))
     answer = renew_trust.plan(asked(looked(cluster={"autolock": False}), swarm_escrow_file=""))
-    assert (answer.steps, answer.facts["unlock_keys"]) == ({"m1": "blue"}, {})
+    assert (answer.steps, answer.unlock_keys) == ({"m1": "blue"}, {})
 
 
 def listed(*entries: dict[str, Any]) -> dict[str, Any]:
@@ -160,6 +160,6 @@ def test_archives_with_the_keys_from_before(found: list[Any], confirmed: bool, o
     now = looked("new")
     said = {"now": now, "listed": {"m1": {"archives": []}, "m2": {"archives": found}, "m3": {"failed": True}}}
     answer = renew_trust.archives(dataclasses.replace(asked(now, confirmed=confirmed), said=said))
-    assert answer.facts["backup"] is backup
+    assert answer.backup is backup
     assert "".join(answer.lines).endswith(older)
     assert len(answer.lines) == bool(older)

@@ -10,6 +10,7 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
@@ -114,10 +115,10 @@ def test_an_interrupted_rotation_is_finished_first(
     infos = fleet(WITHOUT_M3, m3=UNREACHABLE) if missing else fleet()
     before = {host: shows(NEW, *escrow) for host in MANAGERS if host != "m3" or not missing}
     answer = rotation.change(seen(infos, said={"before": before}, policy=policy, missing_managers=["m3"]))
-    assert {host: step["rotate"] for host, step in answer.steps.items()} == (
+    assert {host: step.rotate for host, step in answer.steps.items()} == (
         {} if interrupted or policy == "never" else {"m1": True}
     )
-    assert answer.facts["proofs"] == dict.fromkeys(before, "blue")
+    assert answer.proofs == dict.fromkeys(before, "blue")
     assert ("will finish the interrupted rotation" in answer.lines[0]) is interrupted
 
 
@@ -125,7 +126,7 @@ def test_an_interrupted_rotation_is_finished_first(
 def test_a_key_is_rotated_by_its_age(days: int, rotates: bool) -> None:
     scene = seen(fleet(), said={"before": all_say(shows(NEW, key(NEW)))}, policy="older_than")
     scene = dataclasses.replace(scene, now=moment("2026-01-31T02:03:04Z") + days * 86400)
-    assert [step["rotate"] for step in rotation.change(scene).steps.values()] == [True] * rotates
+    assert [step.rotate for step in rotation.change(scene).steps.values()] == [True] * rotates
 
 
 @pytest.mark.parametrize(
@@ -142,16 +143,16 @@ def test_autolock_is_switched_and_nothing_is_rotated(
 ) -> None:
     before = all_say(shows(current, key(OLD, retired="then")))
     answer = rotation.change(seen(fleet(), said={"before": before}, autolock=autolock))
-    assert {host: step["autolock"] for host, step in answer.steps.items()} == steps
-    assert {step["rotate"] for step in answer.steps.values()} <= {False}
+    assert {host: step.autolock for host, step in answer.steps.items()} == steps
+    assert {step.rotate for step in answer.steps.values()} <= {False}
 
 
 def test_a_key_that_became_known_is_rotated_once() -> None:
     """As after a restore: keys that came later are marked as needed, and nothing was interrupted."""
     before = {"before": all_say(shows(OLD, key(NEW), key(OLD)))}
-    assert rotation.change(seen(fleet(), said=before, only={"blue": OLD})).steps["m1"]["rotate"] is True
+    assert rotation.change(seen(fleet(), said=before, only={"blue": OLD})).steps["m1"].rotate is True
     answer = rotation.change(seen(fleet(), said=before, only={"blue": NEW}))
-    assert (answer.steps, len(answer.facts["proofs"])) == ({}, 3)
+    assert (answer.steps, len(answer.proofs)) == ({}, 3)
 
 
 LATE = {"sealed": True, "opened_by": [OLD], "proven": False}
@@ -170,7 +171,7 @@ LATE = {"sealed": True, "opened_by": [OLD], "proven": False}
 )
 def test_every_manager_has_to_prove_its_key(answer: dict[str, Any], reason: str) -> None:
     """Before anything is changed, and before an old key is retired."""
-    assert rotation.retire(rotated()).steps == {"m1": {"cluster_id": "blue", "fingerprints": [OLD]}}
+    assert encode(rotation.retire(rotated()).steps) == {"m1": {"cluster_id": "blue", "fingerprints": [OLD]}}
     late = {"proof": all_say(shows(NEW), m2=answer)}
     assert rotation.retire(rotated(late)).steps == {}
     (failure,) = rotation.report(rotated(late)).failures
@@ -180,7 +181,7 @@ def test_every_manager_has_to_prove_its_key(answer: dict[str, Any], reason: str)
     assert rotation.retire(rotated({"proof": {}})).steps == {}, "nobody has proven anything"
 
     before = seen(fleet(), said={"before": all_say(shows(NEW, key(NEW)), m2=answer)})
-    assert (rotation.change(before).steps, rotation.change(before).facts["proofs"]) == ({}, {})
+    assert (rotation.change(before).steps, rotation.change(before).proofs) == ({}, {})
     (failure,) = rotation.report(before).failures
     assert "FAILED: nothing was changed: m2: " in failure
 
@@ -194,9 +195,9 @@ def test_an_old_key_is_kept_for_a_manager_that_is_away() -> None:
 
 def test_all_older_keys_are_retired_together() -> None:
     begun = rotated({"before": all_say(shows(OLD, key(OLD), key(OLDER), key("uk1:first", retired="then")))})
-    assert rotation.retire(begun).steps["m1"]["fingerprints"] == [OLDER, OLD]
+    assert rotation.retire(begun).steps["m1"].fingerprints == [OLDER, OLD]
     kept = rotated({"before": all_say(shows(NEW, key(NEW), key(OLD))), "made": {}})
-    assert rotation.retire(kept).steps["m1"]["fingerprints"] == [OLD]
+    assert rotation.retire(kept).steps["m1"].fingerprints == [OLD]
     assert f"the key is {NEW}, of a rotation that was interrupted before" in rotation.report(kept).lines[0]
 
 
@@ -241,7 +242,7 @@ def test_a_line_tells_what_became_of_the_key(said: dict[str, Any], check: bool, 
 def test_what_became_of_the_keys_as_values() -> None:
     infos = {**fleet(), "r1": info("r1", "quorum_lost", of="red"), "x": UNREACHABLE}
     stats = rotation.report(rotated(infos=infos)).stats
-    assert stats == {
+    assert encode(stats) == {
         "good": False,
         "swarms": [
             {
@@ -266,3 +267,9 @@ def test_what_became_of_the_keys_as_values() -> None:
     }
     assert "host x: FAILED: the host cannot be reached" in rotation.report(rotated(infos=infos)).failures[-1]
     assert "no swarm was found" in rotation.report(seen({"w1": info("w1", "inactive")})).failures[0]
+
+
+def test_nothing_is_rotated_if_the_manager_has_no_escrow() -> None:
+    scene = seen(fleet(), said={"before": all_say({**shows(OLD), "escrow": None})})
+    assert rotation.change(scene).steps == {}
+    assert "m1: no escrow is configured" in rotation.report(scene).failures[0]

@@ -153,3 +153,30 @@ def test_a_container_that_does_not_start_after_the_unlock_fails_the_run() -> Non
     answer = unlock.report(seen(locked("m1"), tried={"m1": tried()}, completed={"m1": completed}))
     assert "host m1: container tool was started again" in answer.lines
     assert answer.failures == ["host m1: FAILED: proxy: port is taken"]
+
+
+@pytest.mark.parametrize(("allowed", "restarted"), [(True, ["m1"]), (False, [])])
+def test_blocked_engines_are_restarted_only_on_request(allowed, restarted) -> None:
+    blocked = tried("pending", "unlocked_without_quorum", stuck=True)
+    said = {
+        "tried": {"m1": blocked, "m2": blocked, "m3": tried(), "m4": failed()},
+        "waited": {"m1": blocked, "m2": tried()},
+    }
+    answer = unlock.follow_up(play(locked("m1", "m2", "m3", "m4"), said=said, restart_if_stuck=allowed))
+    assert (answer.restart, answer.inspect) == (restarted, ["m2", "m3"])
+
+
+def test_only_unfinished_restarts_are_completed() -> None:
+    checked = {
+        "m1": {"healed": True},
+        "m2": {"containers": {"started": ["proxy"]}},
+        "m3": {"healed": False, "containers": {"started": []}},
+        "m4": UNREACHABLE,
+    }
+    assert unlock.complete(seen(locked(*checked), checked=checked)).hosts == ["m1", "m2"]
+
+
+def test_strict_parsing_accepts_failures_without_facts() -> None:
+    scene = seen({}, tried={"m1": {"failed": True, "msg": "the escrow is gone"}, "m2": UNREACHABLE})
+    lines = told(unlock.report(dataclasses.replace(scene, partial=False)))
+    assert (lines["m1"], lines["m2"]) == ("FAILED: the escrow is gone", "skipped, it cannot be reached")

@@ -10,7 +10,6 @@ import shutil
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.results.engine import ContainerStarts
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import EngineError, Refused, TimedOut, WrongKey
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts.restart import (
     heal_down_node,
@@ -22,6 +21,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts.sta
     start_containers,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import store
+from ansible_collections.quorate.swarm.plugins.module_utils.results.engine import ContainerStarts
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import FIXTURES
 from ansible_collections.quorate.swarm.tests.unit.fake_host import (
     NODE_KEY,
@@ -102,7 +102,9 @@ def test_containers_start_in_their_original_order_and_lost_ones_are_named(machin
     machine.add("web.1", labels={"com.docker.swarm.task.id": "1"})
     restart_engine(machine.seen())
     warnings = []
-    assert start_containers(machine.seen(warnings=warnings)) == ContainerStarts(started=["vpn", "client"], removed=["shell"])
+    assert start_containers(machine.seen(warnings=warnings)) == ContainerStarts(
+        started=["vpn", "client"], removed=["shell"]
+    )
     assert machine.up == ["client", "vpn"]
     assert "shell was created with --rm" in warnings[0]
     assert RECORD not in machine.tree()

@@ -10,6 +10,7 @@ from typing import Any
 import pytest
 import requests.exceptions
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import quorum_health
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import (
@@ -57,9 +58,9 @@ NOT_LOCKED = [409, {"message": "swarm is not locked"}]
 
 def test_numbers_of_the_quorum() -> None:
     health = quorum_health([Node.from_api(node) for node in managers(3, reachability="unreachable")])
-    assert module.quorum_numbers(health, 5) == {"managers": 3, "majority": 2, "reachable": 2}
-    assert module.quorum_numbers(None, 5) == {"managers": 5, "majority": 3, "reachable": None}
-    assert module.quorum_numbers(None) == {"managers": None, "majority": None, "reachable": None}
+    assert encode(module.quorum_numbers(health, 5)) == {"managers": 3, "majority": 2, "reachable": 2}
+    assert encode(module.quorum_numbers(None, 5)) == {"managers": 5, "majority": 3, "reachable": None}
+    assert encode(module.quorum_numbers(None)) == {"managers": None, "majority": None, "reachable": None}
 
 
 def position(directory: Path) -> raft_store.RaftPosition:
@@ -113,7 +114,7 @@ def seen_of(host: FakeHost, *keys: str, **options: Any) -> Host:
 def run(host: FakeHost, *keys: str, **options: Any) -> dict[str, Any]:
     seen = seen_of(host, *keys, **options)
     result = module.unlock(seen)
-    return {**seen.known, **result}
+    return {**seen.known, **encode(result)}
 
 
 def asked(host: FakeHost) -> list[str]:

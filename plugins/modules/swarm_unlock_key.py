@@ -186,7 +186,7 @@ def change(host: Host) -> UnlockKeyResult:
         host.warn("known_keys is deprecated. Use unlock_keys instead.")
     returns_key = host.params["return_key"]
     if returns_key and not host.module.no_log and not host.params["escrow_cluster_id"]:
-        raise Refused("return the unlock key", "this task would show it", "Set no_log to true for it")
+        raise Refused("return the unlock key", "this task would show it", "Set no_log to true for the task")
     result, key = manage_unlock_key(host)
     if returns_key:
         host.module.no_log_values.discard(key)

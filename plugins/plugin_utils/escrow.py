@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The escrow of a site: the unlock keys of its swarms, in a file of Ansible Vault, or in another store by a program of its own."""
+"""The escrow of unlock keys: an Ansible Vault file, or another store behind a user's program."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ _TIME = re.compile(r"\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}Z")
 
 
 def without_keys(text: str) -> str:
-    """Return a text of unknown origin, such as the last words of a program, without the unlock keys in it."""
+    """Mask the unlock keys in a string of unknown origin, such as a program's error output."""
     return _KEY.sub("(an unlock key)", text)
 
 
@@ -50,7 +50,7 @@ class Entry:
 
     cluster_id: str
     fingerprint: str
-    created: str  #: when the key was made, or when the escrow heard of it first
+    created: str  #: when the key was created or first stored
     retired: str | None  #: since when no manager needs it; None while one may. It still opens old archives
     key: str = dataclasses.field(repr=False)  #: as docker swarm unlock-key prints it
 
@@ -70,7 +70,7 @@ class Entry:
 
 
 def entry_of(cluster_id: t.Any, key: t.Any) -> Entry:
-    """Return a new entry. Raises BadEscrow, which repeats nothing of the key, when one of both is malformed."""
+    """Return a new entry. Raises BadEscrow, which never quotes the key, if an argument is malformed."""
     attempted = "read an unlock key for the escrow"
     if not _CLUSTER_ID.fullmatch(str(cluster_id)):
         raise BadEscrow(attempted, "its cluster_id is not the ID of a swarm", "Take cluster_id from swarm_info")
@@ -82,20 +82,20 @@ def entry_of(cluster_id: t.Any, key: t.Any) -> Entry:
 
 
 def load(text: str | None) -> list[Entry]:
-    """Read what an escrow holds, keys that may be needed before the others, the newest first.
+    """Parse the content of an escrow: newest first, retired keys last.
 
-    Raises BadEscrow, which repeats nothing of the content, when it is not what dump() writes.
+    Raises BadEscrow, which never quotes the content, when it is not what dump() writes.
     """
     if text is None:
         return []
-    attempted, remedy = "read the escrow", "Look at it, and take a copy from before somebody changed it"
+    attempted, remedy = "read the escrow", "Inspect the escrow, and restore an undamaged copy"
     try:
         content = _in_current_layout(json.loads(text))
         found = [dict(entry) for entry in content["unlock_keys"]]
     except (KeyError, RecursionError, TypeError, ValueError):
         raise BadEscrow(attempted, "its content is not JSON with a list of unlock keys", remedy) from None
     if content.get("schema") != SCHEMA:
-        cause = f"its schema is not {SCHEMA}, the one that this version of the collection knows"
+        cause = f"its schema is not {SCHEMA}, which this version of the collection requires"
         raise BadEscrow(attempted, cause, "Use the version of quorate.swarm that wrote it, or a newer one")
     entries = []
     for place, raw in enumerate(found, 1):
@@ -105,7 +105,7 @@ def load(text: str | None) -> list[Entry]:
         if dataclasses.asdict(entry) != {"fingerprint": entry.fingerprint, **raw} or not all(
             map(_TIME.fullmatch, times)
         ):
-            cause = "it does not have all of cluster_id, key, created and retired, and nothing else but the fingerprint"
+            cause = "it must have only cluster_id, key, created, retired and, optionally, fingerprint"
             raise BadEscrow(f"{attempted}, entry {place} of {len(found)}", cause, remedy)
         entries.append(entry)
     return in_order(entries)
@@ -132,7 +132,7 @@ def _in_current_layout(content: t.Any) -> t.Any:
 
 
 def dump(entries: t.Iterable[Entry], *, over: str | None = None) -> str:
-    """Write the content of an escrow. A store that refuses to write over a newer text finds the C(version) of the old one."""
+    """Serialize an escrow. The old content's C(version) is kept for stores with compare-and-swap."""
     content: dict[str, t.Any] = {"schema": SCHEMA, "unlock_keys": [dataclasses.asdict(entry) for entry in entries]}
     version = _in_current_layout(json.loads(over)).get("version") if over else None
     return json.dumps({**content, **({} if version is None else {"version": version})}, indent=2) + "\n"
@@ -159,7 +159,7 @@ class Program:
 
     @contextlib.contextmanager
     def locked(self, *, timeout: float) -> t.Iterator[None]:
-        """Let one host of this run after the other change the text. Other runs are kept apart by the version in it."""
+        """Serialize the writes of this run's hosts. The stored version detects concurrent runs."""
         with open(Path(constants.DEFAULT_LOCAL_TMP, "escrow.lock"), "w", encoding="utf-8") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
             yield
@@ -180,11 +180,11 @@ class Program:
         try:
             done = subprocess.run(command, input=text, capture_output=True, text=True, timeout=TIMEOUT, check=False)
         except (OSError, subprocess.TimeoutExpired) as error:
-            cause = getattr(error, "strerror", "") or f"it has not ended after {TIMEOUT} seconds"
-            raise BadEscrow(attempted, cause, "Set swarm_escrow_program to a program that can be run") from None
+            cause = getattr(error, "strerror", "") or f"it timed out after {TIMEOUT} seconds"
+            raise BadEscrow(attempted, cause, "Set swarm_escrow_program to an executable file") from None
         if done.returncode:
-            said = without_keys(done.stderr.strip()) or "it says nothing"
-            raise BadEscrow(attempted, f"exit status {done.returncode}: {said}", "Run it by hand to see more")
+            said = without_keys(done.stderr.strip()) or "no error output"
+            raise BadEscrow(attempted, f"exit status {done.returncode}: {said}", "Run the program manually for details")
         return done.stdout
 
 
@@ -199,14 +199,14 @@ class Escrow:
         return [entry for entry in load(self._store.read()) if cluster_id in ("", entry.cluster_id)]
 
     def add(self, cluster_id: str, keys: t.Sequence[str], *, in_use: bool = False, check: bool = False) -> bool:
-        """Put keys of a swarm into it, newest first. One that is there stays as it is.
+        """Add keys of a swarm, newest first. Existing entries are unchanged.
 
-        Those that are C(in_use) are needed, also where they were retired before: a restored swarm has an old key.
+        With C(in_use), retired keys become active again, because a restored swarm has an old key.
 
         Returns: whether anything was changed, or would be.
 
         Raises:
-            BadEscrow: They could not be written; the escrow holds what it held.
+            BadEscrow: They could not be written; the escrow is unchanged.
         """
         added = {entry.fingerprint: entry for entry in (entry_of(cluster_id, key) for key in keys)}
 
@@ -251,7 +251,7 @@ class Escrow:
 
 
 def _marked(held: t.Iterable[Entry], some: t.Container[Entry], retired: str | None) -> list[Entry]:
-    """The entries, of which some are retired since then, or needed again."""
+    """Return the entries, with the retirement time set or cleared for some of them."""
     return [dataclasses.replace(entry, retired=retired) if entry in some else entry for entry in held]
 
 

@@ -127,7 +127,7 @@ def _select_managers(rotation: Rotation, allowed_missing: t.Sequence[str]) -> st
             continue
         rotation.missing.append(node.name)
         if {node.id, node.hostname, *node.places, *info.aliases}.isdisjoint(allowed_missing):
-            reason = "the swarm does not reach it" if info.state == "manager" else info.why
+            reason = "the swarm reports it as unreachable" if info.state == "manager" else info.why
             problems.append(f"manager {node.name}: {reason if host else 'it is not a host of this play'}")
     rotation.hosts.sort()
     if not problems:
@@ -187,4 +187,4 @@ def _check_verification(rotation: Rotation, play: Play) -> str:
     failures = verification_failures(play.outcomes("proof", UnlockKeyResult), rotation.hosts, rotation.current)
     if not failures:
         return ""
-    return f"{rotation.describe_change()}, but not proven: {'; '.join(failures)}; fix this, then run again"
+    return f"{rotation.describe_change()}, but not verified: {'; '.join(failures)}; fix this, then run again"

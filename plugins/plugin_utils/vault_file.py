@@ -27,9 +27,9 @@ Secrets = t.Sequence[t.Tuple[str, t.Any]]
 
 
 class VaultFile:
-    """One encrypted file. Its directory has to be there; the file need not be.
+    """One encrypted file. Its directory must exist; the file need not.
 
-    It is encrypted by the secret of C(vault_id), else by the one that has encrypted it before, else by the one that ansible-vault would take.
+    The vault ID defaults to the file's current one, then to the default of ansible-vault.
     """
 
     def __init__(self, path: Path, secrets: Secrets, vault_id: str = "") -> None:
@@ -53,7 +53,7 @@ class VaultFile:
 
     @contextlib.contextmanager
     def locked(self, *, timeout: float) -> t.Iterator[None]:
-        """Hold the lock of the file for what it takes to change it. Raises BadEscrow after so many seconds.
+        """Lock the file for a change. Raises BadEscrow after the timeout.
 
         The lock is a second file beside it, which stays: if it were removed, two runs could hold a lock each.
         """
@@ -61,7 +61,7 @@ class VaultFile:
         try:
             lock = os.open(self.path.with_name(f".{self.path.name}.lock"), os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
         except OSError as error:
-            remedy = f"Make the directory: mkdir -p -m 0700 {self.path.parent}"
+            remedy = f"Create the directory: mkdir -p -m 0700 {self.path.parent}"
             raise BadEscrow(attempted, error.strerror or str(error), remedy) from None
         with open(lock, "wb"):
             while True:
@@ -70,7 +70,9 @@ class VaultFile:
                     break
                 except BlockingIOError:
                     if time.monotonic() >= end:
-                        raise BadEscrow(attempted, "another run holds it", "Run again when that has ended") from None
+                        raise BadEscrow(
+                            attempted, "another run holds it", "Run again when that run has finished"
+                        ) from None
                     time.sleep(0.1)
             yield
 
@@ -83,7 +85,7 @@ class VaultFile:
         """Encrypt the text, write it, read it back, and only then put it in the place of the file. Hold the lock meanwhile.
 
         Raises:
-            BadEscrow: It did not work; the file is what it was, except when the message says so.
+            BadEscrow: The write failed. The file is unchanged unless the message says otherwise.
         """
         attempted = f"write {self.path}"
         vault_id, secret = self._encrypting_secret()
@@ -96,15 +98,17 @@ class VaultFile:
                 file.flush()
                 os.fsync(file.fileno())
             if self._decrypt(temporary.read_bytes())[0] != text:
-                raise BadEscrow(attempted, "what was written does not decrypt to it", "Check the disk")
+                raise BadEscrow(
+                    attempted, "the written file does not decrypt to the expected content", "Check the disk"
+                )
             os.replace(temporary, self.path)
             sync_directory(self.path.parent)
         except OSError as error:
-            raise BadEscrow(attempted, error.strerror or str(error), "The file is what it was") from None
+            raise BadEscrow(attempted, error.strerror or str(error), "The file is unchanged") from None
         finally:
             temporary.unlink(missing_ok=True)
         if self._read_bytes() != encrypted:
-            raise BadEscrow(attempted, "it does not hold what was written", "See what else writes this file")
+            raise BadEscrow(attempted, "it does not hold what was written", "Check what else writes to this file")
 
     def _read_bytes(self) -> bytes | None:
         try:
@@ -113,7 +117,7 @@ class VaultFile:
             return None
         except OSError as error:
             cause = error.strerror or str(error)
-            raise BadEscrow(f"read {self.path}", cause, "Run it as the user that owns it") from None
+            raise BadEscrow(f"read {self.path}", cause, "Run Ansible as the owner of the file") from None
 
     def _decrypt(self, encrypted: bytes) -> tuple[str, t.Any]:
         """Returns: the text, and the secret that opens it."""
@@ -127,7 +131,7 @@ class VaultFile:
             return bytes(text).decode("utf-8"), secret
         except (AnsibleError, UnicodeDecodeError):
             cause = f"no vault secret of this run opens it (vault IDs: {known})"
-            raise BadEscrow(attempted, cause, "Give the vault password with which it was encrypted") from None
+            raise BadEscrow(attempted, cause, "Supply the vault password that encrypted the file") from None
 
     def _encrypting_secret(self) -> tuple[str, t.Any]:
         """The vault ID to write into the file, and its secret."""
@@ -139,14 +143,14 @@ class VaultFile:
         wanted = self._vault_id or constants.DEFAULT_VAULT_ENCRYPT_IDENTITY
         if wanted and wanted not in dict(self._secrets):
             cause = f"this run has no vault secret with the ID {wanted} (vault IDs: {known})"
-            raise BadEscrow(attempted, cause, f"Give it with --vault-id {wanted}@...")
+            raise BadEscrow(attempted, cause, f"Supply it with --vault-id {wanted}@...")
         return match_encrypt_secret(self._secrets, encrypt_vault_id=wanted or None)
 
     def _known_ids(self, attempted: str) -> str:
         """The vault IDs of this run, for messages. Raises BadEscrow when there is none."""
         if not self._secrets:
             remedy = (
-                "Give one with --vault-id, --vault-password-file or --ask-vault-pass; in AWX, with a Vault credential"
+                "Supply one with --vault-id, --vault-password-file or --ask-vault-pass; in AWX, with a Vault credential"
             )
             raise BadEscrow(attempted, "this run has no vault secret", remedy)
         return ", ".join(sorted(dict(self._secrets)))

@@ -102,7 +102,7 @@ def test_what_is_wrong_is_told_and_nothing_is_changed(runner: Runner, escrow: Es
     (reason,) = use(runner, escrow, put(KEYS[1]), swarm_escrow_program="/program")
     assert "both swarm_escrow_file and swarm_escrow_program are set" in reason
     (reason,) = use(runner, escrow, put(KEYS[1]), swarm_escrow_file="")
-    assert "the site has none. Set swarm_escrow_file" in reason
+    assert "no escrow is configured. Set swarm_escrow_file" in reason
     (reason,) = use(runner, escrow, put(KEYS[1]), args=())
     assert "this run has no vault secret" in reason
     other = escrow.password_file("other", "wrong")

@@ -38,7 +38,7 @@ STEPS = (
     "Change the key, and put the new one into the escrow",
     "Mark the old keys as retired",
     "Rotate the root CA and the join tokens",
-    "Look at the certificate of every node",
+    "Read the certificate of every node",
     "List the archives",
     "Back up every swarm with its new keys",
 )
@@ -150,7 +150,7 @@ def test_a_node_that_is_down_is_named_and_nothing_is_changed(lab: Lab, playbook:
     before = trust(manager)
     run = renew(lab, playbook, escrow, renew_trust_confirmed=False, renew_trust_older_than=0, check_rc=False)
     assert run.rc == 2
-    assert "no host joins with an old token" in " ".join(run.stdout.split())
+    assert "old join tokens will be rejected" in " ".join(run.stdout.split())
 
     lab.hosts["w2"].kill()
     wait_until(lambda: has_lost(manager, "w2"), timeout=60, what="w2 down")

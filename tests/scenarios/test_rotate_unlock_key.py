@@ -80,7 +80,7 @@ def told(run: AnsibleRun) -> str:
 
 def lines(run: AnsibleRun) -> list[str]:
     """What was said of the swarms."""
-    return run.told("Report what became of the key of each swarm")
+    return run.told("Report the result of the rotation")
 
 
 def keys(escrow: Escrow) -> tuple[list[str], list[str]]:
@@ -228,7 +228,7 @@ def test_a_manager_that_is_cut_off_meanwhile(lab: Lab, playbook: RunPlaybook, es
         run = go_on()
     new, old = keys(escrow)[0]
     assert run.rc == 2
-    failure = f"FAILED: the key was rotated from {old} to {new}, but not proven: {name}: .*; fix this, then run again"
+    failure = f"FAILED: the key was rotated from {old} to {new}, but not verified: {name}: .*; fix this, then run again"
     assert re.match(failure, told(run))
     assert escrow.opened_by(lab.hosts[name]) == [old]
     assert keys(escrow)[1] == []
@@ -257,7 +257,7 @@ def test_a_controller_that_dies_between_any_two_steps(lab: Lab, playbook: RunPla
         assert all(escrow.opened_by(host) for host in lab.hosts.values())
 
     for step in (
-        "See on every manager that it has the current key, and put that into the escrow",
+        "Check the current key on every manager, and put it into the escrow",
         "Change the key, and put the new one into the escrow",
     ):
         kill_before(step)
@@ -275,11 +275,13 @@ def test_a_controller_that_dies_between_any_two_steps(lab: Lab, playbook: RunPla
     # the worst moment for a power cut: every manager finds the new key on its own disk, with the old one
     cut_power(lab, *MANAGERS)
     run = unlock(lab, playbook, escrow)
-    assert " ".join(run.stdout.split()).count("which nobody keeps: a rotation was cut off") >= len(MANAGERS)
+    assert " ".join(run.stdout.split()).count("which is not stored anywhere because a rotation was interrupted") >= len(
+        MANAGERS
+    )
     wait_until_healthy(lab.hosts["m1"])
     assert current_key(lab) == new
 
-    kill_before("Prove on every manager that it has the new key, and no longer an old one")
+    kill_before("Verify the new key on every manager")
     (fresh, *others), dummy = keys(escrow)
     assert others == known[0]
     assert [entry["key"] for entry in escrow.entries()[:2]] == [new, before]
@@ -289,7 +291,7 @@ def test_a_controller_that_dies_between_any_two_steps(lab: Lab, playbook: RunPla
     assert keys(escrow)[0] == [fresh, *known[0]]
     some_key_opens_every_manager()
 
-    kill_before("Report what became of the key of each swarm")
+    kill_before("Report the result of the rotation")
     assert keys(escrow) == ([fresh], [*known[0], *known[1]])
     assert current_key(lab) == new, "it was rotated once"
     only_the_newest_opens(lab, escrow)
@@ -322,7 +324,9 @@ def test_a_death_in_the_middle_of_a_step(lab: Lab, playbook: RunPlaybook, escrow
     assert [entry["key"] for entry in escrow.entries()] == [before]
     cut_power(lab, *MANAGERS)
     run = unlock(lab, playbook, escrow)
-    assert " ".join(run.stdout.split()).count("which nobody keeps: a rotation was cut off") >= len(MANAGERS)
+    assert " ".join(run.stdout.split()).count("which is not stored anywhere because a rotation was interrupted") >= len(
+        MANAGERS
+    )
     wait_until_healthy(lab.hosts["m1"])
     run = rotate(lab, playbook, escrow)
     assert re.match(f"the key is {FINGERPRINT}, of a rotation that was interrupted before", told(run))

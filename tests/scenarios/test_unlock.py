@@ -44,7 +44,7 @@ def unlock(
 
 def report(run: AnsibleRun) -> dict[str, str]:
     """What was said of each swarm and host, by "swarm" or the name of the host; one swarm only."""
-    lines = [line.split(": ", 1) for line in run.told("Report what became of each swarm and host")]
+    lines = [line.split(": ", 1) for line in run.told("Report the result for each swarm and host")]
     assert lines, run.readable()[-4000:]
     return {"swarm" if about.startswith("swarm ") else about.replace("host ", ""): words for about, words in lines}
 
@@ -161,7 +161,7 @@ def test_only_one_manager_is_left(lab: Lab, playbook: RunPlaybook, module: RunMo
     assert seconds < 30
     told = report(run)
     assert told["swarm"] == "FAILED: no quorum: 1 of 3 managers known to be unlocked, 2 needed"
-    assert re.match(f"unlocked with key {FINGERPRINT} and waits for the others; until they come", told["m1"])
+    assert re.match(f"unlocked with key {FINGERPRINT} and waits for the others; until they are unlocked", told["m1"])
     assert told["m2"] == told["m3"] == "skipped, it cannot be reached"
 
     # it is unlocked and works on the request that nobody waits for; containers do not mind

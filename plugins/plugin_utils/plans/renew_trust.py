@@ -69,7 +69,7 @@ def plan(play: Play) -> RenewalPlan:
         is_rotating = cluster is not None and cluster.root_rotation_in_progress
         if not is_rotating and age < play.options_for(RenewTrustOptions).older_than:
             result.lines.append(
-                f"swarm {swarm.cluster_id}: its root CA is {age:.1f} days old, and stays. "
+                f"swarm {swarm.cluster_id}: its root CA is {age:.1f} days old and will be kept. "
                 "Set renew_trust_older_than to 0 to renew it anyway"
             )
             continue
@@ -83,7 +83,7 @@ def plan(play: Play) -> RenewalPlan:
     if renewed:
         result.intent = (
             f"Swarm {' and '.join(renewed)} will get a new root CA, new join tokens and, with autolock, a new unlock key. "
-            "Afterwards no host joins with an old token, so scripts and templates will need the new ones. "
+            "Afterwards old join tokens will be rejected, so scripts and templates will need the new ones. "
             "Older archives will need the old unlock keys, which stay in the escrow."
         )
     return result
@@ -128,9 +128,7 @@ def archives(play: Play) -> ArchivesPlan:
             current, outdated = _classify_archives(play, host, _root_ca(swarm))
             up_to_date += current
             for key, paths in outdated.items():
-                result.lines.append(
-                    f"archives on {host} with the keys from before, opened by {key}: {', '.join(paths)}"
-                )
+                result.lines.append(f"archives on {host} with the old keys, opened by {key}: {', '.join(paths)}")
         names = {os.path.basename(archive.path) for archive in up_to_date}
         result.lines += dict.fromkeys(_outdated_copies(play, swarm, names))
         if play.options_for(RenewTrustOptions).confirmed and not any(archive.good for archive in up_to_date):
@@ -188,7 +186,7 @@ def _verification_problems(play: Play, swarm: Swarm) -> t.Iterator[str]:
             elif info.state_directory.problems:
                 yield f"{host}: {info.state_directory.problems[0]}"
     if not cluster or not cluster.join_tokens_name_root_ca:
-        yield "its join tokens are not those of its root CA"
+        yield "its join tokens do not match its root CA"
 
 
 def _ca_outcomes(play: Play, swarm: Swarm) -> list[Outcome[CaResult]]:
@@ -222,7 +220,7 @@ def _outdated_copies(play: Play, swarm: Swarm, up_to_date: t.Container[str]) -> 
         for listing in outcome.items:
             target = listing.loop_item(Destination).target
             if listing.value is None:
-                yield f"{target} may hold copies with the keys from before, but could not be listed: {listing.cause}"
+                yield f"{target} may hold copies with the old keys, but could not be listed: {listing.cause}"
                 continue
             older = [
                 name
@@ -232,4 +230,4 @@ def _outdated_copies(play: Play, swarm: Swarm, up_to_date: t.Container[str]) -> 
                 and (_was_renewed(play, swarm) or moment(time_of_name(name)) < rotated)
             ]
             if older:
-                yield f"copies in {target} with the keys from before: {', '.join(older)}"
+                yield f"copies in {target} with the old keys: {', '.join(older)}"

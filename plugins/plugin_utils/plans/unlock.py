@@ -225,9 +225,13 @@ def _describe_host(play: Play, host: str, status: HostStatus, *, swarm_has_leade
     if attempt and attempt.unlock_key_fingerprint:
         text = f"{'would be unlocked' if play.check else 'unlocked'} with key {attempt.unlock_key_fingerprint}"
     if attempt and attempt.recovered:
-        text += ", which nobody keeps: a rotation was cut off; run quorate.swarm.rotate_unlock_key now"
+        text += (
+            ", which is not stored anywhere because a rotation was interrupted; run quorate.swarm.rotate_unlock_key now"
+        )
     if status.stuck:
-        text += " and waits for the others; until they come, swarm requests hang and its engine takes 90 s to stop"
+        text += (
+            " and waits for the others; until they are unlocked, swarm requests hang and its engine takes 90 s to stop"
+        )
     return text
 
 

@@ -1,20 +1,20 @@
 ---
-- name: Look at every host
+- name: Gather the state of every host
   quorate.swarm.swarm_info:
     gather: [nodes, identity]
     await_nodes: []
   register: __renew_trust_info
   ignore_unreachable: true
-  ignore_errors: true # noqa ignore-errors -- one that nobody can see keeps the rest from beginning
+  ignore_errors: true # noqa ignore-errors -- the plan refuses to start without every host
 
-- name: Check that every node is there, and decide what is renewed
+- name: Check that every node is available, and plan the renewal
   quorate.swarm.swarm_plan:
     operation: renew_trust
     seen: [__renew_trust_info]
   register: __renew_trust_plan
   run_once: true
 
-- name: Renew it
+- name: Renew the keys and certificates
   when: not ansible_check_mode
   block:
     - name: Rotate the unlock keys
@@ -30,10 +30,10 @@
         older_than: "{{ renew_trust_older_than }}"
       register: __renew_trust_made
       ignore_unreachable: true
-      ignore_errors: true # noqa ignore-errors -- told with the other swarms
+      ignore_errors: true # noqa ignore-errors -- reported with the other swarms
       when: inventory_hostname in __renew_trust_plan.steps
 
-    - name: Look at the certificate of every node
+    - name: Read the certificate of every node
       quorate.swarm.swarm_info:
         gather: [nodes, identity]
         await_nodes: []
@@ -46,7 +46,7 @@
       ignore_unreachable: true
       ignore_errors: true # noqa ignore-errors -- likewise
 
-    - name: Prove that every node has a certificate of the new root CA
+    - name: Verify that every node has a certificate from the new root CA
       quorate.swarm.swarm_plan:
         operation: renew_trust
         phase: prove
@@ -60,7 +60,7 @@
       failed_when: false # a manager without archives has none
       when: __renew_trust_now.state == 'manager'
 
-    - name: Find out where copies are kept
+    - name: Select the copy destinations to list
       quorate.swarm.swarm_plan:
         operation: renew_trust
         phase: places
@@ -79,7 +79,7 @@
       ignore_unreachable: true
       ignore_errors: true # noqa ignore-errors -- the next task reports it
 
-    - name: Find out which archives have the keys from before
+    - name: Report the archives that contain the old keys
       quorate.swarm.swarm_plan:
         operation: renew_trust
         phase: archives

@@ -6,7 +6,7 @@
       {{ lookup('quorate.swarm.deprecated', 'The entry point delegated of quorate.swarm.rotate_unlock_key',
                 use='its main entry point with rotate_unlock_key_only') }}
 
-- name: Find out the state of every manager
+- name: Gather the state of every manager
   quorate.swarm.swarm_info:
     gather: [nodes, identity]
   register: __rotate_unlock_key_info

@@ -1,13 +1,13 @@
 ---
 # For a play with all managers of one or many swarms. The options are those of the role rotate_unlock_key.
-- name: Find out the state of every manager
+- name: Gather the state of every manager
   quorate.swarm.swarm_info:
     gather: [nodes, identity]
   register: __rotate_unlock_key_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- a host that cannot answer is reported at the end, with its swarm
 
-- name: Find out which managers there are in each swarm
+- name: Select the managers of each swarm
   quorate.swarm.swarm_plan:
     operation: rotate_unlock_key
     seen: [__rotate_unlock_key_info]
@@ -20,7 +20,7 @@
     tasks_from: load
   when: unlock_key_escrow_tasks | default('', true) | length > 0
 
-- name: See on every manager that it has the current key, and put that into the escrow
+- name: Check the current key on every manager, and put it into the escrow
   quorate.swarm.swarm_unlock_key:
     keep_key_file: true
     escrow_cluster_id: "{{ __rotate_unlock_key_plan.steps[inventory_hostname] }}"
@@ -39,7 +39,7 @@
     __unlock_key_escrow_caller_reports: true
   when: unlock_key_escrow_tasks | default('', true) | length > 0
 
-- name: Decide what becomes of each key
+- name: Decide whether to change each key
   quorate.swarm.swarm_plan:
     operation: rotate_unlock_key
     phase: change
@@ -57,7 +57,7 @@
     wait_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
   register: __rotate_unlock_key_made
   ignore_unreachable: true
-  ignore_errors: true # noqa ignore-errors -- told at the end, with the other swarms
+  ignore_errors: true # noqa ignore-errors -- reported at the end, with the other swarms
   when: inventory_hostname in __rotate_unlock_key_change.steps
   vars:
     __rotate_unlock_key_step: "{{ __rotate_unlock_key_change.steps[inventory_hostname] }}"
@@ -70,7 +70,7 @@
     __unlock_key_escrow_caller_reports: true
   when: unlock_key_escrow_tasks | default('', true) | length > 0
 
-- name: Prove on every manager that it has the new key, and no longer an old one
+- name: Verify the new key on every manager
   quorate.swarm.swarm_unlock_key:
     keep_key_file: false
     escrow_cluster_id: "{{ __rotate_unlock_key_change.proofs[inventory_hostname] }}"
@@ -78,10 +78,10 @@
     wait_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
   register: __rotate_unlock_key_proof
   ignore_unreachable: true
-  ignore_errors: true # noqa ignore-errors -- a manager that proves nothing is reported, and needs its old key
+  ignore_errors: true # noqa ignore-errors -- an unverified manager is reported, and needs its old key
   when: inventory_hostname in __rotate_unlock_key_change.proofs
 
-- name: Find out which keys are not needed any more
+- name: Find the keys that are no longer needed
   quorate.swarm.swarm_plan:
     operation: rotate_unlock_key
     phase: retire
@@ -94,7 +94,7 @@
     cluster_id: "{{ __rotate_unlock_key_older.steps[inventory_hostname].cluster_id }}"
     retire: "{{ __rotate_unlock_key_older.steps[inventory_hostname].fingerprints }}"
   register: __rotate_unlock_key_retired
-  ignore_errors: true # noqa ignore-errors -- told at the end
+  ignore_errors: true # noqa ignore-errors -- reported at the end
   when: inventory_hostname in __rotate_unlock_key_older.steps
 
 - name: Save the retired keys with unlock_key_escrow_tasks
@@ -105,7 +105,7 @@
     __unlock_key_escrow_caller_reports: true
   when: unlock_key_escrow_tasks | default('', true) | length > 0
 
-- name: Report what became of the key of each swarm
+- name: Report the result of the rotation
   quorate.swarm.swarm_plan:
     operation: rotate_unlock_key
     phase: report

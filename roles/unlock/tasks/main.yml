@@ -1,5 +1,5 @@
 ---
-- name: Find out the state of every manager
+- name: Gather the state of every manager
   quorate.swarm.swarm_info:
     gather: [nodes, identity, containers]
     settle_timeout: 0
@@ -7,7 +7,7 @@
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- a host that cannot answer is reported at the end
 
-- name: Find out which managers are locked
+- name: Select the managers to unlock
   quorate.swarm.swarm_plan:
     operation: unlock
     seen: [__unlock_info]
@@ -20,7 +20,7 @@
     tasks_from: load
   when: unlock_key_escrow_tasks | default('', true) | length > 0
 
-# No more than these seconds here, so that managers beyond the number of forks get their turn: a quorum may need them.
+# Wait only briefly, so that managers beyond the number of forks get their turn: a quorum may need them.
 - name: Unlock every manager
   quorate.swarm.swarm_unlock:
     escrow_cluster_id: "{{ __unlock_plan.steps[inventory_hostname] }}"
@@ -31,7 +31,7 @@
   ignore_errors: true # noqa ignore-errors -- a manager that stays locked is reported at the end, with its swarm
   when: inventory_hostname in __unlock_plan.steps
 
-- name: Find out where a quorum can be waited for
+- name: Select the managers that wait for a quorum
   quorate.swarm.swarm_plan:
     operation: unlock
     phase: wait
@@ -55,7 +55,7 @@
   register: __unlock_follow_up
   run_once: true
 
-- name: Restart the engine that the unlock holds up
+- name: Restart engines that are blocked by the unlock
   quorate.swarm.swarm_engine:
     state: restarted
   register: __unlock_restarted
@@ -81,7 +81,7 @@
   register: __unlock_completion
   run_once: true
 
-- name: Get these nodes ready, and start these containers
+- name: Restart managers that stay down, and start the standalone containers
   quorate.swarm.swarm_engine:
     state: ready
   throttle: 1 # two managers never restart at once
@@ -90,7 +90,7 @@
   ignore_errors: true # noqa ignore-errors -- likewise
   when: inventory_hostname in __unlock_completion.hosts
 
-- name: Report what became of each swarm and host
+- name: Report the result for each swarm and host
   quorate.swarm.swarm_plan:
     operation: unlock
     phase: report

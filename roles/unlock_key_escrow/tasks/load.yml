@@ -1,6 +1,6 @@
 ---
 # For the other roles: loads the keys of each manager's swarm into the mirror (plugin_utils/escrow_mirror.py).
-- name: Find out the swarm of this host
+- name: Read the cluster ID of this host
   quorate.swarm.swarm_info:
     gather: [identity]
     settle_timeout: 0

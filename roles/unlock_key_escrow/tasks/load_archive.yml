@@ -1,6 +1,6 @@
 ---
 # For the other roles: loads the keys for the archive that was fetched; without a manifest, those of all swarms.
-- name: Find out the swarm of the archive
+- name: Read the cluster ID of the archive
   quorate.swarm.swarm_backup_info:
     archive: "{{ swarm_archive_here.path }}"
     level: manifest

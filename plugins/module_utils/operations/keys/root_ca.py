@@ -29,7 +29,7 @@ def require_all_nodes(nodes: t.Iterable[Node]) -> None:
         f"{node.name} is {'unreachable' if node.state == 'ready' else node.state}" for node in nodes if not node.is_back
     ]
     if away:
-        cause = f"it ends when every node has a new certificate, and {', '.join(away)}"
+        cause = f"the rotation waits until every node has a new certificate, and {', '.join(away)}"
         raise Refused(_ATTEMPTED, cause, "Bring these nodes back, or remove them with quorate.swarm.remove_node")
 
 
@@ -90,4 +90,4 @@ def _wait_for_rotation(host: Host) -> Cluster:
     except TimedOut as error:
         require_all_nodes(host.engine.nodes())
         cause = f"all nodes are ready, but not all have a new certificate after {seconds:g} s"
-        raise TimedOut(_ATTEMPTED, cause, "The rotation goes on. Run again to wait for its end") from error
+        raise TimedOut(_ATTEMPTED, cause, "The rotation continues. Run again to wait for it") from error

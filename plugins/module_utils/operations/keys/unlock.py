@@ -105,14 +105,14 @@ def _restart(host: Host, facts: UnlockFacts) -> None:
 
 
 def _find_key(host: Host, facts: UnlockFacts) -> bytes | None:
-    """Find the unlock key that fits, and ask nothing of the swarm. None when the manager is not locked."""
+    """Find the matching unlock key offline. None when the manager is not locked."""
     keys = node_keys.parse_unlock_keys(host.params["unlock_keys"])
     # An engine that is just being started answers late; an unlocked one without a leader, after 20 s
     # (docs/how_swarm_behaves.md, Loss of the quorum).
     local = wait_for(
         lambda: host.engine.local_state(timeout=PATIENT),
         lambda dummy: True,
-        attempted="find out whether this manager is locked",
+        attempted="check whether this manager is locked",
         timeout=DECISIVE,
         tolerate=(Unsettled,),
         remedy=host.daemon.see_journal,
@@ -131,8 +131,8 @@ def _find_key(host: Host, facts: UnlockFacts) -> bytes | None:
     if not node_key.sealed:
         raise Refused(
             _UNLOCK,
-            f"its engine says that it is locked, but {path} is not sealed, so it is not the key file of this engine",
-            "Give the state directory of this engine as state_directory",
+            f"the engine reports that it is locked, but {path} is not sealed, so it is not the key file of this engine",
+            "Set state_directory to this engine's state directory",
         )
     try:
         return node_keys.fitting_key(node_key, keys, attempted=_UNLOCK)
@@ -152,11 +152,11 @@ def _require_member(local: LocalState) -> None:
         "error": f"its swarm is in state error: {local.error}",
     }
     if local.state in causes:
-        raise NotAManager(_UNLOCK, causes[local.state], "Run this on a manager; swarm_info tells what a host is")
+        raise NotAManager(_UNLOCK, causes[local.state], "Run this on a manager; swarm_info reports the role of a host")
 
 
 def _submit_key(host: Host, key: str) -> None:
-    """Hand the key to the engine. It takes the key at once, but answers only when there is a quorum."""
+    """Send the key to the engine, which accepts the key at once, but answers only when there is a quorum."""
     try:
         host.engine.unlock(key, timeout=QUICK)
     except Unsettled:
@@ -174,9 +174,9 @@ def _submit_key(host: Host, key: str) -> None:
     wait_for(
         is_unlocked,
         bool,
-        attempted="see this manager unlocked",
+        attempted="confirm that this manager is unlocked",
         timeout=QUICK,
-        remedy=f"The key fits, and the engine does not take it. {host.daemon.see_journal}",
+        remedy=f"The key matches, but the engine does not accept it. {host.daemon.see_journal}",
     )
 
 

@@ -52,7 +52,7 @@ def is_due(policy: str, *, older_than: float | None, created: str | None) -> boo
 
 
 def decide(*, autolock: bool, wanted: bool | None, rotate: bool) -> str:
-    """Say what has to be done where autolock is on or off now: C(none), C(enable), C(disable) or C(rotate).
+    """Return the required change: C(none), C(enable), C(disable) or C(rotate).
 
     Autolock that is switched on comes with a new key, so there is nothing to rotate then.
     """
@@ -64,14 +64,14 @@ def decide(*, autolock: bool, wanted: bool | None, rotate: bool) -> str:
 def require_kept(*, change: str, current: str | None, named: str | None, unreachable: t.Sequence[str]) -> None:
     """Refuse a change after which a key is needed that nobody may have.
 
-    A manager that is not there during a rotation, or when autolock is switched off, comes back locked, with the key
-    that was current before; the swarm does not tell that key any more (docs/how_swarm_behaves.md, Unlock keys).
+    A manager that is down during a rotation, or when autolock is switched off, comes back locked, with the key
+    that was current before; the swarm no longer reveals that key (docs/how_swarm_behaves.md, Unlock keys).
 
     Args:
-        change: What decide() said.
+        change: The result of decide().
         current: Fingerprint of the current key; None when autolock is off.
         named: Fingerprint of the key that the operator keeps.
-        unreachable: Names of the managers that are not there.
+        unreachable: Names of the unreachable managers.
     """
     attempted = _ATTEMPTED[change]
     if named and named != current:
@@ -86,7 +86,7 @@ def require_kept(*, change: str, current: str | None, named: str | None, unreach
             attempted,
             f"{', '.join(unreachable)} cannot be reached, and will need the current key {current} to come back, which the "
             "swarm no longer reveals then",
-            "Keep that key, and say so by current_fingerprint",
+            "Store that key, and confirm it with current_fingerprint",
             unreachable=list(unreachable),
             unlock_key_fingerprint=current,
         )
@@ -195,7 +195,7 @@ def _change(host: Host, change: str, key: str) -> str:
 
     def new_key() -> str:
         found = _current_key(host)
-        return "" if found == key else found  # which may still be told for a moment
+        return "" if found == key else found  # the engine may briefly report the old key
 
     return wait_for(
         new_key,
@@ -203,7 +203,7 @@ def _change(host: Host, change: str, key: str) -> str:
         attempted="read the new unlock key",
         timeout=_SOON,
         tolerate=(Unsettled, QuorumLost),
-        remedy="The swarm tells it when it has a leader: run again with rotate set to false, and keep it",
+        remedy="Once the swarm has a leader, run again with rotate set to false and store the key",
     )
 
 

@@ -69,7 +69,7 @@ def test_what_a_run_prints_never_shows_a_key_of_the_escrow(tmp_path: Path) -> No
 
 def test_a_site_without_escrow(tmp_path: Path) -> None:
     assert run(None)["entries"] is None
-    assert "the site has none" in run(None, cluster_id=CLUSTER, keys=KEYS)["msg"]
+    assert "no escrow is configured" in run(None, cluster_id=CLUSTER, keys=KEYS)["msg"]
 
 
 @pytest.mark.parametrize("secrets", [None, []])

@@ -182,11 +182,11 @@ def test_an_entry_shows_no_key() -> None:
         ('{"unlock_keys": []}', "schema"),
         ('{"schema": 2, "unlock_keys": []}', "schema"),
         (content(key=None), "the key is malformed"),
-        (content(fingerprint="uk1:" + 32 * "0"), "entry 2 of 2: it does not have all of"),
+        (content(fingerprint="uk1:" + 32 * "0"), "entry 2 of 2: it must have only"),
         (content(created="yesterday"), "entry 2 of 2"),
         (content(created=None), "entry 2 of 2"),
         (content(retired="2026-01-01"), "entry 2 of 2"),
-        (content(note="from the wiki"), "and nothing else"),
+        (content(note="from the wiki"), "must have only"),
     ],
 )
 def test_another_content_is_refused(text: str, cause: str) -> None:

@@ -85,7 +85,7 @@ def test_the_identity_of_ansible_vault_encrypts_a_new_one(path: Path, monkeypatc
 
 @pytest.mark.parametrize(
     ("secrets", "cause"),
-    [([], "no vault secret. Give one with --vault-id"), ([DEFAULT], "no vault secret with the ID prod")],
+    [([], "no vault secret. Supply one with --vault-id"), ([DEFAULT], "no vault secret with the ID prod")],
 )
 def test_without_the_secret_nothing_is_written(
     path: Path, secrets: Any, cause: str, monkeypatch: pytest.MonkeyPatch
@@ -114,7 +114,7 @@ def test_a_file_in_clear_is_refused(path: Path) -> None:
 
 def test_a_file_that_others_own_is_refused(path: Path) -> None:
     path.mkdir()
-    with pytest.raises(BadEscrow, match="Run it as the user that owns it"):
+    with pytest.raises(BadEscrow, match="Run Ansible as the owner of the file"):
         VaultFile(path, [DEFAULT]).read()
 
 
@@ -136,7 +136,7 @@ def test_what_does_not_decrypt_is_not_put_in_place(path: Path, monkeypatch: pyte
     file = made(path)
     other = VaultLib([DEFAULT]).encrypt("something else", DEFAULT[1])
     monkeypatch.setattr(VaultLib, "encrypt", lambda *dummy, **dummies: other)
-    with pytest.raises(BadEscrow, match="does not decrypt to it"):
+    with pytest.raises(BadEscrow, match="does not decrypt to the expected content"):
         file.replace(NEW)
     assert file.read() == OLD
     assert names(path) == ["keys.json"]

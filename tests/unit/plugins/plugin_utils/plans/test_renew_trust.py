@@ -46,7 +46,7 @@ def test_an_old_swarm_is_renewed_after_a_yes() -> None:
     assert answer.steps == {"m1": "blue"}
     assert answer.result_fields() == {"unlock_keys": {"blue": ""}, "former": dict.fromkeys(HOSTS, "old")}
     assert "Swarm blue (m1, m2, m3, w1) will get a new root CA" in answer.intent
-    assert "no host joins with an old token" in answer.intent
+    assert "old join tokens will be rejected" in answer.intent
 
 
 @pytest.mark.parametrize(
@@ -121,7 +121,7 @@ def test_every_node_shows_a_certificate_of_the_new_root_ca() -> None:
         (
             looked("new", cluster={"join_tokens_name_root_ca": False}),
             {},
-            "its join tokens are not those of its root CA",
+            "its join tokens do not match its root CA",
         ),
         (looked("new", w1=UNREACHABLE), {}, "w1: the host cannot be reached"),
         (looked(), {"m1": {"failed": True, "msg": "w1 is down."}}, "w1 is down."),

@@ -79,7 +79,7 @@ def test_it_refuses_without_an_escrow() -> None:
         (UNREACHABLE, "the host cannot be reached"),
         (info("m3", "locked"), "it is locked (autolock)"),
         (info("m3", "daemon_down"), "its engine is down"),
-        (info("m3"), "the swarm does not reach it"),
+        (info("m3"), "the swarm reports it as unreachable"),
         (None, "it is not a host of this play"),
     ],
 )
@@ -162,7 +162,10 @@ LATE = {"sealed": True, "opened_by": [OLD], "proven": False}
     ("answer", "reason"),
     [
         (shows(NEW, key_file=LATE), f"its key file opens with {OLD}, not with {NEW} alone"),
-        (shows(NEW, key_file={**LATE, "opened_by": []}), f"opens with no key that was tried, not with {NEW} alone"),
+        (
+            shows(NEW, key_file={**LATE, "opened_by": []}),
+            f"opens with no key that was tried, not with {NEW} alone",
+        ),
         (shows(NEW, key_file={**LATE, "sealed": False}), f"is not sealed, not with {NEW} alone"),
         (shows(OLDER), f"its engine reports a different key, {OLDER}"),
         (UNREACHABLE, "Failed to connect"),
@@ -175,7 +178,7 @@ def test_every_manager_has_to_prove_its_key(answer: dict[str, Any], reason: str)
     late = {"proof": all_say(shows(NEW), m2=answer)}
     assert rotation.retire(rotated(late)).steps == {}
     (failure,) = rotation.report(rotated(late)).failures
-    assert f"the key was rotated from {OLD} to {NEW}, but not proven: m2: " in failure
+    assert f"the key was rotated from {OLD} to {NEW}, but not verified: m2: " in failure
     assert reason in failure
 
     assert rotation.retire(rotated({"proof": {}})).steps == {}, "nobody has proven anything"

@@ -96,14 +96,17 @@ def test_a_host_that_is_away_is_no_failure_but_a_reason_for_one() -> None:
         f"host m2: FAILED: {NO_KEY}",
         away,
     ]
-    assert told(bad)["m1"].startswith(f"unlocked with key {KEY} and waits for the others; until they come")
+    assert told(bad)["m1"].startswith(f"unlocked with key {KEY} and waits for the others; until they are unlocked")
 
 
 @pytest.mark.parametrize(
     ("answer", "words"),
     [
         (tried("pending", "unlocked_without_quorum"), "FAILED: it is unlocked, but has not found the leader"),
-        (tried(recovered=True), "which nobody keeps: a rotation was cut off; run quorate.swarm.rotate_unlock_key now"),
+        (
+            tried(recovered=True),
+            "which is not stored anywhere because a rotation was interrupted; run quorate.swarm.rotate_unlock_key now",
+        ),
         ({"failed": True, "msg": "the escrow is gone"}, "FAILED: the escrow is gone"),
         (UNREACHABLE, "skipped, it cannot be reached"),
     ],

@@ -253,7 +253,7 @@ def test_what_the_engine_refuses_is_an_error(host: FakeHost) -> None:
 
 def test_an_engine_that_does_not_take_the_key_is_an_error(host: FakeHost) -> None:
     host.api.answers["POST /swarm/unlock"] = HANGS
-    with pytest.raises(TimedOut, match="The key fits, and the engine does not take it"):
+    with pytest.raises(TimedOut, match="The key matches, but the engine does not accept it"):
         run(host, UNLOCK_KEY)
 
 
@@ -279,7 +279,7 @@ def test_an_engine_that_is_being_started_is_waited_for(host: FakeHost) -> None:
 
 def test_an_engine_that_hangs_for_ever_is_told(host: FakeHost) -> None:
     host.api.answers["/info"] = HANGS
-    with pytest.raises(TimedOut, match="find out whether this manager is locked: not within 30 s"):
+    with pytest.raises(TimedOut, match="check whether this manager is locked: not within 30 s"):
         run(host, UNLOCK_KEY)
     assert asked(host) == []
 
@@ -339,7 +339,7 @@ def test_a_key_file_that_may_not_be_read() -> None:
 def test_a_key_file_that_is_not_there(host: FakeHost, tmp_path: Path) -> None:
     seen = seen_of(host, UNLOCK_KEY)
     seen.state = StateDir(tmp_path / "elsewhere")
-    with pytest.raises(Refused, match="elsewhere/certificates/swarm-node.key: No such file.*Give the state directory"):
+    with pytest.raises(Refused, match="elsewhere/certificates/swarm-node.key: No such file.*Set state_directory"):
         module.unlock(seen)
     assert asked(host) == []
 

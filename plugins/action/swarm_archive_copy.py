@@ -65,7 +65,7 @@ def decrypted(archive: str, identity: str) -> str:
     """Decrypt an archive on the controller. The identity stays there: it opens all archives, and the host needs only this one."""
     attempted = f"decrypt {os.path.basename(archive)}"
     if not identity:
-        remedy = "Set swarm_archive_age_identity to the file with the one for which it was encrypted"
+        remedy = "Set swarm_archive_age_identity to the identity file that decrypts the archive"
         raise CopyFailed(attempted, "no identity is given", remedy)
     plain = os.path.join(stage(), os.path.basename(archive)[: -len(ENCRYPTED)])
     command = map(os.path.expanduser, ["age", "--decrypt", "--identity", identity, "--output", plain, archive])

@@ -7,13 +7,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_archive_copy
-short_description: Copy an archive of Docker Swarm state to this host, and keep it in a directory or a restic repository
+short_description: Store a Docker Swarm backup in a directory or a restic repository
 version_added: 0.1.0
 description:
-  - Brings an archive from the controller to this host, keeps it in a directory or a restic repository, reads all of it back and
-    compares the checksums. Then it removes older archives of the same swarm there, as the O(keep_last) options say.
-  - An archive that is there already is read back and not written again.
-  - Without any place to keep it, the archive is brought to a temporary folder of this host, decrypted if it has to be.
+  - Transfers an archive from the controller to this host, stores it in a directory or a restic repository, reads it
+    back and compares the checksums. Then applies O(keep_last) and the other retention options to that swarm's
+    archives.
+  - An archive that is already stored is verified, but not written again.
+  - Without a destination, the archive is transferred to a temporary directory on this host, and decrypted if
+    necessary.
 extends_documentation_fragment:
   - quorate.swarm.place
   - quorate.swarm.attributes
@@ -32,33 +34,35 @@ options:
     default: false
   age_identity:
     description:
-      - File on the controller with the identity of age, or an ssh key, for an archive that is not kept and whose name ends in
-        C(.age). The host does not get it.
+      - File on the controller with the age identity or SSH key that decrypts an archive whose name ends in C(.age).
+        Used only without a destination, and never sent to the host.
     type: path
   place:
-    description: Number of an entry of the variable C(swarm_copies), which names the place instead of these options. The first is 0.
+    description:
+      - Take the destination from this entry of C(swarm_copies), counted from 0, instead of from the options.
     type: int
   checksum:
-    description: The SHA-256 that the archive has to have, in hexadecimal digits.
+    description: Expected SHA-256 of the archive, in hexadecimal.
     type: str
   initialize:
-    description: Make the repository when it is not there. By default that is an error, because a disk may not be mounted.
+    description:
+      - Create the repository if it does not exist. By default that is an error, because its disk may not be mounted.
     type: bool
     default: false
   keep_last:
-    description: Keep so many of the newest archives of this swarm. Without any O(keep_last) and so on, all are kept.
+    description: Number of this swarm's newest archives to keep. Without any retention option, all are kept.
     type: int
   keep_hourly:
-    description: Keep the newest archive of so many hours that have any.
+    description: Keep the newest archive for this many of the most recent hours that have one.
     type: int
   keep_daily:
-    description: Keep the newest archive of so many days that have any.
+    description: Keep the newest archive for this many of the most recent days that have one.
     type: int
   keep_weekly:
-    description: Keep the newest archive of so many weeks that have any.
+    description: Keep the newest archive for this many of the most recent weeks that have one.
     type: int
   keep_monthly:
-    description: Keep the newest archive of so many months that have any.
+    description: Keep the newest archive for this many of the most recent months that have one.
     type: int
 seealso:
   - module: quorate.swarm.swarm_archive_fetch
@@ -66,7 +70,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Keep the archive that was just made on a REST server
+- name: Store the new archive on a REST server
   quorate.swarm.swarm_archive_copy:
     archive: "{{ backup.archive }}"
     remote_src: true
@@ -76,7 +80,7 @@ EXAMPLES = r"""
     keep_daily: 7
     keep_monthly: 12
 
-- name: Keep an archive of the controller on a storage host
+- name: Copy an archive from the controller to a storage host
   quorate.swarm.swarm_archive_copy:
     archive: /srv/swarm-backups/swarm_2jt0p6gmnx0cgpq3gm1vl9vvt_x1n8lbvdvhs6zbzmrs7sbk1gh_20260131T020304Z.tar.gz
     directory: /srv/swarm-backups
@@ -84,12 +88,14 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
-checksum: {description: SHA-256 of what was read back., returned: "when it is kept, but not in check mode", type: str}
-removed: {description: Names of the archives that were removed., returned: when it is kept, type: list, elements: str}
-path: {description: Where the archive is on this host., returned: when it is not kept, type: str}
+checksum: {description: "SHA-256 of the stored copy.", returned: "with a destination, but not in check mode", type: str}
+removed: {description: Names of the archives that were removed., returned: with a destination, type: list, elements: str}
+path: {description: Where the archive is on this host., returned: without a destination, type: str}
 folder:
-  description: The temporary folder in which it is. Remove it when the archive is not needed any more. Empty when it was there before.
-  returned: when it is not kept
+  description:
+    - The temporary directory that contains the archive. Remove it when you are done. Empty if the archive was already
+      on this host.
+  returned: without a destination
   type: str
 """
 
@@ -120,7 +126,7 @@ def copy(host: Host) -> ArchiveCopyResult:
     params, archive = host.params, Path(host.params["archive"])
     with told_as(f"copy {archive.name}"):
         if not any(params[option] for option in ONE_PLACE[0]):
-            remove_leftovers(archive.parent)  # the action plugin has brought it, and says where it is
+            remove_leftovers(archive.parent)  # the action plugin has transferred it, and returns its path
             return ArchiveCopyResult()
         return store_archive(host, place_of(params, os.environ), archive)
 

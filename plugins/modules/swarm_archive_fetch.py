@@ -7,11 +7,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_archive_fetch
-short_description: Fetch an archive of Docker Swarm state from a directory or a restic repository of this host
+short_description: Fetch a Docker Swarm backup from a directory or a restic repository
 version_added: 0.1.0
 description:
-  - Brings an archive from this host to the controller. It is streamed, however large it is and whoever logs in.
-  - Without O(archive), it lists those that are there.
+  - Transfers an archive from this host to the controller. The file is streamed, regardless of its size and the remote
+    user.
+  - Without O(archive), lists the available archives.
 extends_documentation_fragment:
   - quorate.swarm.place
   - quorate.swarm.attributes
@@ -38,15 +39,16 @@ options:
     description: Take the directory or repository from this entry of the variable C(swarm_copies), counted from 0.
     type: int
   to:
-    description: The inventory host that should have the archive. If that is this host, the archive is not brought to the controller.
+    description:
+      - The inventory host that needs the archive. If that is this host, nothing is transferred to the controller.
     type: str
   recipients:
-    description: Public keys of age, or of ssh, for which the archive is encrypted before it leaves this host.
+    description: The age or SSH public keys for which the archive is encrypted before it leaves this host.
     type: list
     elements: str
     default: []
   folder:
-    description: A folder on this host for what has to be written. By default a temporary one.
+    description: Directory on this host for intermediate files. Defaults to a temporary directory.
     type: path
 requirements:
   - age, with O(recipients)
@@ -62,7 +64,7 @@ EXAMPLES = r"""
     archive: latest
   register: fetched
 
-- name: Bring it to another host
+- name: Copy the archive to another host
   quorate.swarm.swarm_archive_copy:
     archive: "{{ fetched.path }}"
   delegate_to: spare1
@@ -70,33 +72,33 @@ EXAMPLES = r"""
 
 RETURN = r"""
 archives:
-  description: The archives that are there, newest first, as O(archive) takes them.
-  returned: when no archive was asked for
+  description: The available archives, newest first, in the form that O(archive) accepts.
+  returned: without O(archive)
   type: list
   elements: str
 renamed:
   description: The other files in O(directory) that have a manifest. Maps the path of each to its original file name.
-  returned: when no archive was asked for
+  returned: without O(archive)
   type: dict
 source:
   description: The absolute path at which the archive was found, or its name in the repository.
-  returned: when an archive was asked for
+  returned: with O(archive)
   type: str
-place: {description: "Where they are, in words.", returned: when no archive was asked for, type: str}
-name: {description: File name of the archive., returned: when an archive was asked for, type: str}
+place: {description: "Description of the directory or repository.", returned: without O(archive), type: str}
+name: {description: File name of the archive., returned: with O(archive), type: str}
 cluster_id:
   description: The ID of its swarm, from the file name or the manifest. Empty if neither can be read.
-  returned: when an archive was asked for
+  returned: with O(archive)
   type: str
 path:
-  description: Where the archive is now, in a temporary folder of the controller, or on this host.
-  returned: when an archive was asked for
+  description: Current path of the archive, in a temporary directory on the controller or on this host.
+  returned: with O(archive)
   type: str
 remote_src:
   description: Whether it is on this host, and not on the controller.
-  returned: when an archive was asked for
+  returned: with O(archive)
   type: bool
-checksum: {description: Its SHA-256., returned: when an archive was asked for, type: str}
+checksum: {description: Its SHA-256., returned: with O(archive), type: str}
 """
 
 import os
@@ -133,7 +135,7 @@ def encrypt(host: Host, archive: Path, target: Path) -> None:
     if not shutil.which("age"):
         raise CopyFailed(
             f"encrypt {archive}",
-            "there is no age",
+            "age is not installed",
             "Install age on this host, or run quorate.swarm.prepare with -e prepare_programs=age",
         )
     words = [word for recipient in host.params["recipients"] for word in ("--recipient", recipient)]
@@ -172,7 +174,7 @@ def transferable(host: Host, archive: Path, folder: Path) -> Path:
 
 
 def hand_out(host: Host, archive: Path, source: str) -> FetchedArchive:
-    """Give an archive to the user who logs in."""
+    """Make an archive readable for the remote user."""
     folder = Path(host.params["folder"])
     path = transferable(host, archive, folder)
     if path.parent == folder:

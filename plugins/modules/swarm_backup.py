@@ -10,17 +10,18 @@ module: swarm_backup
 short_description: Back up the Docker Swarm state of a manager
 version_added: 0.1.0
 description:
-  - Stops the Docker Engine of a manager for a moment, copies the swarm state, and starts and unlocks the engine again. Then it
-    writes an archive and verifies it, down to every record of the raft store.
-  - It refuses to stop a manager when the quorum would not hold without it, when it leads others, or when the swarm has not
-    settled.
-  - The engine runs again afterwards, whatever happens (see O(dead_man_timeout)).
-  - It also refuses when the engine could not start again, because of its configuration, certificates or raft store.
-  - All containers on this manager stop with its engine. Tasks with local data are held on it (see M(quorate.swarm.swarm_hold)),
-    standalone containers are started again, and the module waits until everything runs.
-  - Every backup first releases the holds that an interrupted run has left in the swarm.
-  - The archive holds the keys of the swarm. Without autolock, whoever can read it can read every secret of the swarm; with
-    autolock, whoever has the unlock key as well.
+  - Briefly stops the Docker Engine of a manager, copies the swarm state, and starts and unlocks the engine. Then
+    writes an archive and verifies it, including every record of the raft store.
+  - Refuses to stop a manager if the swarm would lose its quorum or has not settled, or if it is the leader of several
+    managers.
+  - The engine is started again even if the backup fails or is interrupted (see O(dead_man_timeout)).
+  - Also refuses if the engine could not start again because of its configuration, certificates or raft store.
+  - All containers on this manager stop with its engine. Tasks with local data are held on the node (see
+    M(quorate.swarm.swarm_hold)), standalone containers are restarted, and the module waits until everything is
+    running.
+  - Every backup first releases any holds left by an interrupted run.
+  - The archive contains the swarm's keys. Anyone who can read it can read every secret. With autolock, they also need
+    the unlock key.
 extends_documentation_fragment:
   - quorate.swarm.docker
   - quorate.swarm.daemon
@@ -40,23 +41,24 @@ attributes:
 options:
   directory:
     description:
-      - Directory for the archives, on this host.
-      - It is made with mode V(0700). One that others can enter is refused.
+      - Directory for the archives on this host.
+      - It is created with mode V(0700). A directory that other users can access is refused.
     type: path
     default: /var/backups/quorate-swarm
   method:
     description:
-      - V(cold) stops the engine while the state is copied, as the guide of Docker has it.
-      - V(hot) copies the state of the running engine, also of the leader, and is verified alike. All that was confirmed before the
-        backup began is in it.
+      - V(cold) stops the engine during the copy, as Docker's guide recommends.
+      - V(hot) copies the state of a running engine, even the leader's, and is verified in the same way. It contains
+        every change acknowledged before the backup began.
     type: str
     choices: [cold, hot]
     default: cold
   leader:
     description:
-      - What to do when this manager leads others. Stopping it blocks the management API of all managers for 10 to 20 seconds.
-      - V(refuse) fails, V(stop) stops it.
-      - V(step_down) hands the leadership over first, which blocks no other manager. It needs O(peer_docker_host).
+      - What to do if this manager is the leader of several managers. Stopping it blocks the management API on all of
+        them for 10 to 20 seconds.
+      - V(refuse) fails. V(stop) stops the leader anyway.
+      - V(step_down) transfers the leadership first, which blocks no other manager. It requires O(peer_docker_host).
     type: str
     choices: [refuse, step_down, stop]
     default: refuse
@@ -74,23 +76,23 @@ options:
     type: int
   allow_control_plane_outage:
     description:
-      - Allow the backup of a swarm with one or two managers, although nobody can manage the swarm while the engine is stopped.
-        Its tasks on other nodes go on.
+      - Allow a cold backup of a swarm with one or two managers. The control plane is down while the engine is
+        stopped. Tasks on other nodes keep running.
     type: bool
     default: false
   keep:
     description:
-      - Number of archives of this manager to keep in O(directory), the new one included. All are kept by default.
-      - 'Or rules that keep fewer the older they are, such as C({"keep_hourly": 24, "keep_daily": 14}), as for
-        M(quorate.swarm.swarm_archive_copy).'
-      - Only archives of the same O(method) are counted, and removed.
-      - An archive to which the new one adds nothing, because nobody has changed the swarm since, is not kept beside it.
-      - Archives that claim to be newer than the new one were made while a clock was ahead. They stay, and do not count.
+      - Number of this manager's archives to keep in O(directory), including the new one. By default all are kept.
+      - 'Also accepts the retention rules of M(quorate.swarm.swarm_archive_copy), such as C({"keep_hourly": 24,
+        "keep_daily": 14}).'
+      - Only archives made with the same O(method) are counted and removed.
+      - If the swarm has not changed, the new archive replaces the previous one.
+      - Archives dated after the new one were made while a clock was ahead. They are kept and not counted.
     type: raw
   escrowed_fingerprints:
     description:
-      - Fingerprints of the unlock keys that are kept. A swarm whose current key is none of them is not backed up.
-      - With O(escrow_cluster_id), these are the keys in the escrow.
+      - Fingerprints of the escrowed unlock keys. The backup is refused if the current key is not among them.
+      - With O(escrow_cluster_id), they are read from the escrow.
     type: list
     elements: str
   wait_timeout:
@@ -105,12 +107,12 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Back up this manager and keep a fortnight of archives
+- name: Back up this manager and keep 14 archives
   quorate.swarm.swarm_backup:
     keep: 14
   register: backup
 
-- name: Say where it is
+- name: Show the result
   ansible.builtin.debug:
     msg: "{{ backup.archive }} {{ backup.checksum }}, the engine was down for {{ backup.downtime }} s"
 
@@ -121,14 +123,14 @@ EXAMPLES = r"""
 
 RETURN = r"""
 archive:
-  description: Path of the archive on this host. In check mode, the path as it would be if it were made now.
+  description: Path of the archive on this host. In check mode, the path that an archive made now would have.
   returned: success
   type: str
   sample: /var/backups/quorate-swarm/swarm_2jt0p6gmnx0cgpq3gm1vl9vvt_x1n8lbvdvhs6zbzmrs7sbk1gh_20260131T020304Z.tar.gz
 checksum: {description: SHA-256 of the archive., returned: "success, outside check mode", type: str}
 size: {description: Size of the archive in bytes., returned: "success, outside check mode", type: int}
 manifest:
-  description: What the archive says of itself. Holds names and IDs, no secrets.
+  description: The archive's manifest. Contains names and IDs, but no secrets.
   returned: success, outside check mode
   type: dict
 downtime:
@@ -143,7 +145,7 @@ interrupted:
   type: list
   elements: dict
 removed:
-  description: Archives that were removed because of O(keep), or because the new one has all that was in them and nothing else.
+  description: Archives removed because of O(keep), or because the swarm has not changed since they were made.
   returned: success, outside check mode
   type: list
   elements: str

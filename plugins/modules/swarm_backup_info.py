@@ -10,10 +10,10 @@ module: swarm_backup_info
 short_description: List and verify archives of Docker Swarm state
 version_added: 0.1.0
 description:
-  - Lists the archives in a directory, newest first, with what their manifests say, and verifies them as far as O(level)
-    says.
-  - It needs no running swarm. No value of a secret or config is read.
-  - The connection options have no effect. They are accepted so that C(module_defaults) can set them for the whole action group.
+  - Lists the archives in a directory with their manifests, newest first, and verifies them to the given O(level).
+  - Needs no running swarm, and does not read the values of secrets or configs.
+  - The connection options have no effect. They are accepted so that C(module_defaults) can set them for the whole
+    action group.
 extends_documentation_fragment:
   - quorate.swarm.daemon
   - quorate.swarm.docker
@@ -28,41 +28,44 @@ options:
     default: /var/backups/quorate-swarm
   archive:
     description:
-      - One archive to look at, instead of all in O(directory).
-      - From the level V(files) on, it may be a backup made by hand, without a manifest. That is a tar file, a zip file or a copy of a state directory.
+      - A single archive to inspect instead of those in O(directory).
+      - At level V(files) and above, this may be a hand-made backup without a manifest (a tar file, a zip file or a
+        copy of a state directory).
     type: path
   newest:
-    description: Look at so many of the newest archives in O(directory) only.
+    description: Inspect only this many of the newest archives in O(directory).
     type: int
   level:
     description:
-      - How much to verify. Each level includes those before it.
+      - Depth of the verification. Each level includes the previous ones.
       - V(manifest) reads the manifest.
-      - V(files) reads everything, and compares every file with the manifest.
-      - V(raft) extracts the archive into a private temporary folder, and checks the certificates, the keys and every record of
-        the raft store. An archive of an autolocked swarm needs its unlock key from here on.
-      - V(boot) lets the swarm come back from the archive, in a private engine without a network, which runs none of its tasks and
-        leaves nothing behind. It takes half a minute for each archive, root, and the programs of a Docker Engine.
+      - V(files) reads the whole archive and compares every file with the manifest.
+      - V(raft) extracts the archive into a private temporary directory and checks the certificates, the keys and
+        every record of the raft store. At this level and above, an autolocked swarm's archive needs its unlock key.
+      - V(boot) test-restores the archive in an isolated engine that has no network, runs no tasks and leaves nothing
+        behind. It takes about 30 seconds per archive, and requires root and the Docker Engine binaries.
     type: str
     choices: [manifest, files, raft, boot]
     default: files
   engine_packages:
     description:
-      - At the level V(boot), start another engine than that of this host, from these packages. They have versions, as
+      - At level V(boot), run the engine from these packages instead of the installed one. Include the versions, as
         M(quorate.swarm.swarm_info) returns them in C(packages.available).
-      - The package manager fetches them. They are unpacked in the folder of the drill, never installed, and removed with it.
+      - The package manager downloads them. They are unpacked into the drill's temporary directory and removed with
+        it, never installed.
     type: list
     elements: str
     default: []
   at:
     description:
-      - Look at the swarm as it was then, from the level V(raft) on. A time with its zone, such as V(2026-01-31 03:03 +01:00), V(before
-        secret/db-password), which is right before that was removed, or the index of an entry of the raft log, as
-        M(quorate.swarm.swarm_history) returns it.
-      - An archive reaches back to its oldest raft snapshot.
+      - Inspect the swarm at this point in time, at level V(raft) and above.
+      - Accepts a time with a time zone such as V(2026-01-31 03:03 +01:00), V(before secret/db-password) for the state
+        just before that object was removed, or a raft log index from M(quorate.swarm.swarm_history).
+      - The earliest available point is the archive's oldest raft snapshot.
     type: str
   wait_timeout:
-    description: At the level V(boot), seconds to wait until the engine has loaded the state, and again until it leads.
+    description:
+      - At level V(boot), seconds to wait for the engine to load the state, and again for it to become the leader.
 requirements:
   - cryptography and PyNaCl, for the levels V(raft) and V(boot)
   - the Docker SDK for Python, and the programs C(dockerd), C(containerd), C(ip) and C(unshare), for the level V(boot)
@@ -72,7 +75,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Prove that the archives of this host hold swarms that can be restored
+- name: Verify the raft store of every archive on this host
   quorate.swarm.swarm_backup_info:
     level: raft
     unlock_keys: "{{ vault_swarm_unlock_keys }}"
@@ -83,7 +86,7 @@ EXAMPLES = r"""
     that: backups.archives[0].good
     fail_msg: "{{ backups.archives[0].path }}: {{ backups.archives[0].problem }}"
 
-- name: Prove that the swarm comes back from an archive
+- name: Test-restore an archive
   quorate.swarm.swarm_backup_info:
     archive: /srv/swarm-backups/swarm_2jt0p6gmnx0cgpq3gm1vl9vvt_x1n8lbvdvhs6zbzmrs7sbk1gh_20260131T020304Z.tar.gz
     level: boot
@@ -91,7 +94,7 @@ EXAMPLES = r"""
   register: drill
   failed_when: not drill.archives[0].good
 
-- name: Prove that a newer engine takes the state of this swarm, before any is upgraded
+- name: Test a newer engine against the swarm state before an upgrade
   quorate.swarm.swarm_backup_info:
     newest: 1
     level: boot
@@ -106,8 +109,8 @@ directory:
   type: str
 archives:
   description:
-    - The archives, newest first. One that cannot be read is listed with its problem.
-    - What a level finds beyond the manifest is only there for good archives.
+    - The archives, newest first. An unreadable archive is listed with its problem.
+    - Details beyond the manifest are returned for good archives only.
   returned: success
   type: list
   elements: dict
@@ -115,45 +118,45 @@ archives:
     path: {description: Path of the archive., type: str}
     size: {description: Size in bytes., type: int}
     good: {description: Whether it passed O(level)., type: bool}
-    problem: {description: "What is wrong with it, or null.", type: str}
+    problem: {description: "Why the verification failed, or null.", type: str}
     error: {description: "Kind of the problem, such as V(bad_archive) or V(wrong_key), or null.", type: str}
     manifest:
       description:
-        - Its manifest without the list of files, or null when it cannot be read. Only at the level V(raft) an archive without
-          one has what its state directory says instead.
+        - The manifest without its list of files, or null if it is unreadable. For a hand-made backup, it is derived
+          from the state directory at level V(raft) and above.
       type: dict
     unknown:
-      description: What cannot be known of an archive without a manifest. Not at the level V(manifest).
+      description: The facts that cannot be determined without a manifest. Not at level V(manifest).
       type: list
       elements: str
     inventory:
       description:
-        - What the swarm in it consists of, by kind (nodes, services, networks, secrets, configs), as names, IDs and
-          versions, and the size of each secret and config in bytes. Only at the level V(raft).
-        - If the swarm has cluster (CSI) volumes, they are listed under C(volumes).
+        - The swarm's objects by kind (nodes, services, networks, secrets, configs), with names, IDs, versions, and
+          the size of each secret and config in bytes. At level V(raft) and above.
+        - Cluster (CSI) volumes, if any, are listed under C(volumes).
       type: dict
     managers:
-      description: The members of its raft group, as C(id) and C(address). Only at the level V(raft).
+      description: The members of its raft group, as C(id) and C(address). At level V(raft) and above.
       type: list
       elements: dict
     uncommitted:
       description:
-        - Changes that a restore loses, because the raft store does not say that they were committed, as C(action), C(kind), C(id),
-          C(name) and C(version). Only at the level V(raft).
+        - Changes that a restore loses because the raft store does not record them as committed, with C(action),
+          C(kind), C(id), C(name) and C(version). At level V(raft) and above.
       type: list
       elements: dict
     unlock_key_is_current:
       description:
-        - Whether the unlock key that opens it is the one that the swarm in it names; null without autolock. Only at the level
-          V(raft).
+        - Whether the key that opens the archive is the unlock key recorded in its raft store. Null without autolock.
+          At level V(raft) and above.
       type: bool
     restorable_until:
-      description: When no engine can be made to start from it any more. Only at the level V(raft).
+      description: The time after which the archive can no longer be restored. At level V(raft) and above.
       type: str
     warnings:
       description:
         - Signs of earlier damage, an expired node certificate, and what a restore needs besides the archive (an external CA, the
-          data of cluster volumes). Only at the level V(raft).
+          data of cluster volumes). At level V(raft) and above.
         - From the level V(files) on, the files outside the state directory, which are ignored.
       type: list
       elements: str
@@ -162,20 +165,20 @@ archives:
       returned: with O(at)
       type: dict
     boot:
-      description: What came back. Only at the level V(boot).
+      description: Result of the test restore. Only at level V(boot).
       type: dict
       contains:
         engine_version: {description: Version of the engine that started from the archive., type: str}
         cluster_id: {description: Cluster ID of the swarm., type: str}
         node_id: {description: Node ID of its manager., type: str}
-        address: {description: Address by which the swarm knows that manager., type: str}
+        address: {description: "That manager's address in the swarm.", type: str}
         autolock: {description: Whether the swarm is autolocked., type: bool}
-        key: {description: "V(proven) when the restarted engine took this key and no other, V(not_needed) without autolock.", type: str}
-        inventory: {description: "What came back, by kind (nodes, services, networks, secrets, configs).", type: dict}
-        difference: {description: "What came back beyond the archived inventory, by kind.", type: dict}
-        containers: {description: How many containers the private engine had. Always 0 for a good archive., type: int}
+        key: {description: "V(proven) if the restarted engine accepted only the right key, V(not_needed) without autolock.", type: str}
+        inventory: {description: "The restored objects by kind (nodes, services, networks, secrets, configs).", type: dict}
+        difference: {description: "Restored objects that are not in the archived inventory, by kind.", type: dict}
+        containers: {description: "Number of containers in the isolated engine. Always 0 for a good archive.", type: int}
         certificate_reissued:
-          description: C(expired) and C(expires) of a node certificate that was issued again, or null.
+          description: C(expired) and C(expires) if the node certificate was reissued, otherwise null.
           type: dict
         steps: {description: "The steps that were taken, as C(step) and C(seconds).", type: list, elements: dict}
 """

@@ -7,13 +7,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_restic_archive
-short_description: Keep an archive of Docker Swarm state in a restic repository
+short_description: Store a Docker Swarm backup in a restic repository
 version_added: 0.1.0
 description:
   - This module is deprecated. Use M(quorate.swarm.swarm_archive_copy) instead.
   - Stores an archive in a restic repository, reads all of it back and compares the checksums, and then forgets older
     archives of the same swarm.
-  - An archive that is there already is read back and not stored again.
+  - An archive that is already in the repository is verified, but not stored again.
 extends_documentation_fragment:
   - quorate.swarm.restic
   - quorate.swarm.attributes
@@ -33,30 +33,30 @@ options:
     type: path
     required: true
   checksum:
-    description: The SHA-256 that the archive has to have, in hexadecimal digits.
+    description: Expected SHA-256 of the archive, in hexadecimal.
     type: str
   initialize:
     description:
-      - Make the repository when it is not there. By default that is an error, because it may be that a disk is not mounted.
+      - Create the repository if it does not exist. By default that is an error, because its disk may not be mounted.
     type: bool
     default: false
   keep_last:
-    description: Keep the newest archives of this swarm, so many of them. Without any O(keep_last) and so on, all are kept.
+    description: Number of this swarm's newest archives to keep. Without any retention option, all are kept.
     type: int
   keep_hourly:
-    description: Keep the newest archive of each of the last hours that have any, so many of them.
+    description: Keep the newest archive for this many of the most recent hours that have one.
     type: int
   keep_daily:
-    description: Keep the newest archive of each of the last days that have any, so many of them.
+    description: Keep the newest archive for this many of the most recent days that have one.
     type: int
   keep_weekly:
-    description: Keep the newest archive of each of the last weeks that have any, so many of them.
+    description: Keep the newest archive for this many of the most recent weeks that have one.
     type: int
   keep_monthly:
-    description: Keep the newest archive of each of the last months that have any, so many of them.
+    description: Keep the newest archive for this many of the most recent months that have one.
     type: int
   prune:
-    description: Free the room of what was forgotten. Without it, run C(restic prune) at times.
+    description: Free the space of forgotten snapshots. If disabled, run C(restic prune) periodically.
     type: bool
     default: true
 seealso:
@@ -65,7 +65,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Keep the archive on a REST server
+- name: Store the archive on a REST server
   quorate.swarm.swarm_restic_archive:
     archive: "{{ backup.archive }}"
     checksum: "{{ backup.checksum }}"
@@ -74,7 +74,7 @@ EXAMPLES = r"""
     keep_daily: 7
     keep_monthly: 12
 
-- name: Keep it in a bucket
+- name: Store the archive in a bucket
   quorate.swarm.swarm_restic_archive:
     archive: "{{ backup.archive }}"
     repository: s3:https://s3.example.org/swarm-backups
@@ -90,7 +90,7 @@ snapshot:
   returned: success
   type: str
 checksum:
-  description: SHA-256 of what was read back out of the repository.
+  description: SHA-256 of the stored copy.
   returned: success, but not in check mode
   type: str
 size:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_restic_fetch
-short_description: Fetch an archive of Docker Swarm state from a restic repository
+short_description: Fetch a Docker Swarm backup from a restic repository
 version_added: 0.1.0
 description:
   - This module is deprecated. Use M(quorate.swarm.swarm_archive_fetch) instead.
@@ -33,7 +33,7 @@ options:
     default: ""
   dest:
     description:
-      - Directory on this host to which the archive is written, with mode V(0600). It has to be there.
+      - Directory on this host to which the archive is written, with mode V(0600). It must exist.
       - Without it, the archives are only listed.
     type: path
 seealso:
@@ -49,7 +49,7 @@ EXAMPLES = r"""
     dest: /root/restore
   register: fetched
 
-- name: Prove that the swarm comes back from it
+- name: Test-restore the archive
   quorate.swarm.swarm_backup_info:
     archive: "{{ fetched.path }}"
     level: boot
@@ -66,7 +66,7 @@ archives:
       description: File name of the archive.
       type: str
     created:
-      description: When it was made, by its name.
+      description: Creation time, from the file name.
       type: str
     snapshot:
       description: ID of its snapshot.
@@ -134,7 +134,7 @@ def fetch(host: Host) -> ResticFetchResult:
     if not names or (wanted and wanted not in names):
         raise CopyFailed(
             f"fetch {wanted or 'the newest archive'} from the restic repository",
-            f"it has {', '.join(names[:5]) or 'no archive of a swarm'}",
+            f"it has {', '.join(names[:5]) or 'no archives'}",
             "Correct archive or cluster_id",
         )
     if not wanted and len(set(map(cluster_of_name, names))) > 1:

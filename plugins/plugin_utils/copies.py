@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where the copies of an archive go, as the variable swarm_copies says it."""
+"""Parse and validate the destinations in swarm_copies."""
 
 from __future__ import annotations
 
@@ -72,13 +72,13 @@ def copy_plan(play: Play) -> list[Destination]:
     targets = [entry.target for entry in plan]
     for target in targets:
         if targets.count(target) > 1:
-            raise Refused("see where the copies go", f"{target} is named twice", "Name each place once")
+            raise Refused("validate swarm_copies", f"{target} is named twice", "List each destination once")
     return plan
 
 
 def _destination(number: int, copy: t.Any, hosts: t.Container[str]) -> Destination:
     def refused(cause: str, remedy: str) -> Refused:
-        return Refused(f"see where copy {number + 1} goes", cause, remedy)
+        return Refused(f"validate destination {number + 1}", cause, remedy)
 
     if not isinstance(copy, (str, dict)):
         raise refused("it is neither a path nor a dictionary", "Correct swarm_copies")
@@ -92,14 +92,16 @@ def _destination(number: int, copy: t.Any, hosts: t.Container[str]) -> Destinati
             raise refused(f"become is {described(copy)['become']!r}", "Set become to true or false") from None
     kind, known = ("directory", _OF_DIRECTORIES) if directory else ("restic repository", _OF_RESTIC)
     if not known.issuperset(given):
-        raise refused(f"a {kind} has no {', '.join(sorted(given.keys() - known))}", "Leave it out, or correct the name")
+        raise refused(
+            f"a {kind} has no {', '.join(sorted(given.keys() - known))}", "Remove the option, or correct its name"
+        )
     if directory and not host:
         raise refused("no host is named", "Set host to a host of the inventory, or to localhost for the controller")
     if host not in hosts:
         raise refused(f"there is no host {host} in the inventory", "Set host to a host of the inventory")
     if directory and not directory.startswith(("/", "~")):
         raise refused(f"its directory is {directory!r}", "Set directory to an absolute path")
-    keep_rules({name: given.get(name) for name in KEEP}, attempted=f"see where copy {number + 1} goes")
+    keep_rules({name: given.get(name) for name in KEEP}, attempted=f"validate destination {number + 1}")
     recipients = list(map(str, parse_list(given.get("recipients"))))
     for place, recipient in enumerate(recipients, 1):
         if not _RECIPIENT.fullmatch(recipient):
@@ -111,18 +113,18 @@ def _destination(number: int, copy: t.Any, hosts: t.Container[str]) -> Destinati
 
 
 def _repository(given: Json, refused: t.Callable[[str, str], Refused]) -> str:
-    """A restic repository in words. Raises Refused when it, or its password, is not given in exactly one way."""
+    """Describe a restic repository. Raises Refused when it, or its password, is not given in exactly one way."""
     environment = given.get("environment", {})
     for what in ("repository", "password"):
         variable = f"RESTIC_{what.upper()}"
         ways = [name for name in (what, f"{what}_file") if name in given]
         ways += [name for name in environment if name in (variable, f"{variable}_FILE", f"{variable}_COMMAND")]
         if len(ways) != 1:
-            how = f"in more than one way: {', '.join(ways)}" if ways else "in no way"
-            raise refused(f"its {what} is given {how}", f"Set one of {what}, {what}_file and {variable} in environment")
+            how = f"set in more than one way: {', '.join(ways)}" if ways else "not set"
+            raise refused(f"its {what} is {how}", f"Set one of {what}, {what}_file and {variable} in environment")
     repository = str(given.get("repository", ""))
     if without_credentials(repository) != repository:
         remedy = "Give the whole address in repository_file, or as RESTIC_REPOSITORY in environment"
-        raise refused("its repository has a password in it, which would be shown", remedy)
+        raise refused("its repository contains a password, which would appear in logs", remedy)
     of_file = f"of {given['repository_file']}" if "repository_file" in given else "of the environment"
     return f"restic repository {repository or of_file}"

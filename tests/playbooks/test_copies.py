@@ -67,4 +67,4 @@ def test_a_host_without_archives_is_named(site: Site) -> None:
     two_swarms(site)
     run = site.play("copy_archive", "copy_archive_host=m3", f"swarm_copies={site.controller}/copies")
     assert run.status == 2
-    assert "there is none in /var/backups/quorate-swarm on m3" in run.output
+    assert "no archive was found in /var/backups/quorate-swarm on m3" in run.output

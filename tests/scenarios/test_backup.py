@@ -119,8 +119,8 @@ def test_playbook(lab: Lab, playbook: RunPlaybook, tmp_path: Path) -> None:
     # files of others, which retention has to leave alone
     taken.run(["touch", f"{DIRECTORY}/notes.txt"])
     (collected / "notes.txt").touch()
-    backed_up = "Back up the manager that was chosen"
-    new = [backed_up, "Make each copy, read it back, and remove older ones"]
+    backed_up = "Back up the selected manager"
+    new = [backed_up, "Store and verify each copy, and apply retention"]
     assert changes(run) == new
 
     made = set(archives(taken)) - {f"{DIRECTORY}/notes.txt"}

@@ -160,5 +160,5 @@ def test_key_that_would_not_open_the_manager(lab: Lab, module: RunModule) -> Non
     with untouched(host, directory=DIRECTORY):
         result = module(lab, "m3", "swarm_backup")
     assert (result.get("failed"), result.get("error")) == (True, "refused")
-    assert "the last rotation has not arrived here yet" in result["msg"]
+    assert "the last rotation has not reached this manager yet" in result["msg"]
     host.run(["cp", "-p", "/root/new.key", path])

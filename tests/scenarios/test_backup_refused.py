@@ -73,7 +73,7 @@ def test_worker(lab: Lab, module: RunModule) -> None:
 def test_state_directory_of_nobody(lab: Lab, module: RunModule) -> None:
     result = refuse(lab, module, "m2", state_directory="/srv/nothing")
     assert result["error"] == "refused"
-    assert "there is no swarm state in it" in result["msg"]
+    assert "it contains no readable swarm state" in result["msg"]
 
 
 def test_engine_that_is_down(lab: Lab, module: RunModule, playbook: RunPlaybook) -> None:

@@ -50,7 +50,7 @@ def verify(site, **variables):
 
 def test_directory_on_the_host_boots_with_the_key_from_the_escrow(site):
     result = verify(site, swarm_archive="~/copy", verify_backup_level="boot")
-    assert "1 secret, 0 configs, no container, unlock key proven" in result.stdout
+    assert "1 secret, 0 configs, no container, unlock key verified" in result.stdout
 
 
 @pytest.mark.parametrize(

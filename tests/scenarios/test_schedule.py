@@ -89,7 +89,7 @@ def crontab(host: Host, user: str = "root") -> str:
 
 def test_timer(lab: Lab, host: Host, playbook: RunPlaybook) -> None:
     predicted = schedule(lab, playbook, ["--check", "--diff"])
-    lock = "Make the file that runs with this inventory lock"
+    lock = "Create the lock file"
     units_written = ["Write the units"] * 2
     assert changes(predicted) == [lock, *units_written]
     assert "OnCalendar=*-*-* 02:00:00" in predicted.stdout
@@ -170,9 +170,9 @@ def test_runs_with_one_inventory_do_not_overlap(lab: Lab, host: Host, playbook: 
         ({"calendar": "daily\nExecStart=/bin/false"}, "Could not schedule"),
         ({"inventory": "/etc/quorate/gone"}, "there is no inventory /etc/quorate/gone on m1"),
         ({"playbook": "backup"}, "neither the full name of a playbook"),
-        ({"arguments": ["a\nb"]}, "has a control character in it"),
-        ({"on_failure": ["notify"]}, "notify is not the name of a unit"),
-        ({"name": "../evil"}, "../evil is not the name of a unit"),
+        ({"arguments": ["a\nb"]}, "contains a control character"),
+        ({"on_failure": ["notify"]}, "notify is not a valid unit name"),
+        ({"name": "../evil"}, "../evil is not a valid unit name"),
     ],
 )
 def test_what_cannot_work_is_refused(

@@ -87,7 +87,7 @@ def among(wanted: str, archives: t.Mapping[str, str], where: str, cluster_ids: t
         return _latest(archives, cluster_ids)
     if wanted not in archives:
         cause = f"not found in {where}, which contains {_some(list(archives))}"
-        raise CopyFailed(f"fetch {wanted}", cause, "Give the name of one that is there")
+        raise CopyFailed(f"fetch {wanted}", cause, "Specify one of these archives")
     return wanted
 
 

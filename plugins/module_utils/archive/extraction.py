@@ -29,7 +29,7 @@ def extract(archive: ArchiveFacts, target: Path) -> None:
 
     Raises:
         BadArchive: The archive changed since it was verified.
-        SwarmError: The file system said no. Nothing is left behind.
+        SwarmError: A file system operation failed. Nothing is left behind.
     """
     attempted = f"extract {archive.path} to {target}"
     try:
@@ -46,7 +46,7 @@ def extract(archive: ArchiveFacts, target: Path) -> None:
     except BaseException as error:
         shutil.rmtree(target, ignore_errors=True)
         if isinstance(error, OSError):
-            raise SwarmError(attempted, str(error), "Make room, and run again") from error
+            raise SwarmError(attempted, str(error), "Free disk space, and run again") from error
         raise
 
 

@@ -90,7 +90,7 @@ def parse_manifest(data: bytes) -> dict[str, t.Any]:
 
 
 def check_manifest(manifest: t.Any) -> dict[str, t.Any]:
-    """Hold a manifest against the schema. Fields that the schema does not know are left alone.
+    """Validate a manifest against the schema. Fields that the schema does not know are left alone.
 
     Raises:
         BadArchive: The schema is a newer one, a required field is missing, a field is of another form, or two fields

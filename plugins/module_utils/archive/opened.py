@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Extract an archive, prove its state directory, and make it one that an engine can start from.
+"""Extract an archive, verify its state directory, and prepare it for an engine to start from.
 
 No engine starts a swarm with an expired certificate, and a manager's is renewed by a running swarm only, so that every
 archive stops being of use one day (docs/raft_store.md, Certificates). But the key of the swarm's certificate authority
@@ -61,7 +61,7 @@ class Opened:
 def open_archive(
     archive: ArchiveFacts, copy: Path, *, unlock_keys: t.Collection[bytes], at: str | None = None
 ) -> Opened:
-    """Extract an archive, open every record of its raft store, and hold that against its manifest.
+    """Extract an archive, open every record of its raft store, and compare it with the manifest.
 
     With C(at), the copy is then made what it was at that moment: a time, the index of a log entry, or C(before secret/db-password),
     right before that was removed.
@@ -114,7 +114,7 @@ def _open_copy(archive: ArchiveFacts, copy: Path, unlock_keys: t.Collection[byte
                 raise BadArchive(
                     attempted,
                     f"its manifest is of {what} {archive.manifest[what]['id']}, its certificate of {what} {found}",
-                    "The archive was put together from two; use another one",
+                    "The archive mixes files from two backups; use another archive",
                 )
         require_manifest(archive.manifest, contents, attempted=attempted)
     point, newest = None, contents.cluster
@@ -164,7 +164,7 @@ def make_startable(
     path = directory / NODE_CERTIFICATE
     if not cluster.root_ca_key:
         raise Refused(
-            "issue the expired node certificate again",
+            "reissue the expired node certificate",
             "the swarm has an external certificate authority, so its key is not in the raft store",
             f"Let that authority sign a new certificate for {path}, or use a newer backup",
             expired=facts.certificate_expires,

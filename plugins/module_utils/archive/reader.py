@@ -127,7 +127,7 @@ class ArchiveReader(abc.ABC):
 
     def unsafe_path(self, name: str) -> BadArchive:
         remedy = "Paths are relative, without ..; do not trust this archive"
-        return self.bad_member(name, "has a path that may lead elsewhere", remedy)
+        return self.bad_member(name, "has an unsafe path", remedy)
 
     def _check_count(self, count: int) -> None:
         if count > limits.MEMBERS:

@@ -26,7 +26,7 @@ from ..wait import wait_for
 from .manifest import cluster_of_name, time_of_name
 from .retention import archive_copies
 
-#: What all snapshots of archives bear.
+#: The tag of every snapshot of an archive.
 TAG = "quorate-swarm"
 
 #: Seconds to wait while another restic holds the lock. Several swarms may be stored at the same time.
@@ -58,7 +58,7 @@ def environment_of(params: t.Mapping[str, t.Any], environment: t.Mapping[str, st
         raise Refused(attempted, "an entry of environment is not of the form NAME=value", "Correct it")
     if without_credentials(repository) != repository:
         remedy = "Give the address in repository_file, or as RESTIC_REPOSITORY in environment"
-        raise Refused(attempted, "its address has a password in it, which would be shown", remedy)
+        raise Refused(attempted, "its address contains a password, which would appear in logs", remedy)
     given = {variable: params[option] for option, variable in _VARIABLES.items() if params[option]}
     more = dict(variable.split("=", 1) for variable in params["environment"])
     # restic keeps the time zone of a snapshot, and its rules of retention go by it.
@@ -92,8 +92,8 @@ def failure(verb: str, status: int, text: str) -> SwarmError:
     elif "unable to create lock" in low:
         remedy = "Storing an archive needs write access to the repository"
     elif "unable to open config file" in low or status == 10:
-        remedy = "Correct the repository, or make it: run restic init, or set initialize to true"
-    return CopyFailed(f"run restic {verb}", f"it ended with {status}: {text[-800:]}", remedy, status=status)
+        remedy = "Correct the repository, or create it: run restic init, or set initialize to true"
+    return CopyFailed(f"run restic {verb}", f"it exited with status {status}: {text[-800:]}", remedy, status=status)
 
 
 class Restic:
@@ -142,7 +142,7 @@ class Restic:
         return self._snapshots.get(name, [])
 
     def has(self, name: str, checksum: str) -> bool:
-        """Whether it has an archive of that name. Its content is proven by reading it, and does not get better by a second one."""
+        """Whether it has an archive of that name. The caller verifies its content by reading it back."""
         return name in self.archives()
 
     def store(self, archive: Path) -> None:

@@ -13,7 +13,7 @@ from ..errors import Refused
 from ..moment import has_come, moment
 from .manifest import ENCRYPTED, cluster_of_name, time_of_name
 
-#: How many to keep, in the words of restic, and what the newest of which is kept, as strftime has it.
+#: The retention rules, named as in restic, each with the strftime format of its period.
 KEEP: dict[str, str] = {
     "keep_last": "",
     "keep_hourly": "%Y-%m-%d %H",
@@ -23,7 +23,7 @@ KEEP: dict[str, str] = {
 }
 
 
-def keep_rules(given: t.Mapping[str, t.Any], *, attempted: str = "see how many copies to keep") -> dict[str, int]:
+def keep_rules(given: t.Mapping[str, t.Any], *, attempted: str = "parse the retention rules") -> dict[str, int]:
     """The rules of retention that are set, as numbers. None at all means that everything is kept. No number is refused."""
     rules = {}
     for name in KEEP:
@@ -36,7 +36,7 @@ def keep_rules(given: t.Mapping[str, t.Any], *, attempted: str = "see how many c
 
 def rules_of(keep: t.Any) -> dict[str, int]:
     """The rules in the option C(keep) of a backup: a number of the newest archives, or rules by their names."""
-    attempted = "see how many archives to keep"
+    attempted = "parse the option keep"
     given = keep if isinstance(keep, dict) else {"keep_last": keep}
     unknown = sorted(str(name) for name in given if name not in KEEP)
     if unknown:

@@ -95,7 +95,7 @@ def _scan(reader: ArchiveReader, search: ManifestSearch, room: int | None) -> tu
         if is_macos_metadata(name):
             continue
         if name in members and not member.kind == members[name].kind == DIRECTORY:
-            raise reader.bad_member(name, "is there twice")
+            raise reader.bad_member(name, "occurs twice")
         members[name] = member
         if posixpath.dirname(name).endswith((WAL, SNAPSHOTS)):
             raft_size += member.size
@@ -111,7 +111,7 @@ def _scan(reader: ArchiveReader, search: ManifestSearch, room: int | None) -> tu
 def _require_room(reader: ArchiveReader, needed: int, room: int | None) -> None:
     if room is not None and needed > room:
         cause = f"its state takes {needed} bytes, and there is room for {room}"
-        raise reader.bad(cause, "Make room on the file system of the state directory", needed=needed, room=room)
+        raise reader.bad(cause, "Free space on the file system of the state directory", needed=needed, room=room)
 
 
 def _prefix_of(reader: ArchiveReader, names: t.Iterable[str]) -> str:

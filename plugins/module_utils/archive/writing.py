@@ -44,7 +44,7 @@ def new_archive(*, state_dir: Path, destination: Path, facts: t.Mapping[str, t.A
 
     Raises:
         BadArchive: The state directory is not one that could be restored, or changed while it was read.
-        SwarmError: The file system said no; nothing is left behind.
+        SwarmError: A file system operation failed; nothing is left behind.
     """
     attempted = f"write an archive to {destination}"
     with contextlib.ExitStack() as unfinished:

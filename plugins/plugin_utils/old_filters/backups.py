@@ -84,7 +84,7 @@ def copy_plan(wanted: t.Sequence[Json], *, hosts: t.Sequence[str]) -> list[Json]
 
 
 def _destination(number: int, copy: Json) -> Json:
-    attempted, kind = f"see where copy {number} goes", copy.get("to")
+    attempted, kind = f"validate destination {number}", copy.get("to")
     if kind not in ("controller", "host", "restic"):
         raise Refused(attempted, f"its to is {kind!r}", "Set it to controller, host or restic")
     misplaced = {"controller": "host", "host": "repository", "restic": "directory"}[kind]

@@ -50,7 +50,9 @@ def schedule_command(words: t.Iterable[object], style: str) -> str:
     for word in strings:
         if not word.isprintable():
             raise Refused(
-                "write the schedule", f"{word!r} has a control character in it", "Give it without line breaks"
+                "write the schedule",
+                f"{word!r} contains a control character",
+                "Remove line breaks and other control characters",
             )
     setting = schedule.in_unit(strings)
     quoted = {"command": setting.replace("$", "$$"), "setting": setting, "cron": schedule.in_crontab(strings)}

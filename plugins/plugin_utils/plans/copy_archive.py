@@ -37,7 +37,7 @@ def plan(play: Play) -> CopyPlan:
     """Select the archive of each host."""
     copies = copy_plan(play)
     if not copies:
-        raise Refused(_ATTEMPTED, "no place is named", "Set swarm_copies")
+        raise Refused(_ATTEMPTED, "no destination is configured", "Set swarm_copies")
     archives, targets = _archives(play), " and ".join(copy.target for copy in copies)
     lines = [f"Will copy {archive} from {host} to {targets}" for host, archive in archives.items()]
     return CopyPlan(lines=lines, steps=archives, copies=copies)
@@ -70,7 +70,7 @@ def _archives(play: Play) -> dict[str, str]:
             raise Refused(_ATTEMPTED, f"{host}: {outcome.cause}")
         if not outcome.value.archives:
             remedy = "Run quorate.swarm.backup first, or set swarm_backup_directory or copy_archive_archive"
-            raise Refused(_ATTEMPTED, f"there is none in {play.site.swarm_backup_directory} on {host}", remedy)
+            raise Refused(_ATTEMPTED, f"no archive was found in {play.site.swarm_backup_directory} on {host}", remedy)
         archive = outcome.value.archives[0]
         if not archive.good:
             raise Refused(_ATTEMPTED, archive.problem or "", "Select another archive with copy_archive_archive")

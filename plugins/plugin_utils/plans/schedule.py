@@ -179,10 +179,10 @@ def _random_delay(options: ScheduleOptions, host: _ControlHost) -> int:
 
 
 def _option_problems(options: ScheduleOptions, host: _ControlHost, *, by_cron: bool) -> t.Iterator[tuple[str, str]]:
-    """What no unit or crontab can have, or what could not run: each cause with what to do."""
+    """Yield the cause and remedy for each invalid option."""
     inventory = options.inventory
     if not re.fullmatch(r"[A-Za-z0-9_.-]+", options.name):
-        yield f"{options.name} is not the name of a unit", "Set schedule_name to letters and dashes"
+        yield f"{options.name} is not a valid unit name", "Set schedule_name to letters and dashes"
     if not inventory.startswith("/") or not host.has_inventory:
         remedy = "Set schedule_inventory to its absolute path"
         yield f"there is no inventory {inventory or '(it is not given)'} on {host.name}", remedy
@@ -190,13 +190,13 @@ def _option_problems(options: ScheduleOptions, host: _ControlHost, *, by_cron: b
         cause = "it is neither the full name of a playbook, such as quorate.swarm.backup, nor an absolute path"
         yield cause, "Set schedule_playbook"
     if not re.fullmatch(r"[a-z_][a-z0-9_.-]*[$]?", options.user):
-        yield f"{options.user} is not the name of a user", "Set schedule_user"
+        yield f"{options.user} is not a valid user name", "Set schedule_user"
     for unit in options.on_failure:
         if not re.fullmatch(r"[A-Za-z0-9@%:_.-]+[.][a-z]+", unit):
-            yield f"{unit} is not the name of a unit, such as notify@%n.service", "Set schedule_on_failure"
+            yield f"{unit} is not a valid unit name, such as notify@%n.service", "Set schedule_on_failure"
     for word in (*_command(options, host), *_environment(options), options.directory, options.environment_file):
         if not word.isprintable():
-            yield f"{word!r} has a control character in it", "Give it without line breaks"
+            yield f"{word!r} contains a control character", "Remove line breaks and other control characters"
     for name, path in (("directory", options.directory), ("environment_file", options.environment_file)):
         if path and not path.startswith(("/", "-/")):  # to systemd, "-" makes a path optional
             yield f"{path} is a relative path", f"Set schedule_{name} to an absolute path on {host.name}"
@@ -214,7 +214,7 @@ def _option_problems(options: ScheduleOptions, host: _ControlHost, *, by_cron: b
 
 
 def _lock(options: ScheduleOptions) -> str:
-    """The file that runs with this inventory lock. Whoever can read a file can lock it, and many read an inventory."""
+    """Return the path of the private lock file. Anyone who can read the inventory could lock the inventory itself."""
     folder, name = posixpath.split(options.inventory)
     return posixpath.join(folder, f".{name}.{options.user}.lock")
 

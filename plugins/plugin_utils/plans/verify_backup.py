@@ -117,7 +117,7 @@ def _select(play: Play, host: str, outcome: Outcome[ArchiveListing]) -> list[str
     limit = play.options_for(VerifyBackupOptions).newest or None
     selected = [path for archives in by_swarm.values() for path in archives[:limit]]
     if not selected:
-        cause = f"there is none in {listing.place} on {play.site.swarm_archive_on or host}"
+        cause = f"no archive was found in {listing.place} on {play.site.swarm_archive_on or host}"
         raise Refused("verify archives", cause, "Set swarm_backup_directory, swarm_archive_on or swarm_archive")
     return selected
 
@@ -171,11 +171,11 @@ def _describe_drill(drill: DrillResult) -> str:
     parts = [f"{count} {kind}{'' if count == 1 else 's'}" for kind, count in counts.items()]
     parts.append("no container")
     if drill.key == "proven":
-        parts.append("unlock key proven")
+        parts.append("unlock key verified")
     if drill.certificate_reissued:
-        parts.append(f"node certificate issued again, it had expired at {drill.certificate_reissued.expired}")
+        parts.append(f"node certificate reissued, it had expired at {drill.certificate_reissued.expired}")
     return (
-        f"swarm {drill.cluster_id} came back on engine {drill.engine_version} "
+        f"swarm {drill.cluster_id} was test-restored on engine {drill.engine_version} "
         f"in {total_seconds(drill.steps):.0f} s: {', '.join(parts)}"
     )
 

@@ -3,10 +3,10 @@ argument_specs:
   main:
     short_description: Back up one manager of every swarm in the inventory
     description:
-      - Finds out which hosts of the play form which swarm, takes one healthy manager of each, and backs it up with
-        M(quorate.swarm.swarm_backup). Swarms are backed up in parallel, and never two managers of one swarm.
-      - Run it on all managers of all swarms in one play without C(serial).
-      - Fails at the end when any swarm was not backed up, after all others were.
+      - Groups the hosts of the play by swarm, selects one healthy manager in each, and backs it up with
+        M(quorate.swarm.swarm_backup). Swarms are backed up in parallel, but never two managers of one swarm.
+      - Run the role on all managers of all swarms in one play, without C(serial).
+      - If a backup fails, the play fails after the other swarms have been backed up.
     options:
       # Deprecated names, written from settings/old_names.py by make generate
       backup_collect_keep:
@@ -41,37 +41,40 @@ argument_specs:
         type: raw
       # End of the deprecated names
       backup_hosts:
-        description: Inventory hosts to take in their swarms. In other swarms one is chosen.
+        description:
+          - Inventory hosts to back up. In a swarm with none of these hosts, a manager is selected automatically.
         type: list
         elements: str
         default: []
       backup_method:
         description:
-          - V(auto) makes a cold backup of the manager whose stop disturbs least. It makes a hot one, and says why,
-            where every stop would interrupt an application or cost the quorum.
-          - V(cold) stops the engine while the state is copied, as the guide of Docker has it.
-          - V(hot) stops nothing, and is verified alike. All that was confirmed before it began is in it.
+          - V(auto) makes a cold backup of the manager that is least disruptive to stop. If every stop would interrupt
+            an application or lose the quorum, it makes a hot backup and reports why.
+          - V(cold) stops the engine during the copy, as Docker's guide recommends.
+          - V(hot) stops nothing and is verified in the same way. It contains every change acknowledged before it
+            began.
         type: str
         choices: [auto, cold, hot]
         default: auto
       backup_allow_control_plane_outage:
-        description: Allow a cold backup of swarms with one or two managers, which nobody can manage meanwhile.
+        description:
+          - Allow a cold backup of a swarm with one or two managers. Its control plane is down during the copy.
         type: bool
         default: false
       backup_keep:
         description:
-          - Number of archives of a manager to keep on it, cold and hot ones each.
-          - 'Or rules that keep fewer the older they are, such as C({"keep_hourly": 24, "keep_daily": 14}).'
-          - One to which the next adds nothing, because nobody has changed the swarm since, is not kept beside it.
+          - Number of archives to keep on each manager. Cold and hot backups are counted separately.
+          - 'Also accepts retention rules, such as C({"keep_hourly": 24, "keep_daily": 14}).'
+          - If the swarm has not changed, the new archive replaces the previous one.
         type: raw
         default: 14
       backup_leader:
         description:
-          - What a cold backup does when it has to take the leader of several managers.
-          - V(step_down) hands the leadership over first. V(stop) stops the leader, which blocks the management API for
+          - What a cold backup does when the selected manager is the leader of several managers.
+          - V(step_down) transfers the leadership first. V(stop) stops the leader, which blocks the management API for
             10 to 20 seconds.
-          - V(refuse) never stops the leader. The backup of that swarm is hot with O(backup_method=auto), and fails
-            with O(backup_method=cold).
+          - V(refuse) never stops the leader. The backup is then hot with O(backup_method=auto), and fails with
+            O(backup_method=cold).
         type: str
         choices: [refuse, step_down, stop]
         default: step_down

@@ -5,7 +5,7 @@
     tasks_from: load
   when: unlock_key_escrow_tasks | default('', true) | length > 0
 
-- name: Find out the state of every manager
+- name: Gather the state of every manager
   quorate.swarm.swarm_info:
     gather: "{{ ['nodes', 'identity'] + ([] if backup_method == 'hot' else ['workloads', 'start']) }}"
   register: __backup_info
@@ -19,7 +19,7 @@
   register: __backup_plan
   run_once: true
 
-- name: Let a leader that is backed up step down first
+- name: Transfer the leadership before backing up a leader
   quorate.swarm.swarm_node:
     node: "{{ item.node }}"
     step_down: true
@@ -31,9 +31,9 @@
   register: __backup_handed_over
   run_once: true
   ignore_unreachable: true
-  ignore_errors: true # noqa ignore-errors -- told at the end, with the other swarms
+  ignore_errors: true # noqa ignore-errors -- reported at the end, with the other swarms
 
-- name: Back up the manager that was chosen
+- name: Back up the selected manager
   quorate.swarm.swarm_backup:
     method: "{{ __backup_plan.methods[inventory_hostname] }}"
     leader: "{{ __backup_plan.leader }}"
@@ -46,7 +46,7 @@
   ignore_errors: true # noqa ignore-errors -- likewise
   when: inventory_hostname in __backup_plan.steps
 
-- name: Copy the archives to other places
+- name: Copy the archives to their destinations
   ansible.builtin.include_role:
     name: quorate.swarm.swarm
     tasks_from: copy
@@ -59,7 +59,7 @@
     - __backup_made.archive is defined
   run_once: "{{ __backup_plan.copies | length == 0 }}" # without copies, one host skips this for all
 
-- name: Report what became of each swarm
+- name: Report the result for each swarm
   quorate.swarm.swarm_plan:
     operation: backup
     phase: report

@@ -1,11 +1,11 @@
 ---
 argument_specs:
   main:
-    short_description: Copy an archive to the places where new ones are copied
+    short_description: Copy an existing archive to the configured destinations
     description:
-      - Copies an archive from the host of the play to all places of C(swarm_copies), reads each copy back, and then
-        removes older ones there. It makes up for copies that have failed, and fills a new place.
-      - Fails at the end when any copy failed, after all others were made.
+      - Copies an archive from the play's host to every destination in C(swarm_copies), verifies each copy, and
+        applies retention. Use it to retry failed copies or to populate a new destination.
+      - If a copy fails, the play fails after the other copies have been made.
     options:
       # Deprecated names, written from settings/old_names.py by make generate
       copy_archive_copies:
@@ -68,7 +68,7 @@ argument_specs:
         type: raw
       # End of the deprecated names
       copy_archive_archive:
-        description: The archive on the host of the play. By default the newest one in C(swarm_backup_directory).
+        description: Path of the archive on the play's host. Defaults to the newest in C(swarm_backup_directory).
         type: path
         default: ""
   copies:

@@ -1,4 +1,4 @@
 --- # written from meta/argument_specs.yml by make generate
 galaxy_info:
-  description: Copy an archive to the places where new ones are copied
+  description: Copy an existing archive to the configured destinations
   standalone: false

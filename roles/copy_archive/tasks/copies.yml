@@ -5,13 +5,13 @@
       {{ lookup('quorate.swarm.deprecated', 'The entry point copies of quorate.swarm.copy_archive',
                 use='its entry point main') }}
 
-- name: Find out where the archive goes
+- name: Plan the copies
   quorate.swarm.swarm_plan:
     operation: copy_archive
     phase: delegated_plan
   register: __copy_archive_plan
 
-- name: Copy it
+- name: Copy the archive
   ansible.builtin.include_role:
     name: quorate.swarm.swarm
     tasks_from: copy
@@ -20,7 +20,7 @@
     __swarm_copied_checksum: "{{ copy_archive_checksum | default('') }}"
     swarm_copy_plan: "{{ __copy_archive_plan.copies }}"
 
-- name: Report what became of each copy
+- name: Report the result of each copy
   quorate.swarm.swarm_plan:
     operation: copy_archive
     phase: delegated_report

@@ -7,14 +7,14 @@
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the plan says what is wrong
 
-- name: Find out where it goes
+- name: Plan the copies
   quorate.swarm.swarm_plan:
     operation: copy_archive
     seen: [__copy_archive_info]
   register: __copy_archive_plan
   run_once: true
 
-- name: Copy it
+- name: Copy the archive
   ansible.builtin.include_role:
     name: quorate.swarm.swarm
     tasks_from: copy
@@ -22,7 +22,7 @@
     swarm_copied: "{{ __copy_archive_plan.steps[inventory_hostname] }}"
     swarm_copy_plan: "{{ __copy_archive_plan.copies }}"
 
-- name: Report what became of each copy
+- name: Report the result of each copy
   quorate.swarm.swarm_plan:
     operation: copy_archive
     phase: report

@@ -1,13 +1,13 @@
 ---
 argument_specs:
   main:
-    short_description: Run the backup playbook by a timer of a control host
+    short_description: Schedule backups on a control host with a systemd timer or cron
     description:
       - Installs a systemd service and timer, or a cron job, that runs a playbook of this collection on the host of the
         play, one run at a time.
     options:
       schedule_state:
-        description: V(present) installs the schedule, V(absent) removes it, timer and cron job alike.
+        description: V(present) installs the schedule. V(absent) removes both the timer and the cron job.
         type: str
         choices: [present, absent]
         default: present
@@ -16,37 +16,37 @@ argument_specs:
         type: str
         default: quorate-swarm-backup
       schedule_playbook:
-        description: The playbook, by its full name or as an absolute path.
+        description: Fully qualified name or absolute path of the playbook.
         type: str
         default: quorate.swarm.backup
       schedule_inventory:
         description:
-          - Absolute path of the inventory on that host. Needed for V(present).
-          - Playbooks that are scheduled for one inventory and user run one after the other. The lock is a file beside
-            the inventory, C(.NAME.USER.lock), that only this user can open.
+          - Absolute path of the inventory on the control host. Required for V(present).
+          - Playbooks scheduled for the same inventory and user run one at a time. They lock the file
+            C(.NAME.USER.lock) next to the inventory, which only that user can open.
         type: path
         default: ""
       schedule_arguments:
         description:
-          - Further arguments of C(ansible-playbook). Everybody can read them. What is secret goes in by a vault file,
+          - Additional arguments for C(ansible-playbook). They are world-readable, so pass secrets in a vault file,
             such as C(-e @/etc/quorate/backup.vault.yml).
         type: list
         elements: str
         default: []
       schedule_environment:
         description:
-          - Environment variables of the run, such as C(ANSIBLE_COLLECTIONS_PATH), or the C(PATH) with
-            C(ansible-playbook). Everybody can read them.
+          - Environment variables, such as C(ANSIBLE_COLLECTIONS_PATH) or a C(PATH) that contains C(ansible-playbook).
+            They are world-readable.
         type: dict
         default: {}
       schedule_user:
-        description: User as whom it runs. It must be able to read the inventory.
+        description: User who runs the playbook. Needs read access to the inventory.
         type: str
         default: root
       schedule_calendar:
         description:
-          - When it runs, as systemd.time has it. It is checked before anything is written.
-          - Five fields of crontab, such as V(0 2 * * *), make it a cron job instead of a timer.
+          - When to run, as a systemd.time calendar expression. It is validated before anything is written.
+          - Five crontab fields, such as V(0 2 * * *), install a cron job instead of a timer.
         type: str
         default: "*-*-* 02:00:00"
       schedule_on_failure:
@@ -55,7 +55,8 @@ argument_specs:
         elements: str
         default: []
       schedule_method:
-        description: V(auto) uses systemd, unless it does not run or O(schedule_calendar) has five crontab fields.
+        description:
+          - V(auto) uses a timer, unless systemd is not running or O(schedule_calendar) has five crontab fields.
         type: str
         choices: [auto, systemd, cron]
         default: auto
@@ -85,7 +86,7 @@ argument_specs:
         type: bool
         default: true
       schedule_timeout:
-        description: Seconds after which a run is ended and counts as failed.
+        description: Seconds after which a run is terminated and counts as failed.
         type: int
         default: 14400
       schedule_lock_timeout:

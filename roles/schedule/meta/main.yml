@@ -1,4 +1,4 @@
 --- # written from meta/argument_specs.yml by make generate
 galaxy_info:
-  description: Run the backup playbook by a timer of a control host
+  description: Schedule backups on a control host with a systemd timer or cron
   standalone: false

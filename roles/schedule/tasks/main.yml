@@ -1,5 +1,5 @@
 ---
-- name: Find out what this host has
+- name: Check for systemd, cron, the timer and the inventory
   ansible.builtin.stat:
     path: "{{ item }}"
     get_checksum: false
@@ -10,7 +10,7 @@
     - "{{ schedule_inventory }}"
   register: __schedule_paths
 
-- name: Ask systemd when that is
+- name: Validate the calendar expression
   ansible.builtin.command:
     argv: [systemd-analyze, calendar, "{{ schedule_calendar }}"]
   register: __schedule_calendar
@@ -26,18 +26,18 @@
   changed_when: false
   check_mode: false
 
-- name: Write down the schedule
+- name: Plan the schedule
   quorate.swarm.swarm_plan:
     operation: schedule
     seen: [__schedule_paths, __schedule_calendar, __schedule_locks]
   register: __schedule_plan
   run_once: true
 
-- name: Install or remove it
+- name: Install or remove the schedule
   vars:
     __schedule_step: "{{ __schedule_plan.steps[inventory_hostname] }}"
   block:
-    - name: Make the file that runs with this inventory lock
+    - name: Create the lock file
       ansible.builtin.file:
         path: "{{ __schedule_step.lock }}"
         state: touch
@@ -91,7 +91,7 @@
       loop: [timer, service]
       when: "'timer' in __schedule_step.removes"
 
-    - name: Let systemd forget them
+    - name: Reload systemd
       ansible.builtin.systemd_service:
         daemon_reload: true
       changed_when: false

@@ -1,6 +1,6 @@
 ---
 # Copies the archive swarm_copied from this host to each place of swarm_copy_plan, and fails for none of them.
-- name: Take the archive from this host, for each copy that leaves it
+- name: Fetch the archive for each destination
   quorate.swarm.swarm_archive_fetch:
     archive: "{{ swarm_copied }}"
     recipients: "{{ item.recipients }}"
@@ -9,9 +9,9 @@
   loop_control: &label
     label: "{{ item.target }}"
   register: swarm_copies_taken
-  ignore_errors: true # noqa ignore-errors -- the plan that called this says what became of each copy
+  ignore_errors: true # noqa ignore-errors -- the calling role reports the result of each copy
 
-- name: Make each copy, read it back, and remove older ones
+- name: Store and verify each copy, and apply retention
   quorate.swarm.swarm_archive_copy:
     archive: "{{ item.path }}"
     checksum: "{{ item.checksum if item.item.recipients else __swarm_copied_checksum | default(item.checksum, true) }}"

@@ -22,7 +22,7 @@
     - swarm_fetched | default(lookup('quorate.swarm.setting', 'swarm_archive')) | trim | basename | lower == 'latest'
     - swarm_fetched_for is not defined
 
-- name: Take the archive from where it is
+- name: Fetch the archive from its source
   quorate.swarm.swarm_archive_fetch:
     archive: "{{ swarm_fetched | default(lookup('quorate.swarm.setting', 'swarm_archive')) }}"
     cluster_ids: >-
@@ -37,7 +37,7 @@
   register: __swarm_archive_taken
   check_mode: false
 
-- name: Bring it to this host
+- name: Transfer the archive to this host
   quorate.swarm.swarm_archive_copy:
     archive: "{{ __swarm_archive_taken.path }}"
     remote_src: "{{ __swarm_archive_taken.remote_src }}"

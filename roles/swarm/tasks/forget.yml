@@ -1,7 +1,7 @@
 ---
 # Removes what fetch.yml has brought to the host swarm_brought_to, by default this one. When a task with run_once has
 # failed, only one host of the play comes to "always": so it does that for another one.
-- name: Remove the archive that was brought to a host
+- name: Remove the temporary copy of the archive
   ansible.builtin.file:
     path: "{{ swarm_archive_here.folder }}"
     state: absent

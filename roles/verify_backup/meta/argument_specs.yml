@@ -1,11 +1,11 @@
 ---
 argument_specs:
   main:
-    short_description: Verify archives of Docker Swarm state, up to a restore that nobody notices
+    short_description: Verify Docker Swarm backups, up to a test restore in an isolated engine
     description:
-      - Verifies C(swarm_archive), or else the archives in C(swarm_archive_restic) or C(swarm_backup_directory), on the
-        host of the play. Fails if one of them is not good, after all others were verified.
-      - Changes nothing. The host may be a manager of a running swarm, whose engine is not touched.
+      - Verifies C(swarm_archive), or else the archives in C(swarm_archive_restic) or C(swarm_backup_directory), on
+        the play's host. If an archive is bad, the play fails after the others have been verified.
+      - Changes nothing. The host may be a manager of a running swarm; its engine is not affected.
     options:
       # Deprecated names, written from settings/old_names.py by make generate
       verify_backup_age_identity:
@@ -43,15 +43,15 @@ argument_specs:
         default: 0
       verify_backup_level:
         description:
-          - How much to verify. V(manifest) reads the manifest, V(files) compares every file with it, V(raft) also
-            opens the raft store and compares what is in it, and V(boot) also lets the swarm come back in an engine
-            that nobody else notices.
+          - Depth of the verification. V(manifest) reads the manifest, V(files) compares every file with it, V(raft)
+            also decodes the raft store and compares its objects, and V(boot) also test-restores the archive in an
+            isolated engine.
         type: str
         choices: [manifest, files, raft, boot]
         default: raft
       verify_backup_at:
         description:
-          - Verify the swarm as it was then, as O(quorate.swarm.restore#role:main:restore_at) would restore it. For the
-            levels V(raft) and V(boot).
+          - Verify the swarm at this point in time, as O(quorate.swarm.restore#role:main:restore_at) would restore it.
+            Applies to the levels V(raft) and V(boot).
         type: str
         default: ""

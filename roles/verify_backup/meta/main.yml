@@ -1,4 +1,4 @@
 --- # written from meta/argument_specs.yml by make generate
 galaxy_info:
-  description: Verify archives of Docker Swarm state, up to a restore that nobody notices
+  description: Verify Docker Swarm backups, up to a test restore in an isolated engine
   standalone: false

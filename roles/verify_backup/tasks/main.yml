@@ -6,7 +6,7 @@
   register: __verify_backup_listed
   when: lookup('quorate.swarm.setting', 'swarm_archive') | length == 0
 
-- name: Choose the newest ones
+- name: Select the archives
   quorate.swarm.swarm_plan:
     operation: verify_backup
     seen: [__verify_backup_listed]
@@ -17,7 +17,7 @@
   ansible.builtin.set_fact:
     __verify_backup_found: {results: []} # in the form of a registered loop
 
-- name: Verify one after the other
+- name: Verify each archive
   ansible.builtin.include_tasks: one.yml
   loop: "{{ __verify_backup_plan.steps[inventory_hostname] }}"
   loop_control:

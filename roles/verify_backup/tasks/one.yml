@@ -1,14 +1,14 @@
 ---
 - name: "Verify {{ swarm_fetched }}"
   block:
-    - name: Bring it to this host
+    - name: Transfer the archive to this host
       ansible.builtin.include_role:
         name: quorate.swarm.swarm
         tasks_from: fetch
       vars:
         swarm_fetched_from: "{{ inventory_hostname }}"
 
-    - name: Read of which swarm it is
+    - name: Read the manifest
       quorate.swarm.swarm_backup_info:
         archive: "{{ swarm_archive_here.path }}"
         level: manifest
@@ -42,7 +42,7 @@
             {{ __verify_backup_found.results
                + [{'item': swarm_fetched, 'failed': true, 'msg': ansible_failed_result.msg}] }}
   always:
-    - name: Remove it from this host
+    - name: Remove the temporary copy
       ansible.builtin.include_role:
         name: quorate.swarm.swarm
         tasks_from: forget

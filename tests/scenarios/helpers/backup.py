@@ -416,4 +416,4 @@ def changes(run: AnsibleRun) -> list[str]:
 
 def summary(run: AnsibleRun) -> list[str]:
     """What a backup has said of each swarm."""
-    return run.told("Report what became of each swarm")
+    return run.told("Report the result for each swarm")

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Back up one manager, and have its engine running again whatever happens in between."""
+"""The sequence of one manager's backup: guards, copy, archive and retention."""
 
 from __future__ import annotations
 
@@ -143,7 +143,7 @@ class Backup:
             wait_for(
                 lambda: membership(self.engine.nodes(), self.source.node.id),
                 lambda standing: standing == "follower",
-                attempted=f"see {self.source.node.name} as a reachable follower",
+                attempted=f"confirm that {self.source.node.name} is a reachable follower",
                 timeout=self.params["wait_timeout"],
                 tolerate=TRANSIENT,
             )
@@ -176,7 +176,7 @@ class Backup:
         )
 
     def _inventory(self) -> Told:
-        """What the swarm consists of. An engine whose configs take hundreds of megabytes may need more than one request."""
+        """List the swarm's objects. An engine whose configs take hundreds of megabytes may need more than one request."""
         return wait_for(
             self.engine.inventory,
             bool,
@@ -204,7 +204,7 @@ class Backup:
                     former_snapshot.take_former_snapshot(self.directory, copy, manifest)
                     archive = writing.new_archive(state_dir=copy, destination=self.directory, facts=manifest)
                     written = unnamed.enter_context(archive)
-                # The copy has to hold what the swarm says it consists of, object by object.
+                # The copy must contain every object that the API lists.
                 resume_error = self._resume()
                 contents, after = t.cast(RaftContents, facts.contents), None if resume_error else self._inventory()
                 problems = problems_of(contents, before, after)
@@ -212,7 +212,7 @@ class Backup:
                     raise BadArchive(
                         f"find the swarm in the copy of {self.state.path}",
                         "; ".join(problems),
-                        "Run again; if it stays, back up another manager",
+                        "Run again; if the error persists, back up another manager",
                         problems=problems,
                     )
         except SwarmError as error:

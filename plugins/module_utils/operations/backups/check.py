@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Verify an archive level by level, and say what each level has found.
+"""Verify an archive level by level, and report the findings.
 
-It may be one that somebody made by hand. What is wrong with it is raised as open_archive() does.
+Hand-made backups are accepted. Errors are those of open_archive().
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ from ...state.directory import StateDir
 from ...state.inventory import inventory_of_store, uncommitted_facts
 from .drill import Drill, folder_beside
 
-#: Verifies an archive, and tells what is known of it then.
+#: Verifies an archive, and returns the findings.
 Verify = t.Callable[[Path], ArchiveInfo]
 #: What each level adds to the one before it, in order.
 LEVELS = ("manifest", "files", "raft", "boot")
@@ -42,7 +42,7 @@ _UNKNOWN = (
 
 
 def entry_of(listed: Listed, verify: Verify | None, *, allow_foreign: bool) -> ArchiveInfo:
-    """Describe one archive as swarm_backup_info does, with what its verification tells, where there is one."""
+    """Describe one archive as swarm_backup_info does, after verifying it if that is requested."""
     problem = listed.problem
     if verify is not None and (problem is None or (listed.is_foreign and allow_foreign)):
         try:
@@ -62,7 +62,7 @@ def entry_of(listed: Listed, verify: Verify | None, *, allow_foreign: bool) -> A
 def contents_of(
     path: Path, *, level: str, unlock_keys: t.Collection[bytes], folder: Path, at: str | None = None
 ) -> ArchiveInfo:
-    """Verify an archive at the level C(files) or C(raft), and tell what that level knows of it.
+    """Verify an archive at the level C(files) or C(raft), and return the findings.
 
     For C(raft), the folder is a private one on a file system with room for its state, and C(at) is as for open_archive().
     """
@@ -81,7 +81,7 @@ def boot(
     at: str | None = None,
     unpack: t.Callable[[Path], None] | None = None,
 ) -> ArchiveInfo:
-    """Verify an archive at the level C(boot): let its swarm come back, and tell what came, beside what C(raft) tells.
+    """Verify an archive at the level C(boot): the level C(raft), followed by a test restore.
 
     That is done in a private folder beside a state directory, which need not exist. Another engine than that of this host is
     unpacked there first.
@@ -121,10 +121,10 @@ def _files_info(archive: verification.ArchiveFacts) -> ArchiveInfo:
 
 
 def _raft_info(found: Opened) -> ArchiveInfo:
-    """What the level C(raft) knows."""
+    """Describe an archive that passed the level C(raft)."""
     facts, contents, warnings = found.facts, found.contents, list(found.facts.warnings)
     if found.reissued:
-        warnings.append(f"its node certificate expired at {found.reissued['expired']}: a restore has to issue it again")
+        warnings.append(f"its node certificate expired at {found.reissued['expired']}: a restore will reissue it")
     if not contents.cluster.root_ca_key:
         warnings.append("the swarm uses an external CA, which was not tested and must be reachable during a restore")
     volumes = ", ".join(sorted(volume.name for volume in contents.of_kind("volumes")))

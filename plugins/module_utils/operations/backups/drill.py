@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Prove that a swarm comes back from an archive, by starting it where nobody notices.
+"""Test-restore an archive in an isolated engine.
 
 A private engine (engine/private.py) starts from a copy that was verified, and forces a new cluster, as a restore does, and then everything
 that a restore compares is compared. No service of the swarm runs there: the copy has no tasks of this node in it, and the
@@ -92,13 +92,13 @@ class Drill:
         )
 
     def run(self, look: t.Callable[[Engine], None] | None = None) -> DrillResult:
-        """Let the swarm come back, and remove every trace of it.
+        """Restore the swarm, verify it, and clean up.
 
         Args:
             look: Called with the engine while the swarm is there, instead of a proof of the unlock key.
 
         Raises:
-            SwarmError: The swarm does not come back, with the reason.
+            SwarmError: The test restore failed.
         """
         facts, private = self._facts, self._private
         with private:
@@ -187,7 +187,7 @@ class Drill:
         wait_for(
             state,
             lambda state: state == "locked",
-            attempted="see the restarted manager locked",
+            attempted="confirm that the restarted manager is locked",
             timeout=self._wait_timeout,
             tolerate=(Unreachable, Unsettled),
         )
@@ -197,16 +197,16 @@ class Drill:
             engine.unlock(unlock_key_text(self._unlock_key or b""))
             self._lone.wait_until_leading(self._facts.node_id)
             return
-        raise EngineError("see another unlock key rejected", "the engine accepted one that was made up")
+        raise EngineError("confirm that a wrong unlock key is rejected", "the engine accepted a random key")
 
     def _require_nothing_ran(self) -> int:
-        """See that there is no container, and never was one, and return how many there are."""
+        """Verify that no container was ever created. Returns the number of containers."""
         containers, events = self._private.engine.containers(), self._private.engine.container_events()
         if containers or events:
             raise EngineError(
-                "let the swarm come back without running anything of it",
-                f"the private engine has {len(containers)} containers and noted {len(events)} events about some",
-                "Report this: nothing can run there",
+                "test-restore the swarm without running its tasks",
+                f"the private engine has {len(containers)} containers and recorded {len(events)} container events",
+                "Report this as a defect",
             )
         return len(containers)
 

@@ -33,7 +33,7 @@ def require_private_directory(directory: Path) -> None:
     if facts.st_uid != os.geteuid():
         raise Refused(
             attempted,
-            f"it belongs to user {facts.st_uid}, who could remove or replace what is in it",
+            f"it belongs to user {facts.st_uid}, who could remove or replace the archives",
             f"chown {os.geteuid()} {directory}, or give another directory",
         )
     if facts.st_mode & 0o077:
@@ -83,11 +83,11 @@ def require_quorum_without(nodes: t.Sequence[Node], node: Node, *, allow_control
 def require_own_state(directory: Path, cluster: Cluster, node: Node) -> None:
     """Refuse a state directory that is not this manager's. This needs the library that will check its copy."""
     attempted = f"back up {directory}"
-    remedy = "Give the state directory of this engine as state_directory"
+    remedy = "Set state_directory to this engine's state directory"
     try:
         certificate = certificates.describe((directory / NODE_CERTIFICATE).read_bytes())
     except OSError as error:
-        raise Refused(attempted, f"there is no swarm state in it that can be read ({error})", remedy) from error
+        raise Refused(attempted, f"it contains no readable swarm state ({error})", remedy) from error
     if (certificate.node_id, certificate.cluster_id) != (node.id, cluster.id):
-        cause = f"it is of node {certificate.node_id} of swarm {certificate.cluster_id}, not of this engine"
+        cause = f"it belongs to node {certificate.node_id} of swarm {certificate.cluster_id}, not to this engine"
         raise Refused(attempted, cause, remedy)

@@ -70,9 +70,9 @@ class Resumption:
         wait_for(
             waiting,
             lambda names: not names,
-            attempted=f"see the manager {self.source.node.name} ready and reachable after its start",
+            attempted=f"confirm that {self.source.node.name} is ready and reachable after its start",
             timeout=self.host.params["wait_timeout"],
             sleep=0.2,
             tolerate=TRANSIENT,
-            remedy="The engine runs; run quorate.swarm.swarm_info here to see what it waits for",
+            remedy="The engine is running. Run quorate.swarm.swarm_info on this host for details",
         )

@@ -28,7 +28,7 @@ class Source:
         return node_keys.parse_unlock_key(self.unlock_key) if self.unlock_key else None
 
     def fetch_key(self) -> None:
-        """Fetch the unlock key when autolock is on. One that nobody keeps is refused, as far as it is known which are kept."""
+        """Fetch the unlock key when autolock is on. If there is an escrow, refuse a key that is not in it."""
         self.unlock_key, escrowed = "", self.host.params["escrowed_fingerprints"]
         if self.cluster.autolock:
             self.unlock_key = self.host.engine.unlock_key()
@@ -39,15 +39,15 @@ class Source:
                     "back up this manager",
                     f"the escrow does not hold the current unlock key {fingerprint}, without which neither this manager nor "
                     "the archive can be opened",
-                    "Put it there: run quorate.swarm.rotate_unlock_key, with rotate_unlock_key_policy set to never to keep "
+                    "To escrow it, run quorate.swarm.rotate_unlock_key, with rotate_unlock_key_policy set to never to keep "
                     "the key",
                     unlock_key_fingerprint=fingerprint,
                 )
 
     def verify_key(self) -> None:
-        """Prove on this disk that the unlock key will open this manager again.
+        """Verify that the unlock key opens this manager's key file.
 
-        What opens the raft store of the copy afterwards, the libraries included, is tried here, before the stop.
+        This also checks, before the engine stops, for the libraries that decrypt the copy.
         """
         try:
             node_keys.raft_keys(
@@ -58,6 +58,6 @@ class Source:
             raise Refused(
                 "stop this manager",
                 "the swarm's unlock key does not open this manager's own key file, so it could not be unlocked again; "
-                "the last rotation has not arrived here yet",
+                "the last rotation has not reached this manager yet",
                 "Wait a minute and run again, or back up another manager",
             ) from None

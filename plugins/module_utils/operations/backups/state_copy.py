@@ -37,7 +37,7 @@ def write_settling_entry(host: Host, source: Source, *, timeout: float) -> int:
     wal.wait_for_entry(
         host.state.path,
         marker + 1,
-        attempted=f"see raft entry {marker + 1} arrive on the manager {source.node.name}",
+        attempted=f"replicate raft entry {marker + 1} to the manager {source.node.name}",
         timeout=timeout,
         remedy="This manager does not follow the leader: back up another one",
     )
@@ -64,7 +64,7 @@ def copy_hot(host: Host, source: Source, copy: Path, marker: int) -> StateFacts:
 def copy_cold(host: Host, source: Source, copy: Path, workloads: OwnWorkloads) -> float:
     """Stop, copy, start, unlock. Returns the seconds of downtime.
 
-    Where the engine does not run again, the dead man's switch stays armed: it is the last hope.
+    If the engine fails to start, the dead man's switch stays armed to try again.
     """
     attempted = f"copy {host.state.path}"
     with uninterrupted():
@@ -99,7 +99,7 @@ def copy_cold(host: Host, source: Source, copy: Path, workloads: OwnWorkloads) -
                 host.start_engine(timeout=host.params["wait_timeout"])
             downtime = round(time.monotonic() - began, 3)
             if source.unlock_key:
-                # One that does not take its key is told by whatever is waited for next.
+                # The next wait reports a manager that stays locked.
                 with host.steps.step("unlock"), contextlib.suppress(SwarmError):
                     host.unlock(source.unlock_key)
             host.daemon.release()
@@ -107,7 +107,7 @@ def copy_cold(host: Host, source: Source, copy: Path, workloads: OwnWorkloads) -
 
 
 def check_copy(host: Host, source: Source, copy: Path, marker: int) -> StateFacts:
-    """Prove that the copy is this manager's state and holds the settling entry, and open every record of it."""
+    """Verify that the copy is this manager's state and holds the settling entry, and open every record of it."""
     facts = check_state(copy, unlock_key=source.key_bytes, decode=True)
     attempted = f"check the copy of {host.state.path}"
     if facts.node_id != source.node.id or facts.cluster_id != source.cluster.id:
@@ -115,13 +115,13 @@ def check_copy(host: Host, source: Source, copy: Path, marker: int) -> StateFact
             attempted,
             f"it belongs to node {facts.node_id} of swarm {facts.cluster_id}, not to {source.node.id} of "
             f"{source.cluster.id}",
-            "Give the state directory of this engine as state_directory",
+            "Set state_directory to this engine's state directory",
         )
     committed = facts.raft.commit_index if facts.raft else 0
     if committed < marker:
         raise BadArchive(
             attempted,
             f"its raft store is committed up to entry {committed}, and the swarm was at {marker} before the copy",
-            "Run again; if it stays, this manager does not follow the leader: back up another one",
+            "Run again; if the error persists, this manager does not follow the leader: back up another one",
         )
     return facts

@@ -25,7 +25,7 @@ def checksum_of(host: Host, archive: Path) -> str:
     """
     attempted = f"copy {archive}"
     if not archive_copies([archive.name]):
-        remedy = "Give it the name again that swarm_backup gave it"
+        remedy = "Restore the file name that swarm_backup gave the archive"
         raise Refused(attempted, "its name is not that of an archive", remedy)
     found: str | None = host.module.sha256(str(archive))
     wanted = (host.params["checksum"] or "").lower()
@@ -47,10 +47,10 @@ def store_archive(host: Host, place: Place, archive: Path) -> ArchiveCopyResult:
 
 
 def _store(place: Place, archive: Path, checksum: str, rules: t.Mapping[str, int]) -> ArchiveCopyResult:
-    """Keep an archive, prove it, and remove those that no rule keeps. Returns the result of swarm_archive_copy.
+    """Store an archive, verify the copy, and apply retention.
 
     Raises:
-        CopyFailed: It could not be stored, or came back as another one. Nothing was removed then.
+        CopyFailed: It could not be stored, or the copy has another checksum. Nothing was removed then.
     """
     changed = not place.has(archive.name, checksum)
     if changed:
@@ -58,9 +58,9 @@ def _store(place: Place, archive: Path, checksum: str, rules: t.Mapping[str, int
     names, found = place.archives(), place.read(archive.name)
     if found != checksum:
         raise CopyFailed(
-            f"prove the copy of {archive.name}",
-            f"what was read back has SHA-256 {found}, and the archive has {checksum}",
-            "Look at the storage; of a restic repository, run restic check --read-data",
+            f"verify the copy of {archive.name}",
+            f"the stored copy has SHA-256 {found}, and the archive has {checksum}",
+            "Check the storage. For a restic repository, run restic check --read-data",
         )
     removed = superseded_copies(names, archive.name, rules)
     if removed:

@@ -51,6 +51,9 @@ REWORDED = {
     "sees another leader, or others reachable, than": "disagrees about the leader or the reachable managers with",
     "and the others reach it": "but it is listed as reachable",
     "and the others do not reach it": "but is listed as unreachable",
+    "came back on engine": "was test-restored on engine",
+    "unlock key proven": "unlock key verified",
+    "node certificate issued again, it had": "node certificate reissued, it had",
 }
 #: Calls whose old result was corrected on purpose.
 CORRECTED = {

@@ -117,7 +117,7 @@ def test_an_archive_that_comes_back_as_another_one_is_a_failure_and_nothing_is_r
     scene.restic.damage()
     result = scene.run(scene.archive(2), keep_last=1)
     assert (result["failed"], result["error"]) == (True, "copy_failed")
-    assert "what was read back has SHA-256" in result["msg"]
+    assert "the stored copy has SHA-256" in result["msg"]
     assert "forget" not in scene.restic.verbs
 
 

@@ -71,7 +71,7 @@ def test_the_result_names_the_archive_and_its_swarm(fetch: Fetch) -> None:
 
 def test_one_that_is_not_there_is_named_with_those_that_are(fetch: Fetch, tmp_path: Path) -> None:
     unknown = fetch(archive="swarm_red_m1_20260101T000000Z.tar.gz")
-    assert unknown["failed"] and NAMES[2] in unknown["msg"] and "Give the name of one that is there" in unknown["msg"]
+    assert unknown["failed"] and NAMES[2] in unknown["msg"] and "Specify one of these archives" in unknown["msg"]
     assert "No such file or directory" in fetch(archive=str(tmp_path / "gone"))["msg"]
     assert list((tmp_path / "folder").iterdir()) == []
 

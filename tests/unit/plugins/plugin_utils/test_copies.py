@@ -73,9 +73,9 @@ def test_options_of_a_place() -> None:
 @pytest.mark.parametrize(
     ("copies", "words"),
     [
-        ([3], "copy 1 goes: it is neither a path nor a dictionary"),
+        ([3], "destination 1: it is neither a path nor a dictionary"),
         ([{**STORE, "become": "root"}], "become is 'root'"),
-        (["/a", {**STORE, "directory": "b"}], "copy 2 goes: its directory is 'b'"),
+        (["/a", {**STORE, "directory": "b"}], "destination 2: its directory is 'b'"),
         ([{"directory": "/a"}], "no host is named"),
         ([{**STORE, "host": "gone"}], "no host gone in the inventory"),
         ([{**STORE, "keep": 3}], "a directory has no keep"),
@@ -83,10 +83,10 @@ def test_options_of_a_place() -> None:
         ([{**STORE, "keep_last": -1}], "keep_last is -1"),
         ([STORE] * 2, "/srv/a on store is named twice"),
         ([{**RESTIC, "recipients": [RECIPIENT]}], "a restic repository has no recipients"),
-        ([{**RESTIC, "password": ""}], "its password is given in no way"),
+        ([{**RESTIC, "password": ""}], "its password is not set"),
         ([{**RESTIC, "password_file": "/p"}], "in more than one way: password, password_file"),
         ([{**RESTIC, "environment": {"RESTIC_REPOSITORY": "/b"}}], "more than one way: repository, RESTIC_REPOSITORY"),
-        ([{**RESTIC, "repository": "rest:https://me:hush@store/a"}], "a password in it.*repository_file"),
+        ([{**RESTIC, "repository": "rest:https://me:hush@store/a"}], "contains a password.*repository_file"),
         ([{**STORE, "recipients": ["AGE-SECRET-KEY-1HUSH"]}], "recipient 1 is not a public"),
     ],
 )

@@ -194,7 +194,7 @@ def test_expired_certificate_is_a_warning(folder: Path, tmp_path: Path, monkeypa
     monkeypatch.setattr(state_facts.time, "time", lambda: state.recorded + 100 * 24 * 3600)
     found = verified(tar(state, tmp_path / "backup.tar", "w", "swarm"), folder, [])
     (warning,) = found["warnings"]
-    assert "a restore has to issue it again" in warning
+    assert "a restore will reissue it" in warning
     assert found["restorable_until"] > "2046"
 
 

@@ -134,7 +134,7 @@ def test_ignored_files_are_named(level, make, verify):
         ("x.zip", "ln -s .. swarm/up && zip -ry $OUT swarm", "swarm/up is a symbolic link"),
         ("copy", "ln -s .. swarm/up && cp -a swarm $OUT", "up is a symbolic link"),
         ("copy", "mkfifo swarm/pipe && cp -a swarm $OUT", "pipe is a FIFO"),
-        ("x.zip", "zip -r $OUT ../work/swarm", "may lead elsewhere"),
+        ("x.zip", "zip -r $OUT ../work/swarm", "has an unsafe path"),
         ("x.zip", "zip -rP password $OUT swarm", "protected with a password"),
         ("x.zip", "zip -r $OUT swarm && truncate -s -40 $OUT", "damaged or cut short"),
         ("x.tgz", "cp -r swarm swarm.old && tar czf $OUT .", "2 files docker-state.json"),

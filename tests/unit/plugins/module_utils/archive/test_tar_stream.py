@@ -148,12 +148,12 @@ def test_names_become_relative_and_normal(name: str, tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("name", ["/../x", "../x", "swarm/../../x", ".", ".."])
 def test_paths_that_may_lead_elsewhere(name: str, tmp_path: Path) -> None:
-    assert "may lead elsewhere" in refused(tar_of(plain(name, b"x")), tmp_path)
+    assert "has an unsafe path" in refused(tar_of(plain(name, b"x")), tmp_path)
 
 
 def test_path_of_an_extended_header_that_leads_elsewhere(tmp_path: Path) -> None:
     data = tar_of((info("x", 1, pax_headers={"path": "../x"}), b"z"), format=tarfile.PAX_FORMAT)
-    assert "may lead elsewhere" in refused(data, tmp_path)
+    assert "has an unsafe path" in refused(data, tmp_path)
 
 
 def test_directory_with_content(tmp_path: Path) -> None:

@@ -35,8 +35,8 @@ def test_the_newest_archive_is_copied_to_all_places() -> None:
 @pytest.mark.parametrize(
     ("info", "copies", "words"),
     [
-        (GOOD, [], "no place is named. Set swarm_copies"),
-        ({"archives": []}, ["/a"], "there is none in /srv on m1"),
+        (GOOD, [], "no destination is configured. Set swarm_copies"),
+        ({"archives": []}, ["/a"], "no archive was found in /srv on m1"),
         ({"archives": [{"path": "a", "good": False, "problem": "it is cut short"}]}, ["/a"], "it is cut short"),
         (UNREACHABLE, ["/a"], "m1: Failed to connect"),
     ],

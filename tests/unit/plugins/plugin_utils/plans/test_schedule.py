@@ -84,16 +84,16 @@ def test_what_is_there_is_removed() -> None:
         ({"systemd": False, "method": "systemd"}, "systemd does not run on m1. Set schedule_method to cron"),
         ({"method": "cron", "cron": "daily"}, "Set schedule_cron"),
         ({"directory": "infra"}, "Set schedule_directory to an absolute path"),
-        ({"environment_file": "/a\nb"}, "has a control character in it"),
+        ({"environment_file": "/a\nb"}, "contains a control character"),
         ({"timeout": -1}, "schedule_timeout is negative"),
         ({"when": {"rc": 1, "stderr": "Failed to parse it\n"}}, "Failed to parse it. Set schedule_calendar"),
-        ({"name": "../evil"}, "../evil is not the name of a unit"),
+        ({"name": "../evil"}, "../evil is not a valid unit name"),
         ({"inventory": False}, "there is no inventory /etc/quorate/in ventory.yml on m1"),
         ({"playbook": "backup"}, "neither the full name of a playbook"),
-        ({"user": "me; rm"}, "me; rm is not the name of a user"),
-        ({"on_failure": ["notify"]}, "notify is not the name of a unit"),
-        ({"arguments": ["a\nExecStart=/bin/evil"]}, "has a control character in it"),
-        ({"environment": {"A": "b\0"}}, "has a control character in it"),
+        ({"user": "me; rm"}, "me; rm is not a valid user name"),
+        ({"on_failure": ["notify"]}, "notify is not a valid unit name"),
+        ({"arguments": ["a\nExecStart=/bin/evil"]}, "contains a control character"),
+        ({"environment": {"A": "b\0"}}, "contains a control character"),
         *(
             ({"calendar": text, "when": {"rc": 1, "stderr": "Failed to parse it\n"}}, "Set schedule_calendar")
             for text in ("@daily", "0 2 * *", "0 2 * * * root", "0 2 * * $(x)")

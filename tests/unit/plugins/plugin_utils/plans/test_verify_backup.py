@@ -60,7 +60,10 @@ def test_the_newest_archives_are_those_of_each_swarm() -> None:
 
 @pytest.mark.parametrize(
     ("listed", "words"),
-    [({"archives": [], "place": "/srv"}, "there is none in /srv on store"), (UNREACHABLE, "m1: Failed to connect")],
+    [
+        ({"archives": [], "place": "/srv"}, "no archive was found in /srv on store"),
+        (UNREACHABLE, "m1: Failed to connect"),
+    ],
 )
 def test_nothing_to_verify_is_refused(listed: dict[str, Any], words: str) -> None:
     with pytest.raises(Refused) as refused:
@@ -104,9 +107,9 @@ def test_archives_are_counted_and_told() -> None:
     answer = verify_backup.report(asked("found", {"m1": recorded(found), "m2": NO_ANSWER}, level="boot"))
     assert answer.lines == [
         "2 of 3 archives good at level boot",
-        "/srv/a on m1: swarm blue came back on engine 28.5.2 in 21 s: 2 services, 0 networks, 1 secret, 0 configs, no container, "
-        "unlock key proven, node certificate issued again, it had expired at 2026-01-01T00:00:00Z",
-        "/srv/b on m1: swarm blue came back on engine 28.5.2 in 21 s: 2 services, 0 networks, 1 secret, 0 configs, no container",
+        "/srv/a on m1: swarm blue was test-restored on engine 28.5.2 in 21 s: 2 services, 0 networks, 1 secret, 0 configs, no container, "
+        "unlock key verified, node certificate reissued, it had expired at 2026-01-01T00:00:00Z",
+        "/srv/b on m1: swarm blue was test-restored on engine 28.5.2 in 21 s: 2 services, 0 networks, 1 secret, 0 configs, no container",
         "/srv/c on m1: NOT GOOD: Could not read it.",
     ]
     assert answer.failures == answer.lines[-1:]

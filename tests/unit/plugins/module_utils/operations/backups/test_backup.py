@@ -167,7 +167,7 @@ def test_directory_of_somebody_else_is_refused(tmp_path: Path, monkeypatch: pyte
     monkeypatch.setattr("os.geteuid", lambda: owner + 1)
     with pytest.raises(Refused) as caught:
         guards.require_private_directory(tmp_path / "backups")
-    assert f"it belongs to user {owner}, who could remove or replace what is in it" in str(caught.value)
+    assert f"it belongs to user {owner}, who could remove or replace the archives" in str(caught.value)
     assert f"chown {owner + 1} {tmp_path / 'backups'}" in str(caught.value)
 
 
@@ -587,7 +587,7 @@ def test_a_directory_that_others_can_enter_is_refused(world: World) -> None:
 def test_a_state_directory_that_is_not_the_engines_is_refused(world: World, tmp_path: Path) -> None:
     backup = world.backup()
     backup.state = StateDir(tmp_path / "elsewhere")
-    with pytest.raises(Refused, match="Give the state directory of this engine as state_directory"):
+    with pytest.raises(Refused, match="Set state_directory to this engine's state directory"):
         backup.prepare()
     assert world.effects == []
 
@@ -599,8 +599,8 @@ def test_a_state_directory_of_another_engine_is_refused(world: World, tmp_path: 
     backup.state = other.state
     with pytest.raises(Refused) as caught:
         backup.prepare()
-    assert f"it is of node id-{node} of swarm {cluster}, not of this engine" in str(caught.value)
-    assert "Give the state directory of this engine as state_directory" in str(caught.value)
+    assert f"it belongs to node id-{node} of swarm {cluster}, not to this engine" in str(caught.value)
+    assert "Set state_directory to this engine's state directory" in str(caught.value)
 
 
 def test_room_for_the_copy_and_the_archive_is_asked_for_first(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -662,7 +662,7 @@ def test_a_follower_that_does_not_follow_is_not_stopped(world: World, monkeypatc
     monkeypatch.setattr(wal, "newest_entry", lambda path: (1, 40))
     with pytest.raises(TimedOut) as caught:
         world.make()
-    assert f"see raft entry 41 arrive on the manager {M2}" in str(caught.value)
+    assert f"replicate raft entry 41 to the manager {M2}" in str(caught.value)
     assert "back up another one" in str(caught.value)
     assert world.effects == ["settle"]
 
@@ -802,7 +802,7 @@ def test_the_archive_is_kept_when_the_manager_does_not_come_back(world: World) -
     assert world.effects == COLD
     (archive,) = world.archives()
     error = caught.value
-    assert f"see the manager {M2} ready and reachable after its start" in str(error)
+    assert f"confirm that {M2} is ready and reachable after its start" in str(error)
     assert f"succeeded: the archive {world.directory / archive} is good" in str(error)
     assert error.details["archive"] == str(world.directory / archive)
     assert error.details["downtime"] > 0
@@ -913,7 +913,7 @@ def test_both_are_told_when_neither_the_manager_comes_back_nor_an_archive_is_mad
     with pytest.raises(SwarmError) as caught:
         world.make()
     error = str(caught.value)
-    assert f"see the manager {M2} ready and reachable after its start" in error
+    assert f"confirm that {M2} is ready and reachable after its start" in error
     assert "There is no archive either: Could not check the copy" in error
     assert error.count("not within") == 1
     assert (world.archives(), world.leftovers()) == ([], [])
@@ -1050,4 +1050,4 @@ def test_standalone_containers_are_started_when_the_manager_does_not_come_back(w
 def test_settle_timeout_limits_the_wait_before_the_backup(world):
     world.host.change(lambda store: store["nodes"][3]["Status"].update(State="unknown"))
     error = str(refused(world, Unsettled, settle_timeout=7))
-    assert "not within 7 s" in error and "give settle_timeout more seconds" in error
+    assert "not within 7 s" in error and "increase settle_timeout" in error

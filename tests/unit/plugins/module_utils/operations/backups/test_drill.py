@@ -157,7 +157,7 @@ def test_unlock_key_is_proven_by_a_restart(tmp_path: Path) -> None:
 def test_engine_that_accepts_any_key_is_found(tmp_path: Path) -> None:
     drill = drill_in(tmp_path, unlock_key=UNLOCK_KEY)
     FakePrivateEngine.made.api.answers["POST /swarm/unlock"] = lambda dummy: [200, None]
-    with pytest.raises(EngineError, match="the engine accepted one that was made up"):
+    with pytest.raises(EngineError, match="the engine accepted a random key"):
         drill.run()
     assert FakePrivateEngine.made.ended
 
@@ -172,7 +172,7 @@ def test_engine_that_comes_back_unlocked_is_found(tmp_path: Path) -> None:
         private.host.unlocked = True
 
     private.start = start_unlocked  # type: ignore[method-assign]
-    with pytest.raises(TimedOut, match="see the restarted manager locked"):
+    with pytest.raises(TimedOut, match="confirm that the restarted manager is locked"):
         drill.run()
 
 

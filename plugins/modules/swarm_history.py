@@ -52,7 +52,7 @@ options:
     elements: str
     default: []
   show_env:
-    description: Names of environment variables whose values may be told.
+    description: Names of environment variables whose values may be shown.
     type: list
     elements: str
     default: []
@@ -145,7 +145,6 @@ sealed:
   type: int
 """
 
-import dataclasses
 import fnmatch
 import typing as t
 from pathlib import Path
@@ -159,6 +158,7 @@ from ..module_utils.parsing.object_names import ObjectName, nearest_names, parse
 from ..module_utils.parsing.times import parse_time
 from ..module_utils.raft.history import Event, History, differences, history
 from ..module_utils.raft.specs import Masked, Value
+from ..module_utils.results.history import FieldValue, HistoryEvent, HistoryResult, UnmatchedName
 from ..module_utils.state.node_keys import fitting_key, parse_node_key, parse_unlock_keys, raft_keys
 from ..module_utils.wait import wait_for
 
@@ -174,7 +174,7 @@ ARGUMENTS: dict[str, t.Any] = {
 }
 
 
-def tell(host: Host) -> dict[str, t.Any]:
+def list_changes(host: Host) -> HistoryResult:
     params = host.params
     wanted = parse_object_names(params["objects"])
     since = parse_time(params["since"]) if params["since"] else ""
@@ -183,10 +183,10 @@ def tell(host: Host) -> dict[str, t.Any]:
         since = ""
     keys = parse_unlock_keys(params["unlock_keys"])
     if params["archive"]:
-        told = read_archive(host, params["archive"], keys)
+        log = read_archive(host, params["archive"], keys)
     else:
         own = own_keys(host)
-        told = wait_for(
+        log = wait_for(
             lambda: read(host, host.state.path, [*keys, *(own or [])], is_led=own is not None),
             bool,
             attempted=f"read the log in {host.state.path}",
@@ -194,33 +194,32 @@ def tell(host: Host) -> dict[str, t.Any]:
             tolerate=(BadArchive,),  # its engine may be writing the last record
         )
     if params["compared_with"]:
-        told.events = differences(read_archive(host, params["compared_with"], keys, at=params["compared_at"]), told)
-    known = told.names()
+        log.events = differences(read_archive(host, params["compared_with"], keys, at=params["compared_at"]), log)
+    known = log.names()
     wanted = [resolve(name, known) for name in wanted]
-    words = [str(name) for name in wanted]
-    fitting = [event for event in told.events if not words or any(map(event.is_of, words))]
-    events = [shown(event, params["show_fields"]) for event in fitting if event.may_be_since(since)]
+    selectors = [str(name) for name in wanted]
+    matching = [event for event in log.events if not selectors or any(map(event.is_of, selectors))]
+    events = [shown(event, params["show_fields"]) for event in matching if event.may_be_since(since)]
     events = events[-params["newest"] :] if params["newest"] else events
-    return {
-        "changed": False,
-        "events": events,
-        "older": len(fitting) - len(events),
-        "unmatched": report_unmatched(host, wanted, known),
-        "read_since": told.since,
-        "read_until": told.until,
-        "missing": told.missing,
-        "sealed": told.sealed,
-    }
+    return HistoryResult(
+        events=events,
+        older=len(matching) - len(events),
+        unmatched=report_unmatched(host, wanted, known),
+        read_since=log.since,
+        read_until=log.until,
+        missing=log.missing,
+        sealed=log.sealed,
+    )
 
 
-def report_unmatched(host: Host, wanted: list[ObjectName], known: set[ObjectName]) -> list[dict[str, t.Any]]:
+def report_unmatched(host: Host, wanted: list[ObjectName], known: set[ObjectName]) -> list[UnmatchedName]:
     """Warn of each name that selects no object, and return these names."""
     unmatched = []
     for name in wanted:
         if not any(map(name.selects, known)):
             nearest = nearest_names(name, known)
             host.warn(f"{name} matches nothing in this log. {suggestion(nearest)}".strip())
-            unmatched.append({"name": str(name), "nearest": nearest})
+            unmatched.append(UnmatchedName(str(name), nearest))
     return unmatched
 
 
@@ -231,7 +230,7 @@ def read_archive(host: Host, path: str, keys: list[bytes], *, at: str | None = N
 
 
 def own_keys(host: Host) -> list[bytes] | None:
-    """The unlock key of the swarm, where it is autolocked; None where this manager has no leader, and cannot tell."""
+    """The unlock key of the swarm, if it is autolocked. None if this manager has no leader to ask."""
     try:
         text = host.engine.unlock_key()
     except SwarmError:
@@ -249,19 +248,29 @@ def read(host: Host, directory: Path, keys: list[bytes], *, is_led: bool = False
     return history(directory, raft_keys(node_key, key), is_led=is_led, show_env=host.params["show_env"])
 
 
-def shown(event: Event, show_fields: t.Sequence[str] = ()) -> dict[str, t.Any]:
+def shown(event: Event, show_fields: t.Sequence[str] = ()) -> HistoryEvent:
     """An event as the module returns it."""
-    told = {field.name: getattr(event, field.name) for field in dataclasses.fields(event) if field.name != "labels"}
+    changes = None
     if event.changes is not None:
-        told["changes"] = {}
+        changes = {}
         for path, pair in event.changes.items():
             unmask = any(fnmatch.fnmatchcase(path, pattern) for pattern in show_fields)
-            told["changes"][path] = [printed(value, unmask=unmask) for value in pair]
-    return {**told, "stack": event.stack}
+            changes[path] = [printed(value, unmask=unmask) for value in pair]
+    return HistoryEvent(
+        index=event.index,
+        time=event.time,
+        until=event.until,
+        action=event.action,
+        kind=event.kind,
+        id=event.id,
+        name=event.name,
+        changes=changes,
+        stack=event.stack,
+    )
 
 
-def printed(value: Value | None, *, unmask: bool) -> t.Any:
-    """A value as JSON has it; one that is hidden says so."""
+def printed(value: Value | None, *, unmask: bool) -> FieldValue:
+    """Convert a value to JSON, with a placeholder if it is hidden."""
     if unmask and isinstance(value, Masked):
         value = value.value
     if isinstance(value, tuple):
@@ -270,7 +279,11 @@ def printed(value: Value | None, *, unmask: bool) -> t.Any:
 
 
 def main() -> None:
-    run(tell, {**DOCKER, **DAEMON, **ESCROW, **UNLOCK_KEYS, **ARGUMENTS}, required_by={"compared_at": "compared_with"})
+    run(
+        list_changes,
+        {**DOCKER, **DAEMON, **ESCROW, **UNLOCK_KEYS, **ARGUMENTS},
+        required_by={"compared_at": "compared_with"},
+    )
 
 
 if __name__ == "__main__":

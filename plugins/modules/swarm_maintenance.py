@@ -128,6 +128,7 @@ import typing as t
 from ..module_utils.argspec import DAEMON, DOCKER, VOLUMES
 from ..module_utils.module import Host, run
 from ..module_utils.operations.nodes.maintenance import Maintenance
+from ..module_utils.results.maintenance import MaintenanceResult
 
 ARGUMENTS: dict[str, t.Any] = {
     "node": {"type": "str", "required": True},
@@ -141,20 +142,20 @@ ARGUMENTS: dict[str, t.Any] = {
 }
 
 
-def change(host: Host) -> dict[str, t.Any]:
+def change(host: Host) -> MaintenanceResult:
     node = Maintenance(host)
     load = None
     if host.params["state"] == "begun":
         changed, load = not node.is_begun, node.begin()
     else:
         changed = node.end()
-    return {
-        "changed": changed,
-        "drained": load and load.as_dict(),
-        "interrupted": node.interrupted,
-        "since": node.absence and node.absence.since,
-        "engine_version": node.node.engine_version,
-    }
+    return MaintenanceResult(
+        changed=changed,
+        drained=load.summary() if load else None,
+        interrupted=node.interrupted,
+        since=node.absence.since if node.absence else None,
+        engine_version=node.node.engine_version,
+    )
 
 
 def main() -> None:

@@ -144,6 +144,7 @@ from ..module_utils.argspec import DOCKER, VOLUMES, WAIT
 from ..module_utils.errors import Refused
 from ..module_utils.module import Host, run
 from ..module_utils.operations.workloads.rebalance import Rebalance
+from ..module_utils.results.rebalance import BalanceDiff, RebalanceResult
 
 ARGUMENTS: dict[str, t.Any] = {
     "services": {"type": "list", "elements": "str", "default": []},
@@ -154,22 +155,23 @@ ARGUMENTS: dict[str, t.Any] = {
 }
 
 
-def rebalance(host: Host) -> dict[str, t.Any]:
+def rebalance(host: Host) -> RebalanceResult:
     if host.params["all"]:
         host.warn("The option all is deprecated. Use services: '*' instead.")
         host.params["services"] = [*host.params["services"], "*"]
     if not (host.params["services"] or host.params["labels"]):
         raise Refused("rebalance services", "none is named", "Set services, where * stands for all, or labels")
     operation = Rebalance(host)
-    results = host.known["services"] = operation.results
+    services = operation.results
     try:
         operation.run()
     finally:
-        host.known["changed"] = operation.changed
-        host.known["diff"] = {
-            side: {entry["name"]: entry[side] or "unknown" for entry in results} for side in ("before", "after")
-        }
-    return {"unmatched_labels": operation.unmatched_labels}
+        diff = BalanceDiff(
+            before={service.name: service.before or "unknown" for service in services},
+            after={service.name: service.after or "unknown" for service in services},
+        )
+        host.report(RebalanceResult(operation.changed, services, diff=diff))
+    return RebalanceResult(operation.changed, services, operation.unmatched_labels, diff)
 
 
 def main() -> None:

@@ -122,7 +122,7 @@ def history(state_dir: Path, keys: RaftKeys, *, is_led: bool = False, show_env: 
         MissingLibrary: PyNaCl is not installed.
     """
     require_library()
-    told = History()
+    result = History()
     known: dict[tuple[str, str], dict[str, Value]] = {}
     names: dict[str, str] = {}
     snapshot = oldest_snapshot(state_dir)
@@ -131,7 +131,7 @@ def history(state_dir: Path, keys: RaftKeys, *, is_led: bool = False, show_env: 
     index = 0
     for entry in committed_log(state_dir, is_led):
         if index and entry.index > index + 1:
-            told.missing += entry.index - index - 1
+            result.missing += entry.index - index - 1
             known, snapshot = {}, newest_snapshot(state_dir)
         index = entry.index
         if entry.type != CHANGES or not len(entry.sealed):
@@ -139,19 +139,19 @@ def history(state_dir: Path, keys: RaftKeys, *, is_led: bool = False, show_env: 
         try:
             request = keys.open(entry.sealed)
         except DoesNotOpen:
-            told.sealed += 1
+            result.sealed += 1
             continue
         if snapshot.index and index > snapshot.index:
             known = {**_objects_of(snapshot, keys, show_env), **known}
             snapshot = Snapshot()
-        told.first, told.last = told.first or index, index
+        result.first, result.last = result.first or index, index
         for action, kind, message in actions_of(request):
             if action != "remove":
                 dated = message  # parsed only where its time is needed: most entries are of tasks
-                told.since = told.since or time_of(dated)
+                result.since = result.since or time_of(dated)
                 while undated:
                     place = undated.pop()
-                    told.events[place] = dataclasses.replace(told.events[place], until=time_of(dated))
+                    result.events[place] = dataclasses.replace(result.events[place], until=time_of(dated))
             if kind not in KINDS:
                 continue
             identity = (kind, message.part(1).text())
@@ -166,20 +166,20 @@ def history(state_dir: Path, keys: RaftKeys, *, is_led: bool = False, show_env: 
             if changes or changes is None or action != "update":
                 labels = {path[7:]: str(value) for path, value in fields.items() if path.startswith("labels.")}
                 if action == "remove":
-                    undated.append(len(told.events))
+                    undated.append(len(result.events))
                 time = time_of(dated) or time_of(message)  # the log may begin with a removal
-                told.events.append(Event(index, time, "", action, *identity, name, labels, changes))
-    told.objects = {**(_objects_of(snapshot, keys, show_env) if snapshot.index else {}), **known}
-    told.until = time_of(dated)
-    told.events = [dataclasses.replace(event, name=names[event.id]) for event in told.events]
-    return told
+                result.events.append(Event(index, time, "", action, *identity, name, labels, changes))
+    result.objects = {**(_objects_of(snapshot, keys, show_env) if snapshot.index else {}), **known}
+    result.until = time_of(dated)
+    result.events = [dataclasses.replace(event, name=names[event.id]) for event in result.events]
+    return result
 
 
 def differences(then: History, now: History) -> list[Event]:
     """What leads from the objects of one log to those of another, as events without a time, by kind and name."""
 
-    def by_name(told: History) -> dict[tuple[str, str], tuple[str, dict[str, Value]]]:
-        return {(kind, str(fields.get("name", own))): (own, fields) for (kind, own), fields in told.objects.items()}
+    def by_name(result: History) -> dict[tuple[str, str], tuple[str, dict[str, Value]]]:
+        return {(kind, str(fields.get("name", own))): (own, fields) for (kind, own), fields in result.objects.items()}
 
     before, after, events = by_name(then), by_name(now), []
     for kind, name in sorted({*before, *after}):

@@ -1,151 +1,197 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Tell what was created, changed and removed in every swarm."""
+"""List what was created, changed and removed in each swarm."""
 
 from __future__ import annotations
 
+import dataclasses
 import json
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.object_names import suggestion
-from ansible_collections.quorate.swarm.plugins.plugin_utils import fleet
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Info, Plan, Play
+from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import FetchedArchive
+from ansible_collections.quorate.swarm.plugins.module_utils.results.history import (
+    FieldValue,
+    HistoryEvent,
+    HistoryResult,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.options.history import HistoryOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import NO_ANSWER, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import describe_states, swarms_of
 
-_DONE = {"create": "created", "update": "changed", "remove": "REMOVED"}
-_COME_BACK = ("configs", "networks", "secrets", "services")
-_LONGEST = 60  # characters of a value
-_SOON = 60  # seconds between the entries around a removal that are not worth a word
+_ATTEMPTED = "read the history"
+_ANY_SWARM = "any"
+_ACTIONS = {"create": "created", "update": "changed", "remove": "REMOVED"}
+_RECREATABLE = ("configs", "networks", "secrets", "services")
+_MAX_VALUE_LENGTH = 60
+#: The time of a removal is shown as a range only if it is uncertain by more than this many seconds.
+_TIME_TOLERANCE = 60
 
 
-def plan(play: Play) -> Plan:
-    """Give each host that reads a log the swarm whose unlock keys it needs: one manager a swarm, or one for the archive.
+@dataclasses.dataclass(kw_only=True)
+class HistoryPlan(Plan):
+    #: For each host that reads a log, the swarm whose unlock keys it needs.
+    steps: dict[str, str] = dataclasses.field(default_factory=dict)
+    swarms: dict[str, list[str]]  #: for each of these hosts, the swarms that C(latest) may refer to
+    unread: list[str]  #: an error for each swarm whose log no host can read
 
-    Facts: C(unread), why nobody reads the log of some swarms; C(swarms), for each of those hosts the swarms that C(latest) may
-    refer to.
-    """
-    infos, attempted = play.infos, "tell the history"
-    able = [host for host in play.hosts if not infos[host].is_silent]
-    if play.options["swarm_archive"]:
-        if not able:
-            raise Refused(attempted, f"no host can read the archive ({fleet.unable(infos)})")
-        where = play.options["swarm_archive_on"]
-        reader = where if where in able else able[0]
-        swarms = [swarm.cluster_id for swarm in fleet.swarms_of(infos)]
-        return Plan(steps={reader: "any"}, facts={"unread": [], "swarms": {reader: swarms}})
-    steps, unread = {}, []
-    for swarm in fleet.swarms_of(infos):
-        host = swarm.host or next((host for host in able if host in swarm.infos and infos[host].disk.get("raft")), None)
-        if host:
-            steps[host] = swarm.cluster_id
+
+@dataclasses.dataclass(kw_only=True)
+class HistoryReport(Plan):
+    json_lines: str = ""  #: the content of history_file
+
+
+def plan(play: Play) -> HistoryPlan:
+    """Choose one manager per swarm, or one host for the archive."""
+    responding = [host for host in play.hosts if not play.infos[host].is_silent]
+    if play.site.swarm_archive:
+        return _choose_archive_reader(play, responding)
+    return _choose_log_readers(play, responding)
+
+
+def _choose_archive_reader(play: Play, responding: list[str]) -> HistoryPlan:
+    if not responding:
+        raise Refused(_ATTEMPTED, f"no host can read the archive ({describe_states(play.infos)})")
+    archive_host = play.site.swarm_archive_on
+    reader = archive_host if archive_host in responding else responding[0]
+    cluster_ids = [swarm.cluster_id for swarm in swarms_of(play.infos)]
+    return HistoryPlan(steps={reader: _ANY_SWARM}, swarms={reader: cluster_ids}, unread=[])
+
+
+def _choose_log_readers(play: Play, responding: list[str]) -> HistoryPlan:
+    decided = HistoryPlan(swarms={}, unread=[])
+    for swarm in swarms_of(play.infos):
+        with_log = (host for host in responding if host in swarm.infos and play.infos[host].state_directory.raft)
+        reader = swarm.host or next(with_log, None)
+        if reader:
+            decided.steps[reader] = swarm.cluster_id
+            decided.swarms[reader] = [swarm.cluster_id]
         else:
-            unread.append(f"swarm {swarm.cluster_id}: nobody can read its log ({fleet.unable(swarm.infos)})")
-    if not steps:
-        raise Refused(attempted, f"no manager can read its log ({fleet.unable(infos)})", "Set swarm_archive")
-    return Plan(steps=steps, facts={"unread": unread, "swarms": {host: [cluster] for host, cluster in steps.items()}})
+            decided.unread.append(
+                f"swarm {swarm.cluster_id}: no host can read its log ({describe_states(swarm.infos)})"
+            )
+    if not decided.steps:
+        raise Refused(_ATTEMPTED, f"no manager can read its log ({describe_states(play.infos)})", "Set swarm_archive")
+    return decided
 
 
-def report(play: Play) -> Plan:
-    """Print a table for each log. Facts: C(json_lines), the same for programs."""
-    decided, answer, events = play.result("plan"), Plan(), []
-    for host, cluster in decided["steps"].items():
-        told = play.said["told"].get(host, Answer(unreachable=True))
-        fetched = play.said.get("archive_taken", {}).get(host, Answer())
-        what = f"swarm {cluster}" if cluster != "any" else _archive_name(play.options["swarm_archive"], fetched)
-        if fetched.get("failed"):
-            answer.failures.append(f"{what} on {host}: FAILED: the archive could not be fetched, see above")
-        elif told.cause:
-            answer.failures.append(f"{what} on {host}: FAILED: {told.cause}")
+def report(play: Play) -> HistoryReport:
+    """Print a table for each log."""
+    decided, result = play.required("plan", HistoryPlan), HistoryReport()
+    for host, cluster_id in decided.steps.items():
+        log = play.outcomes("log", HistoryResult).get(host, Outcome(HistoryResult, NO_ANSWER))
+        fetched = play.outcome("archive_taken", FetchedArchive, host)
+        source = _archive_name(play.site.swarm_archive, fetched) if cluster_id == _ANY_SWARM else f"swarm {cluster_id}"
+        if fetched.failed:
+            result.failures.append(f"{source} on {host}: FAILED: the archive could not be fetched, see above")
+        elif log.value is None:
+            result.failures.append(f"{source} on {host}: FAILED: {log.cause}")
         else:
-            other = _archive_name(play.options["compared_with"], play.said.get("other_taken", {}).get(host))
-            limits = _limits(told) if not other else [] if told["events"] else ["There is no difference."]
-            head = f"{what}, {f'beside {other}, ' if other else ''}read on {host}:"
-            answer.lines += [head, *_table(told["events"]), *_unmatched(told), *limits]
-            events += [{"source": what, **event} for event in told["events"]]
-    answer.failures += decided["unread"]
-    answer.facts["json_lines"] = "".join(f"{json.dumps(event)}\n" for event in events)
-    return answer
+            result.lines += _section(play, host, source, log.value)
+            records = ({"source": source, **encode(event)} for event in log.value.events)
+            result.json_lines += "".join(f"{json.dumps(record)}\n" for record in records)
+    result.failures += decided.unread
+    return result
 
 
-def _archive_name(given: str, fetched: Info | None) -> str:
+def _section(play: Play, host: str, source: str, log: HistoryResult) -> list[str]:
+    """The heading, table and notes for one log."""
+    body = [*_table(log.events), *_unmatched(log)]
+    compared_with = play.options_for(HistoryOptions).compared_with
+    if not compared_with:
+        return [f"{source}, read on {host}:", *body, *_notes(log)]
+    baseline = _archive_name(compared_with, play.outcome("other_taken", FetchedArchive, host))
+    if not log.events:
+        body.append("There is no difference.")
+    return [f"{source}, compared with {baseline}, read on {host}:", *body]
+
+
+def _archive_name(given: str, fetched: Outcome[FetchedArchive]) -> str:
     """The archive as the operator named it, with C(latest) resolved."""
-    return (
-        f"{fetched['name']} of swarm {fetched['cluster_id']}"
-        if given.strip().lower() == "latest" and fetched and "name" in fetched
-        else given
-    )
+    if given.strip().lower() == "latest" and fetched.value:
+        return f"{fetched.value.name} of swarm {fetched.value.cluster_id}"
+    return given
 
 
-def _table(events: t.Sequence[Info]) -> t.Iterator[str]:
-    """A line for each change, and one for each further field that it changed."""
+def _table(events: t.Sequence[HistoryEvent]) -> list[str]:
+    """A line for each event, and one for each further changed field."""
+    if not events:
+        return []
     rows: list[tuple[str, ...]] = [("time", "what", "kind", "name", "")]
     for event in events:
         first, *others = _details(event) or [""]
-        rows.append((event["time"], _DONE[event["action"]], event["kind"][:-1], event["name"], first))
+        rows.append((event.time, _ACTIONS[event.action], event.kind[:-1], event.name, first))
         rows += [("", "", "", "", detail) for detail in others]
-    if not any(event["time"] for event in events):  # they were compared
+    if not any(event.time for event in events):  # a comparison has no times
         rows = [row[1:] for row in rows]
     widths = [max(map(len, column)) for column in zip(*rows)]
-    for row in rows if events else ():
-        yield "  ".join(text.ljust(width) for text, width in zip(row, widths)).rstrip()
+    return ["  ".join(text.ljust(width) for text, width in zip(row, widths)).rstrip() for row in rows]
 
 
-def brief(event: Info) -> list[str]:
-    """A change as a row of a table: when it was, what was done, to what, and to which fields."""
-    what = f"{event['kind'][:-1]} {event['name']}"
-    return [event["time"], _DONE[event["action"]], what, "; ".join(_details(event))]
+def brief(event: HistoryEvent) -> list[str]:
+    """An event as one table row: time, action, object and changed fields."""
+    return [event.time, _ACTIONS[event.action], f"{event.kind[:-1]} {event.name}", "; ".join(_details(event))]
 
 
-def _details(event: Info) -> list[str]:
-    """What else is known of a change: its fields, or when a removal was, which has no time of its own."""
-    if event["action"] == "remove":
-        if not event["time"]:  # it was compared
+def _details(event: HistoryEvent) -> list[str]:
+    """The changed fields of an update, or the time range of a removal."""
+    if event.action == "remove":
+        if not event.time:
             return []
-        if not event["until"]:
+        if not event.until:
             return ["or later"]
-        is_soon = moment(event["until"]) - moment(event["time"]) <= _SOON
-        return [] if is_soon else [f"or later, before {event['until']}"]
-    if event["changes"] is None:
-        return ["perhaps only its state: what it was before is not in the log"]
-    return [f"{field}: {_change(*map(_text, pair))}" for field, pair in event["changes"].items()]
+        is_precise = moment(event.until) - moment(event.time) <= _TIME_TOLERANCE
+        return [] if is_precise else [f"or later, before {event.until}"]
+    if event.changes is None:
+        return ["possibly only its status: the previous spec is not in the log"]
+    return [f"{field}: {_format_change(*map(_format_value, pair))}" for field, pair in event.changes.items()]
 
 
-def _change(before: str, after: str) -> str:
+def _format_change(before: str, after: str) -> str:
     if not before or not after:
         return f"set to {after}" if after else f"no longer {before}"
     return f"{before} -> {after}" if before != after else "changed"
 
 
-def _text(value: t.Any) -> str:
-    """A value in a table; empty when there is none."""
-    text = " ".join(map(str, value)) if isinstance(value, list) else "" if value is None else str(value) or "(empty)"
-    return text if len(text) <= _LONGEST else f"{text[: _LONGEST - 3]}..."
+def _format_value(value: FieldValue) -> str:
+    if value is None:
+        return ""
+    text = " ".join(value) if isinstance(value, list) else str(value) or "(empty)"
+    return text if len(text) <= _MAX_VALUE_LENGTH else f"{text[: _MAX_VALUE_LENGTH - 3]}..."
 
 
-def _unmatched(told: Info) -> t.Iterator[str]:
-    for entry in told.get("unmatched") or ():
-        yield f"history_objects: {entry['name']} matches nothing in this log. {suggestion(entry['nearest'])}".strip()
+def _unmatched(log: HistoryResult) -> t.Iterator[str]:
+    for entry in log.unmatched:
+        yield f"history_objects: {entry.name} matches nothing in this log. {suggestion(entry.nearest)}".strip()
 
 
-def _limits(told: Info) -> t.Iterator[str]:
-    """What the table does not tell."""
-    if not told["events"]:
-        yield "Nothing of that kind has happened."
-    if told["older"]:
-        yield f"{told['older']} older changes are left out: see history_newest and history_since."
+def _notes(log: HistoryResult) -> t.Iterator[str]:
+    """What the table omits, and how to undo the last removal."""
+    if not log.events:
+        yield "No matching changes."
+    if log.older:
+        yield f"{log.older} older changes are not shown: see history_newest and history_since."
     yield (
-        f"The log tells what happened from {told['read_since']} to {told['read_until']}, and not who did it. "
-        "For what was before, set swarm_archive to an archive."
+        f"The log covers {log.read_since} to {log.read_until} and does not record who made a change. "
+        "For earlier changes, set swarm_archive to an archive."
     )
-    removed = [event for event in told["events"] if event["action"] == "remove" and event["kind"] in _COME_BACK]
-    if removed:
-        last = removed[-1]
-        is_stack = last.get("stack") and len(removed) > 1 and removed[-2].get("stack") == last["stack"]
-        word = f"stack/{last['stack']}" if is_stack else f"{last['kind'][:-1]}/{last['name']}"
-        yield f"What was removed comes back by quorate.swarm.bring_back, such as with -e bring_back={word}"
-    if told.get("missing"):
-        yield f"{told['missing']} entries are missing from this log, because the manager was away. Read another one with --limit."
-    if told["sealed"]:
-        yield f"{told['sealed']} older entries of it do not open any more, because autolock was switched since."
+    removals = [event for event in log.events if event.action == "remove" and event.kind in _RECREATABLE]
+    if removals:
+        yield f"To undo a removal, run quorate.swarm.bring_back, for example with -e bring_back={_last_removed(removals)}"
+    if log.missing:
+        yield f"{log.missing} entries are missing from this log, because the manager was offline. Choose another manager with --limit."
+    if log.sealed:
+        yield f"{log.sealed} older entries cannot be decrypted, because autolock has been turned on or off since."
+
+
+def _last_removed(removals: t.Sequence[HistoryEvent]) -> str:
+    """The C(KIND/NAME) of the last removed object, or of its stack if the previous removal belongs to it too."""
+    last = removals[-1]
+    if last.stack and len(removals) > 1 and removals[-2].stack == last.stack:
+        return f"stack/{last.stack}"
+    return f"{last.kind[:-1]}/{last.name}"

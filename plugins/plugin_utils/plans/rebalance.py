@@ -1,49 +1,72 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Spread the tasks of uneven services of every swarm anew."""
+"""Redistribute the tasks of unevenly spread services in each swarm."""
 
 from __future__ import annotations
 
+import dataclasses
+
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.fleet import outcome_of, swarms_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Plan, Play
+from ansible_collections.quorate.swarm.plugins.module_utils.results.rebalance import RebalanceResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.options.rebalance import RebalanceOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.reporting import report_swarms
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import as_typed
+from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import swarms_of
 
 
-def plan(play: Play) -> Plan:
-    """Give the manager that speaks for each swarm the ID of that swarm, whose services it rebalances."""
-    if not (play.options["services"] or play.options["labels"]):
-        remedy = "Name them by rebalance_services, where * stands for all, or by rebalance_labels"
+@dataclasses.dataclass(kw_only=True)
+class RebalancePlan(Plan):
+    steps: dict[str, str] = dataclasses.field(default_factory=dict)  #: the cluster ID for one manager of each swarm
+
+
+def plan(play: Play) -> RebalancePlan:
+    """Choose one manager of each swarm."""
+    options = play.options_for(RebalanceOptions)
+    if not (options.services or options.labels):
+        remedy = "Set rebalance_services, where * stands for all, or rebalance_labels"
         raise Refused("rebalance services", "none were chosen", remedy)
     swarms = [swarm for swarm in swarms_of(play.infos) if not swarm.problem]
-    return Plan(
+    return RebalancePlan(
         lines=[f"swarm {swarm.cluster_id}: {swarm.host} will look for uneven services" for swarm in swarms],
         steps={str(swarm.host): swarm.cluster_id for swarm in swarms},
     )
 
 
 def report(play: Play) -> Plan:
-    """Say what became of the services of each swarm."""
-    outcomes = {}
-    for host, outcome in play.said["outcome"].items():
-        before = _spreads(outcome) if outcome.cause else ""
-        outcomes[host] = Answer(outcome, msg=f"{outcome.cause}. Before that: {before}") if before else outcome
-    return outcome_of(play.infos, swarms_of(play.infos), outcomes, _spreads)
+    """Report the outcome for the services of each swarm."""
+    outcomes = {host: with_progress(outcome) for host, outcome in play.outcomes("outcome", RebalanceResult).items()}
+    return report_swarms(play.infos, swarms_of(play.infos), outcomes, summarize)
 
 
-def _spreads(result: Answer) -> str:
-    """What became of the services, those that were spread anew first."""
-    changed, same = [], []
-    for entry in result.get("services") or ():
-        outcome = entry["outcome"].replace("_", " ")
-        if entry["outcome"] in ("rebalanced", "still_uneven"):
-            counts = (f"{host} {count} to {entry['after'].get(host, 0)}" for host, count in entry["before"].items())
-            changed.append(f"{entry['name']} {outcome} ({', '.join(counts)})")
-        elif entry["outcome"] == "local_data":
-            changed.append(f"{entry['name']} left uneven ({as_typed(entry['reason'], 'rebalance')})")
-        elif entry["outcome"] != "failed":
-            same.append(f"{entry['name']} {outcome}")
-    changed += [f"not touched: {', '.join(same)}"] if same else []
-    changed += [f"no service has the label {label}" for label in result.get("unmatched_labels") or ()]
-    return "; ".join(changed) or ("" if result.cause else "none of its services was chosen")
+def with_progress(outcome: Outcome[RebalanceResult]) -> Outcome[RebalanceResult]:
+    """Add the services that were handled before a failure to its message."""
+    progress = _describe_services(outcome.read_as(RebalanceResult)) if outcome.cause else ""
+    if not progress:
+        return outcome
+    return Outcome(RebalanceResult, {"failed": True, "msg": f"{outcome.cause}. Before that: {progress}"})
+
+
+def summarize(result: RebalanceResult) -> str:
+    """Describe a successful run in one line."""
+    return _describe_services(result) or "none of its services was chosen"
+
+
+def _describe_services(result: RebalanceResult) -> str:
+    parts, untouched = [], []
+    for service in result.services:
+        status = f"{service.name} {service.outcome.replace('_', ' ')}"
+        if service.outcome in ("rebalanced", "still_uneven"):
+            after = service.after or {}
+            counts = (f"{host} {count} to {after.get(host, 0)}" for host, count in service.before.items())
+            parts.append(f"{status} ({', '.join(counts)})")
+        elif service.outcome == "local_data":
+            parts.append(f"{service.name} left uneven ({as_typed(service.reason, 'rebalance')})")
+        elif service.outcome != "failed":
+            untouched.append(status)
+    if untouched:
+        parts.append(f"not touched: {', '.join(untouched)}")
+    parts += [f"no service has the label {label}" for label in result.unmatched_labels or ()]
+    return "; ".join(parts)

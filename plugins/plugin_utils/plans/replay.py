@@ -1,96 +1,99 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Create all that an archive has in another swarm."""
+"""Recreate an archived swarm's services, networks, secrets and configs in another swarm."""
 
 from __future__ import annotations
 
 import itertools
+import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plans.bring_back import (
-    answer_of,
-    choose_manager,
-    findings,
-    name_of,
-    omissions,
-    outcome,
-    outcomes,
-    planned_details,
-    source_lines,
-    unfinished_work,
-)
+from ansible_collections.quorate.swarm.plugins.module_utils.results.bring_back import BringBackResult, Entry
+from ansible_collections.quorate.swarm.plugins.plugin_utils import recreation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.options.replay import ReplayOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recreation import Preview, RecreationPlan, name_of
 
 _STUCK = (
     "Provide what the service needs (for a missing node, see replay_nodes) and run again, or list it in replay_except."
 )
 
 
-def plan(play: Play) -> Plan:
-    """See choose_manager()."""
+def plan(play: Play) -> RecreationPlan:
+    """Choose the manager that creates the objects."""
     attempted = "replay an archive"
-    if not play.options["swarm_archive"]:
+    if not play.site.swarm_archive:
         raise Refused(attempted, "no archive is named", "Set swarm_archive")
-    return choose_manager(play, attempted)
+    return recreation.choose_manager(play, attempted)
 
 
-def ask(play: Play) -> Plan:
-    """Say what will be created and changed, and what will not. Facts: C(missing), whether there is anything to do."""
-    found = findings(play)
-    if found.cause:
-        return Plan(failures=[f"{found.cause}."])
-    objects, start = found["objects"], play.options["start"]
-    new = [entry for entry in objects if not entry["exists"]]
-    released = [entry["name"] for entry in objects if entry["released"]]
-    lines = []
-    for kind, entries in itertools.groupby(new, key=lambda entry: entry["kind"]):
-        names = [entry["name"] + ("" if entry["asked_for"] else " (a service needs it)") for entry in entries]
-        lines.append(f"Will create {kind}: {', '.join(names)}")
+def ask(play: Play) -> Preview:
+    """List what will be created, changed and left out, and ask for confirmation."""
+    outcome, options = recreation.dry_run(play), play.options_for(ReplayOptions)
+    found = outcome.value
+    if found is None:
+        return Preview(failures=[f"{outcome.cause}."])
+    details = [*_object_lines(found.objects), *recreation.omissions(found), *_setting_lines(found, "will get")]
+    lines = [*recreation.source_lines(play, found), *details]
+    intent = _intent(found, start=options.start)
+    if intent:
+        return Preview(lines=lines, intent=intent, missing=True)
+    if details:
+        lines.append("Nothing to do. The differences above remain.")
+    else:
+        lines.append(f"All objects in {'replay_only' if options.only else 'the archive'} exist in this swarm.")
+    stuck = [entry for entry in found.objects if options.start and entry.held and entry.cannot_run]
+    failures = [f"Could not start {name_of(entry)}: {entry.cannot_run}. {_STUCK}" for entry in stuck]
+    return Preview(lines=lines, failures=failures)
+
+
+def _object_lines(objects: t.Sequence[Entry]) -> t.Iterator[str]:
+    new = [entry for entry in objects if not entry.exists]
+    for kind, entries in itertools.groupby(new, key=lambda entry: entry.kind):
+        names = [entry.name + ("" if entry.asked_for else " (a service needs it)") for entry in entries]
+        yield f"Will create {kind}: {', '.join(names)}"
+    released = [entry.name for entry in objects if entry.released]
     if released:
-        lines.append(f"Will start services: {', '.join(released)}")
+        yield f"Will start services: {', '.join(released)}"
     for entry in objects:
-        if not entry["exists"] or entry["released"] or entry["resumed"]:
-            lines += planned_details(entry)
-        elif entry["differences"] or entry["held"] or entry["cannot_run"]:
-            lines.append(outcome(entry))
-    lines += [*omissions(found), *_settings(found, "will get")]
-    intent = []
+        if not entry.exists or entry.released or entry.resumed:
+            yield from recreation.planned_details(entry)
+        elif entry.differences or entry.held or entry.cannot_run:
+            yield recreation.status_line(entry)
+
+
+def _setting_lines(result: BringBackResult, verb: str) -> t.Iterator[str]:
+    """The changed settings of the nodes and the swarm, and the missing nodes."""
+    for node in result.nodes or ():
+        if not node.exists:
+            yield f"node {node.name} is not in this swarm; name its replacement in replay_nodes"
+        elif node.changes:
+            yield f"node {node.name} {verb} the archived {', '.join(node.changes)}"
+    if result.settings:
+        yield f"the swarm {verb} the archived {', '.join(result.settings)}"
+
+
+def _intent(found: BringBackResult, *, start: bool) -> str:
+    new = sum(not entry.exists for entry in found.objects)
+    released = sum(entry.released for entry in found.objects)
+    sentences = []
     if new:
-        tasks = "Services will start." if start else "No service will start until replay_start is true."
-        intent.append(f"Will create {len(new)} object(s) of the archive in this swarm. {tasks}")
+        sentences.append(f"Will create {new} object(s) of the archive in this swarm.")
+        sentences.append("Services will start." if start else "No service will start until replay_start is true.")
     if released:
-        intent.append(f"Will start {len(released)} service(s).")
-    if found["settings"] or any(node["changes"] for node in found["nodes"]):
-        intent.append("Will change settings of nodes or of the swarm.")
-    intent += unfinished_work(found)
-    failures = []
-    if not intent:
-        scope = "All that replay_only names" if play.options["only"] else "All that the archive has"
-        lines.append("Nothing to do. The differences above remain." if lines else f"{scope} is in this swarm.")
-        stuck = [entry for entry in objects if start and entry["held"] and entry["cannot_run"]]
-        failures = [f"Could not start {name_of(entry)}: {entry['cannot_run']}. {_STUCK}" for entry in stuck]
-    lines = [*source_lines(play, found), *lines]
-    return Plan(lines=lines, intent=" ".join(intent), failures=failures, facts={"missing": bool(intent)})
+        sentences.append(f"Will start {released} service(s).")
+    if found.settings or any(node.changes for node in found.nodes or ()):
+        sentences.append("Will change settings of nodes or of the swarm.")
+    return " ".join([*sentences, *recreation.unfinished_work(found)])
 
 
 def report(play: Play) -> Plan:
-    """Say of every object whether it is as it was."""
-    made = answer_of(play, "made")
-    plan = Plan(lines=[*outcomes(play, made), *_settings(made, "got")])
-    if made.cause:
-        is_stuck = any(entry["cannot_run"] for entry in made.get("objects") or ())
-        plan.failures.append(f"{made.cause}. {_STUCK if is_stuck else 'A second run does what is missing.'}")
-    return plan
-
-
-def _settings(answer: Answer, verb: str) -> list[str]:
-    """What is changed of nodes and of the swarm, and which nodes are missing."""
-    lines = []
-    for node in answer.get("nodes") or ():
-        if not node["exists"]:
-            lines.append(f"node {node['name']} is not in this swarm; name the one in its place in replay_nodes")
-        elif node["changes"]:
-            lines.append(f"node {node['name']} {verb} the former {', '.join(node['changes'])}")
-    changed = answer.get("settings")
-    return [*lines, f"the swarm {verb} the former {', '.join(changed)}"] if changed else lines
+    """Report for each object whether it matches the archive."""
+    outcome = recreation.manager_outcome(play, "made")
+    result = outcome.read_as(BringBackResult)
+    summary = Plan(lines=[*recreation.result_lines(play, result), *_setting_lines(result, "got")])
+    if outcome.cause:
+        is_stuck = any(entry.cannot_run for entry in result.objects)
+        summary.failures.append(f"{outcome.cause}. {_STUCK if is_stuck else recreation.RUN_AGAIN}")
+    return summary

@@ -54,7 +54,7 @@
         show_fields: "{{ history_show_fields }}"
         newest: "{{ history_newest }}"
         escrow_cluster_id: "{{ __history_plan.steps[inventory_hostname] }}"
-      register: __history_told
+      register: __history_log
       ignore_unreachable: true
       ignore_errors: true # noqa ignore-errors -- told at the end, with the other swarms
   always:
@@ -76,7 +76,7 @@
   quorate.swarm.swarm_plan:
     operation: history
     phase: report
-    seen: [__history_info, __history_plan, __history_told, __history_other_taken, __swarm_archive_taken]
+    seen: [__history_info, __history_plan, __history_log, __history_other_taken, __swarm_archive_taken]
   register: __history_report
   run_once: true
 

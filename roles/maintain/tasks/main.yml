@@ -119,7 +119,7 @@
 - name: Find out which nodes are still out of service because their hosts were lost
   quorate.swarm.swarm_plan:
     operation: maintain
-    phase: rest
+    phase: clean_up
     seen: [__maintain_plan, __maintain_given_up, __maintain_now]
   register: __maintain_left
   run_once: true

@@ -7,6 +7,8 @@ from __future__ import annotations
 
 from simulated_swarm import Json
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.results.bring_back import BringBackResult, Entry
 from simulated.backup import read_archive
 from simulated.call import Call, Failed
 from simulated.facts import FAR
@@ -23,12 +25,11 @@ def swarm_bring_back(call: Call) -> Json:
     there = call.world.swarm(call.name).setdefault("brought_back", [])
     wanted = ["secret/password", "service/web"] if call.options["everything"] else call.options["objects"]
     missing = [word for word in wanted if word not in there]
-    facts = {"time": FAR, "was_removed": True, "asked_for": True, "exists": False, "released": False, "differences": []}
-    facts |= {"created": not call.check, "held": False, "resumed": False, "cannot_run": ""}
-    facts |= {"substitutions": [], "data": [], "stops_first": False}
     if not call.check:
         there += missing
-    split = [word.split("/") for word in missing]
-    objects = [{"kind": f"{kind}s", "name": name, **facts} for kind, name in split]
-    nothing: Json = {name: [] for name in ("nodes", "settings", "left_out", "replaced", "resumed_nodes")}
-    return {"changed": bool(missing), "objects": objects, "source_cluster_id": source, **nothing}
+    result = BringBackResult(changed=bool(missing), source_cluster_id=source)
+    for kind, name in (word.split("/") for word in missing):
+        result.objects.append(Entry(f"{kind}s", name, FAR, was_removed=True, asked_for=True, created=not call.check))
+    if call.options["everything"]:
+        result.nodes, result.settings = [], []
+    return encode(result)

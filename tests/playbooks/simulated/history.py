@@ -7,6 +7,8 @@ from __future__ import annotations
 
 from simulated_swarm import Json
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.results.history import HistoryEvent, HistoryResult
 from simulated.backup import read_archive
 from simulated.call import Call
 from simulated.facts import FAR
@@ -16,15 +18,7 @@ def swarm_history(call: Call) -> Json:
     """Somebody has removed a secret."""
     if call.options["archive"]:
         read_archive(call, call.options["archive"])
-    event = {"index": 7, "time": FAR, "until": "", "action": "remove", "kind": "secrets", "id": "x", "name": "password"}
-    events = [{**event, "stack": None, "changes": {}}]
-    return {
-        "changed": False,
-        "events": events,
-        "older": 0,
-        "unmatched": [],
-        "read_since": FAR,
-        "read_until": FAR,
-        "sealed": 0,
-        "missing": 0,
-    }
+    event = HistoryEvent(
+        index=7, time=FAR, until="", action="remove", kind="secrets", id="x", name="password", changes={}, stack=None
+    )
+    return encode(HistoryResult([event], older=0, unmatched=[], read_since=FAR, read_until=FAR, missing=0, sealed=0))

@@ -9,6 +9,7 @@ import dataclasses
 
 from simulated_swarm import Json
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import model
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.rules import (
@@ -17,6 +18,9 @@ from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.rul
     Absence,
     Visit,
 )
+from ansible_collections.quorate.swarm.plugins.module_utils.results.maintenance import MaintenanceResult
+from ansible_collections.quorate.swarm.plugins.module_utils.results.node import DrainSummary
+from ansible_collections.quorate.swarm.plugins.module_utils.results.rebalance import RebalanceResult, ServiceBalance
 from simulated.call import Call, Failed
 
 
@@ -28,24 +32,22 @@ def swarm_maintenance(call: Call) -> Json:
         raise Failed(f"Could not maintain {node}: there is no such node.")
     nodes = call.world.swarm(call.name)["nodes"]
     absence = Absence.of(entry["labels"])
-    answer = {
-        "drained": None,
-        "interrupted": [],
-        "since": absence and absence.since,
-        "engine_version": call.world.hosts[entry["host"]]["version"],
-    }
+    version = call.world.hosts[entry["host"]]["version"]
+    result = MaintenanceResult(
+        changed=True, drained=None, interrupted=[], since=absence and absence.since, engine_version=version
+    )
     if options["state"] == "ended":
         if absence is None:
-            return {"changed": False, **answer}
+            return encode(dataclasses.replace(result, changed=False))
         if absence.run != options["run"] or not call.world.is_up(node):
             raise Failed(f"Could not put {node} back into service: another run has it, or it is down.")
-        if not model.is_version(answer["engine_version"], options["engine_version"]):
-            raise Failed(f"Could not put {node} back into service: its engine is {answer['engine_version']}.")
+        if not model.is_version(version, options["engine_version"]):
+            raise Failed(f"Could not put {node} back into service: its engine is {version}.")
         entry["availability"] = absence.availability
         del entry["labels"][IN_MAINTENANCE]
         if options["work"]:
             entry["labels"][MAINTAINED] = str(Visit(moment_text(), 1, options["work"]))
-        return {"changed": True, **answer}
+        return encode(result)
     others = [other for other in nodes if other != node and IN_MAINTENANCE in nodes[other]["labels"]]
     if set(others) - set(options["together"]):
         raise Failed(f"Could not take {node} out of service: {others} are in maintenance.")
@@ -59,11 +61,8 @@ def swarm_maintenance(call: Call) -> Json:
     if call.world.leader(call.host["cluster"]) == node:
         members = call.world.members(call.host["cluster"])
         swarm["leader"] = next((other for other, is_up in members.items() if is_up and other != node), node)
-    return {
-        "changed": True,
-        **answer,
-        "drained": {"services": swarm["services"], "moved_first": [], "stranded": [], "interrupted": []},
-    }
+    drained = DrainSummary(swarm["services"], moved_first=[], stranded=[], interrupted=[])
+    return encode(dataclasses.replace(result, drained=drained))
 
 
 def swarm_rebalance(call: Call) -> Json:
@@ -73,19 +72,16 @@ def swarm_rebalance(call: Call) -> Json:
     moved = [name for name in chosen if name not in swarm.setdefault("even", [])]
     if not call.check:
         swarm["even"] += moved
-    return {
-        "changed": bool(moved),
-        "unmatched_labels": call.options["labels"],
-        "services": [
-            {
-                "id": f"id-{name}",
-                "name": name,
-                "outcome": "rebalanced" if name in moved else "even",
-                "reason": "",
-                "moves": int(name in moved),
-                "before": {call.name: 2 if name in moved else 1},
-                "after": {call.name: 1},
-            }
-            for name in chosen
-        ],
-    }
+    services = [
+        ServiceBalance(
+            id=f"id-{name}",
+            name=name,
+            outcome="rebalanced" if name in moved else "even",
+            reason="",
+            moves=int(name in moved),
+            before={call.name: 2 if name in moved else 1},
+            after={call.name: 1},
+        )
+        for name in chosen
+    ]
+    return encode(RebalanceResult(bool(moved), services, unmatched_labels=call.options["labels"]))

@@ -7,6 +7,8 @@ from __future__ import annotations
 
 from simulated_swarm import Json
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.results.requirements import RequirementsResult
 from simulated.call import Call
 
 
@@ -16,11 +18,5 @@ def swarm_requirements(call: Call) -> Json:
     missing = sorted(set(call.options["programs"]) - set(present))
     if missing:
         call.host["programs"] = sorted([*present, *missing])
-    return {
-        "changed": bool(missing),
-        "problems": [f"{name} is not installed" for name in missing],
-        "packages": missing,
-        "environment": None,
-        "environment_changed": False,
-        "limitations": [],
-    }
+    problems = [f"{name} is not installed" for name in missing]
+    return encode(RequirementsResult(changed=bool(missing), problems=problems, packages=missing))

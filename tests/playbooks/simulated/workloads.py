@@ -9,9 +9,13 @@ C(containers) of a host are its standalone containers.
 
 from __future__ import annotations
 
+from ansible_collections.quorate.swarm.plugins.module_utils.results.info import WorkloadInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, Task
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import Place
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
+from ansible_collections.quorate.swarm.plugins.module_utils.results.hold import HoldResult
 from simulated.call import Call, Failed
 from simulated.facts import nodes_of
 
@@ -20,19 +24,15 @@ def workload_facts(call: Call):
     """What swarm_info returns as workloads."""
     services, tasks, places = [], [], []
     if call.world.state(call.name) == "manager":
-        for node in nodes_of(call.world, call.host["cluster"]):
-            places.append(Place(Node.from_facts(node), {"node.id": node["id"]}, frozenset(), (0, 0)))
+        for node in decode(list[Node], nodes_of(call.world, call.host["cluster"])):
+            places.append(Place(node, {"node.id": node.id}, frozenset(), (0, 0)))
         for name, node_id in call.world.swarm(call.name).get("databases", {}).items():
             template = {"ContainerSpec": {"Mounts": [{"Type": "volume", "Source": f"{name}-data", "Target": "/data"}]}}
             spec = {"Name": name, "Mode": {"Replicated": {"Replicas": 1}}, "TaskTemplate": template}
             services.append({"ID": name, "Spec": spec})
             running = {"Slot": 1, "Status": {"State": "running"}, "DesiredState": "running"}
             tasks.append(Task.from_api({"ID": f"{name}.1", "ServiceID": name, "NodeID": node_id, **running}))
-    return {
-        **Workloads(services, tasks, places).as_facts(),
-        "containers": call.host.get("containers", []),
-        "shared": [],
-    }
+    return WorkloadInfo.of(Workloads(services, tasks, places), containers=call.host.get("containers", []))
 
 
 def swarm_hold(call: Call):
@@ -46,4 +46,4 @@ def swarm_hold(call: Call):
     after = before | {node} if wanted and services else before - {node}
     if after != before:
         swarm["held"] = sorted(after)
-    return {"changed": after != before, "services": services, "impact": []}
+    return encode(HoldResult(changed=after != before, services=services, impact=[]))

@@ -8,7 +8,6 @@ from __future__ import annotations
 import functools
 import os
 import sys
-import typing as t
 
 from ...errors import DaemonFailed, MissingLibrary, PermissionDenied, Refused
 from ...host import environment_builder, private_environment
@@ -18,6 +17,7 @@ from ...host.packages import PackageManager, package_manager
 from ...host.requirements import REQUIREMENTS, described, program_problems
 from ...host.unsupported import limitations
 from ...module import Host
+from ...results.requirements import RequirementsResult
 
 _ATTEMPTED = "prepare this host"
 
@@ -28,26 +28,24 @@ def is_distribution_python() -> bool:
 
 
 class Preparation:
-    """One run of swarm_requirements. Its result grows in C(host.known), so a failure also reports what was done."""
+    """One run of swarm_requirements. A failure also reports what was done."""
 
     def __init__(self, host: Host) -> None:
-        self._host, self._method, self._result = host, host.params["method"], host.known
+        self._host, self._method, self._result = host, host.params["method"], RequirementsResult()
 
-    def run(self) -> dict[str, t.Any]:
+    def run(self) -> RequirementsResult:
         """Install all that can be installed. Raises MissingLibrary, naming everything that is left."""
         has_environment = private_environment.is_installed()
         uses_environment = has_environment and self._method != "packages"
         python = private_environment.location() / "bin/python" if uses_environment else sys.executable
         libraries = environment_builder.probe(self._host.run, python)
         programs = program_problems(self._host.params["programs"])
-        self._result.update(
-            changed=False,
+        self._result = RequirementsResult(
             problems=described({**libraries, **programs}),
-            packages=[],
             environment=str(private_environment.location()) if has_environment else None,
-            environment_changed=False,
             limitations=limitations(),
         )
+        self._host.report(self._result)
         programs = self._install_programs(programs)
         if self._method != "venv" and not uses_environment:
             libraries = self._install_libraries(libraries)
@@ -71,6 +69,10 @@ class Preparation:
         if not self._host.check:
             Daemon(self._host.run).claim()
 
+    def _report_change(self) -> None:
+        self._result.changed = True
+        self._host.report(self._result)
+
     @functools.cached_property
     def _manager(self) -> PackageManager | None:
         """The package manager with fresh lists, or None if this host has neither apt nor dnf."""
@@ -91,7 +93,8 @@ class Preparation:
             return False
         if not self._host.check:
             self._manager.install(packages)
-        self._result.update(changed=True, packages=sorted({*self._result["packages"], *packages}))
+        self._result.packages = sorted({*self._result.packages, *packages})
+        self._report_change()
         return True
 
     def _install_programs(self, problems: dict[str, str]) -> dict[str, str]:
@@ -112,16 +115,16 @@ class Preparation:
         wheels, package = self._host.params["wheels"], f"{private_environment.PYTHON}-venv"
         environment_builder.require_buildable(wheels)
         if not environment_builder.has_venv() and not self._install([package]):
-            cause = "; ".join(
-                [*self._result["problems"], f"a virtual environment needs {package}, which is unavailable"]
-            )
+            cause = "; ".join([*self._result.problems, f"a virtual environment needs {package}, which is unavailable"])
             raise MissingLibrary(_ATTEMPTED, cause, "Check the package repositories of this host")
         if not self._host.check:
             environment_builder.build(self._host.run, wheels)
-        self._result.update(changed=True, environment=str(private_environment.location()), environment_changed=True)
+        self._result.environment, self._result.environment_changed = str(private_environment.location()), True
+        self._report_change()
 
     def _remove_environment(self) -> None:
         self._begin_change()
         if not self._host.check:
             environment_builder.remove()
-        self._result.update(changed=True, environment=None, environment_changed=True)
+        self._result.environment, self._result.environment_changed = None, True
+        self._report_change()

@@ -74,9 +74,6 @@ class Load:
             interrupted=[Interruption(name, round(gap, 1)) for name, gap in sorted(gaps.items()) if gap],
         )
 
-    def as_dict(self) -> dict[str, t.Any]:
-        return dataclasses.asdict(self.summary())
-
     def names(self, service_ids: t.Iterable[str]) -> list[str]:
         return sorted(self.services[service_id] for service_id in service_ids)
 

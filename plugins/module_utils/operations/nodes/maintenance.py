@@ -24,6 +24,7 @@ from ...host.critical import uninterrupted
 from ...module import Host
 from ...moment import moment, moment_text
 from ...raft import wal
+from ...results.node import Interruption
 from ..workloads.hold import Held, hold, release
 from ..workloads.move_first import move_first
 from ..workloads.outage import drained_from, wait_until_running
@@ -93,7 +94,7 @@ class Maintenance:
             )
         self.nodes, self.node, self.here = found.nodes, node, found.this_node
         self.absence = Absence.of(node.labels)
-        self.interrupted: list[dict[str, t.Any]] = []
+        self.interrupted: list[Interruption] = []
 
     @property
     def is_begun(self) -> bool:
@@ -200,7 +201,9 @@ class Maintenance:
             return
         release(self.engine, self.node.id, timeout=self.timeout, grace=0)
         stopped = drained_from(self.engine.tasks(), self.node.id, absence.since)
-        self.interrupted = wait_until_running(self.engine, stopped, timeout=self.timeout)
+        self.interrupted = [
+            Interruption(**gap) for gap in wait_until_running(self.engine, stopped, timeout=self.timeout)
+        ]
 
     def _change(self, **change: t.Any) -> None:
         self.engine.update_node(

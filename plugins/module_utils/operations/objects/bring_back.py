@@ -8,7 +8,6 @@ This file plans: it refuses before any change, and reports whatever is left out 
 
 from __future__ import annotations
 
-import dataclasses
 import functools
 import typing as t
 
@@ -38,9 +37,10 @@ from ...module import Host
 from ...parsing.object_names import parse_object_names
 from ...raft.lookup import Lookup
 from ...raft.past import KINDS, PastObject
+from ...results.bring_back import Entry, LeftOut, SelectionPart, SourcePart, SuccessPart, SwarmObject
 from ..workloads.place import is_paused_here, occupied_slots, recorded_slots, resume_nodes, resumed, without_placing
 from .former_swarm import Json, Objects, former_swarm, look_up_here, read_objects
-from .recreate import Change, Entry, Recreation
+from .recreate import Change, Recreation
 from .selection import PREDEFINED, Selection, choose, key_of, named, needed_by, resolved_words
 
 _DATA_REMEDY = (
@@ -78,8 +78,8 @@ class BringBack:
         self.then: Objects = {}
         self.archived: Lookup | None = None
 
-    def run(self) -> Json:
-        """Returns: C(changed). The other return values are in C(host.known), so that a failure has them too."""
+    def run(self) -> SuccessPart:
+        """The other parts of the result are reported on the way, so that a failure returns them too."""
         try:
             return self._run()
         except SwarmError as error:
@@ -88,7 +88,7 @@ class BringBack:
                 error.attempted, error.cause = error.attempted.replace(path, name), error.cause.replace(path, name)
             raise
 
-    def _run(self) -> Json:
+    def _run(self) -> SuccessPart:
         self._read()
         changes = self._changes()
         changes += self._unfinished({id_of(change.now) for change in changes if change.now})
@@ -98,10 +98,8 @@ class BringBack:
         self._require_possible(changes)
         entries = [*(change.entry for change in changes), *self._unchanged(changes)]
         paused = [node["Description"]["Hostname"] for node in self.live["nodes"] if is_paused_here(node)]
-        left_out = [
-            {"kind": kind, "name": name, "reason": why} for (kind, name), why in sorted(self.selection.left_out.items())
-        ]
-        self.host.known.update(left_out=left_out, replaced=self._replaced(), resumed_nodes=paused)
+        left_out = [LeftOut(kind, name, why) for (kind, name), why in sorted(self.selection.left_out.items())]
+        selected = SelectionPart(objects=entries, left_out=left_out, replaced=self._replaced(), resumed_nodes=paused)
         try:
             if not self.host.check:
                 resume_nodes(self.engine)
@@ -110,14 +108,14 @@ class BringBack:
                 Recreation(self.engine, self.ids, self.params["wait_timeout"]).apply(changes)
                 self._require_running(changes)
         finally:
-            self.host.known["objects"] = [dataclasses.asdict(entry) for entry in entries]
-        return {"changed": changed}
+            self.host.report(selected)
+        return SuccessPart(changed)
 
     # -- what the archive or the log has ---------------------------------------------------------------------------
 
     def _read(self) -> None:
         with former_swarm(self.host) as former:
-            self.host.known["source_cluster_id"] = former.cluster_id
+            self.host.report(SourcePart(former.cluster_id))
             self.is_same_swarm = former.cluster_id == self.live["swarm"][0]["ID"]
             self._require_source(former.cluster_id)
             self.known = former.objects
@@ -375,7 +373,7 @@ class BringBack:
         if problems and not self.site.policy.allow_empty:
             raise Refused(self.attempted, "; ".join(problems), _DATA_REMEDY)
 
-    def _replaced(self) -> list[Json]:
+    def _replaced(self) -> list[SwarmObject]:
         """The secrets and configs that were asked for, and exist with another value than the last former one."""
         present = {key_of(found) for found in self.selection.present if found.kind in ("secrets", "configs")}
         ordered = sorted(self.known.values(), key=lambda found: (not found.removed, found.removed))
@@ -383,9 +381,7 @@ class BringBack:
             key_of(found): found for found in ordered if key_of(found) in present and (found.removed or self.archived)
         }
         return [
-            {"kind": kind, "name": name}
-            for (kind, name), found in sorted(former.items())
-            if self._has_other_value(found)
+            SwarmObject(kind, name) for (kind, name), found in sorted(former.items()) if self._has_other_value(found)
         ]
 
     def _unchanged(self, changes: t.Sequence[Change]) -> list[Entry]:

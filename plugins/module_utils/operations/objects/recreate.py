@@ -14,6 +14,7 @@ from ...engine.homes import Homes
 from ...engine.model import Task
 from ...errors import EngineError, SwarmError, TimedOut, Unsettled, UpdateFailed
 from ...raft.past import KINDS
+from ...results.bring_back import Entry
 from ...wait import wait_for, watch
 from ..workloads.place import Placer, confined, write_spec
 from .former_swarm import Json, read_objects
@@ -22,27 +23,6 @@ from .former_swarm import Json, read_objects
 _ALLOCATION = 30
 #: Seconds for it to begin a rolling update. It begins none where the tasks already match the spec.
 _UPDATE_START = 5
-
-
-@dataclasses.dataclass
-class Entry:
-    """One element of the return value C(objects), see the documentation of swarm_bring_back."""
-
-    kind: str
-    name: str
-    time: str | None = None
-    was_removed: bool | None = None
-    asked_for: bool | None = None
-    exists: bool = False
-    created: bool | None = None
-    released: bool = False
-    held: bool = False
-    resumed: bool = False
-    cannot_run: str = ""
-    differences: list[str] = dataclasses.field(default_factory=list)
-    substitutions: list[str] = dataclasses.field(default_factory=list)
-    data: list[str] = dataclasses.field(default_factory=list)
-    stops_first: bool = False
 
 
 @dataclasses.dataclass

@@ -17,12 +17,13 @@ from ...engine.homes import Homes
 from ...module import Host
 from ...parsing.object_names import parse_object_names
 from ...raft.past import PastObject
+from ...results.bring_back import Entry, ReplayedNode, SettingsPart
 from ..nodes.rules import changed_spec
 from ..workloads.move_first import constrained
 from ..workloads.place import resumed
 from .bring_back import BringBack, lasting_spec
 from .former_swarm import Json
-from .recreate import Change, Entry, differences_from
+from .recreate import Change, differences_from
 from .selection import Selection, choose_all, is_meant, key_of, resolved_words
 
 #: Label of a service that has no task until it is released.
@@ -184,24 +185,24 @@ class Replay(BringBack):
 
     def _prepare(self) -> bool:
         """Give the nodes and the swarm their settings: services may need the labels of nodes."""
-        told: list[Json] = []
+        replayed: list[ReplayedNode] = []
         for now, node in zip(super()._nodes(), self._nodes()):
             changes = list(differences(node["Spec"], now["Spec"]))
             if changes and not self.host.check:
                 self._set_node(node["ID"])
             if node["ID"] in self._former_specs:
-                told.append({"name": node["Description"]["Hostname"], "exists": True, "changes": changes})
+                replayed.append(ReplayedNode(node["Description"]["Hostname"], exists=True, changes=changes))
         for then in self.then["nodes"]:
             if self.successors.of(then["ID"]) is None:
                 was = self.successors.hostname_of(then["ID"])
-                told.append({"name": self.params["nodes"].get(was, was), "exists": False, "changes": []})
+                replayed.append(ReplayedNode(self.params["nodes"].get(was, was), exists=False, changes=[]))
         spec = self.live["swarm"][0]["Spec"]
         settings = swarm_settings(self.then["swarm"][0]["Spec"], spec)
         changed = list(differences(settings, {name: spec.get(name) for name in settings}))
         if changed and not self.host.check:
             self.engine.update_swarm(lambda spec: {**spec, **settings}, attempted="change the settings of the swarm")
-        self.host.known.update(nodes=sorted(told, key=lambda entry: entry["name"]), settings=changed)
-        return bool(changed) or any(entry["changes"] for entry in told)
+        self.host.report(SettingsPart(nodes=sorted(replayed, key=lambda entry: entry.name), settings=changed))
+        return bool(changed) or any(entry.changes for entry in replayed)
 
     def _set_node(self, node_id: str) -> None:
         then = self._former_specs[node_id]

@@ -23,6 +23,7 @@ from ...errors import QuorumLost, Refused, SwarmError, Unsettled, UpdateFailed
 from ...host.critical import uninterrupted
 from ...module import Host
 from ...parsing.object_names import parse_object_name
+from ...results.rebalance import ServiceBalance
 from ...wait import wait_for
 from .hold import forced
 from .spread import Spread, judge
@@ -164,13 +165,13 @@ class Rebalance:
 
     def __init__(self, host: Host) -> None:
         self._host, self._engine, self._params = host, host.engine, host.params
-        self.results: list[Json] = []
+        self.results: list[ServiceBalance] = []
         self.unmatched_labels: list[str] = []
         self.changed = False
 
     def run(self) -> None:
         """Rebalance the services that were chosen. Where one fails, those after it are not touched."""
-        self._look()
+        self._read_swarm()
         chosen = choose(self._services.values(), self._params)
         for label in self._params["labels"]:
             if not any(has_label(service, label) for service in chosen):
@@ -182,10 +183,10 @@ class Rebalance:
         self._impact(uneven).require_data_stays("rebalance services")
         for service in chosen:
             if self.changed and not self._host.check:
-                self._look()
-            self._one(service["ID"], service["Spec"]["Name"])
+                self._read_swarm()
+            self._rebalance_service(service["ID"], service["Spec"]["Name"])
 
-    def _look(self) -> None:
+    def _read_swarm(self) -> None:
         """Read the swarm, and insist that what it says of tasks is true."""
         survey(self._engine, settled=True).require_manager()
         self._workloads = read_workloads(self._engine, Policy.from_options(self._params))
@@ -219,33 +220,32 @@ class Rebalance:
             raise Refused(f"rebalance service {service_id}", "it was removed meanwhile", "Run again")
         return judge(self._services[service_id], self._workloads.places, self._workloads.tasks)
 
-    def _shown(self, spread: Spread, counts: t.Mapping[str, int]) -> dict[str, int]:
+    def _counts_by_host(self, spread: Spread, counts: t.Mapping[str, int]) -> dict[str, int]:
         """Numbers of tasks by host name, on the nodes that have one or may have one."""
         return {name: counts.get(node, 0) for node, name in self._names.items() if node in spread.wanted}
 
-    def _one(self, service_id: str, name: str) -> None:
+    def _rebalance_service(self, service_id: str, name: str) -> None:
         spread = self._judge(service_id)
         if SCALED in (self._services[service_id]["Spec"].get("Labels") or {}):
             self.changed = True
             self._host.warn(f"service {name}: an earlier run had scaled it up and did not end; it is scaled back")
             if not self._host.check:
                 self._update(service_id, name, scaled_back)
-                self._look()
+                self._read_swarm()
                 spread = self._judge(service_id)
-        shown = self._shown(spread, spread.held)
-        entry: Json = {"id": service_id, "name": name, "outcome": spread.verdict, "reason": spread.reason}
-        entry.update(moves=spread.moves, before=shown, after=shown)
+        shown = self._counts_by_host(spread, spread.held)
+        entry = ServiceBalance(service_id, name, spread.verdict, spread.reason, spread.moves, before=shown, after=shown)
         self.results.append(entry)
         if spread.verdict in ("paused", "updating", "unsettled", "not_judged"):
             self._host.warn(f"service {name} is left alone: {spread.reason}")
         if spread.verdict != "uneven":
             return
         if spread.moves < self._params["minimum_moves"]:
-            entry["reason"] = f"fewer than {self._params['minimum_moves']} tasks are in the wrong place"
+            entry.reason = f"fewer than {self._params['minimum_moves']} tasks are in the wrong place"
             return
-        entry["reason"] = self._bound_to_data(service_id)
-        if entry["reason"]:
-            entry["outcome"] = "local_data"
+        entry.reason = self._bound_to_data(service_id)
+        if entry.reason:
+            entry.outcome = "local_data"
             return
         self.changed = True
         image = (self._services[service_id]["Spec"]["TaskTemplate"].get("ContainerSpec") or {}).get("Image") or "@"
@@ -253,24 +253,24 @@ class Rebalance:
             words = "has no digest, so a node that pulls it anew may run another version of it"
             self._host.warn(f"service {name}: its image {image} {words}")
         if self._host.check:
-            entry.update(outcome="rebalanced", after=self._shown(spread, spread.wanted))
+            entry.outcome, entry.after = "rebalanced", self._counts_by_host(spread, spread.wanted)
             return
-        entry.update(outcome="failed", after=None)
+        entry.outcome, entry.after = "failed", None
         try:
             if self._params["method"] == "scale":
                 self._scale(service_id, name, spread.moves)
             else:
                 self._update(service_id, name, forced)
         except SwarmError as error:
-            entry["reason"] = str(error)
+            entry.reason = str(error)
             raise
-        self._look()
+        self._read_swarm()
         spread = self._judge(service_id)
-        entry.update(outcome="rebalanced", after=self._shown(spread, spread.held))
+        entry.outcome, entry.after = "rebalanced", self._counts_by_host(spread, spread.held)
         if spread.verdict == "uneven":
-            entry["outcome"] = "still_uneven"
-            entry["reason"] = f"the scheduler has put {spread.moves} of its tasks in the wrong place again"
-            self._host.warn(f"service {name}: {entry['reason']}")
+            entry.outcome = "still_uneven"
+            entry.reason = f"the scheduler has put {spread.moves} of its tasks in the wrong place again"
+            self._host.warn(f"service {name}: {entry.reason}")
 
     def _scale(self, service_id: str, name: str, more: int) -> None:
         with uninterrupted():

@@ -9,7 +9,7 @@ import collections
 import dataclasses
 import typing as t
 
-from ...engine.model import Task
+from ...engine.model import Task, is_job
 from ...engine.placement import Json, Place, is_active, rooms
 
 
@@ -75,7 +75,7 @@ def judge(service: Json, places: t.Sequence[Place], tasks: t.Sequence[Task]) -> 
     reservations = (template.get("Resources") or {}).get("Reservations") or {}
     mounts = (template.get("ContainerSpec") or {}).get("Mounts") or ()
     for verdict, applies, reason in (
-        ("job", any(name.endswith("Job") for name in mode), "it is a job"),
+        ("job", is_job(service["Spec"]), "it is a job"),
         ("global", "Replicated" not in mode, "it has a task on every node"),
         ("not_judged", reservations.get("GenericResources"), "it reserves generic resources"),
         ("not_judged", any(mount.get("Type") == "cluster" for mount in mounts), "it mounts cluster volumes"),

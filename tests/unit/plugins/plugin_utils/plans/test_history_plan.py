@@ -24,12 +24,12 @@ def test_one_manager_of_each_swarm_is_read_also_without_a_leader() -> None:
     infos = fleet(r1=RED, g1=info("g1", "locked", of="green"), g2=on_disk("g2", "locked", "green"))
     found = history.plan(play(infos, **LIVE))
     assert found.steps == {"m1": "blue", "r1": "red", "g2": "green"}
-    assert found.facts == {"unread": [], "swarms": {"m1": ["blue"], "r1": ["red"], "g2": ["green"]}}
+    assert found.result_fields() == {"unread": [], "swarms": {"m1": ["blue"], "r1": ["red"], "g2": ["green"]}}
 
 
 def test_a_swarm_that_nobody_can_read_is_told() -> None:
     found = history.plan(play(fleet(g1=info("g1", "locked", of="green")), **LIVE))
-    assert found.facts["unread"] == ["swarm green: nobody can read its log (g1: it is locked (autolock))"]
+    assert found.unread == ["swarm green: nobody can read its log (g1: it is locked (autolock))"]
     with pytest.raises(Refused, match="Set swarm_archive"):
         history.plan(play({"m1": UNREACHABLE}, **LIVE))
 
@@ -61,7 +61,7 @@ def told(*events: dict[str, Any], **more: Any) -> dict[str, Any]:
 
 def report(answer: dict[str, Any], steps: dict[str, str] | None = None) -> Any:
     decided = {"steps": steps or {"m1": "blue"}, "unread": []}
-    return history.report(play(fleet(), said={"plan": {"m1": decided}, "told": {"m1": answer}}, **LIVE))
+    return history.report(play(fleet(), said={"plan": {"m1": decided}, "log": {"m1": answer}}, **LIVE))
 
 
 def test_each_changed_field_has_a_line() -> None:
@@ -118,7 +118,7 @@ def test_a_comparison_has_no_times() -> None:
     answer = told(changed, event("remove", "secrets", "password", time="", until=""))
     options = {**LIVE, "compared_with": "/srv/old.tar.gz"}
     plan = {"m1": {"steps": {"m1": "blue"}, "unread": []}}
-    lines = history.report(play(fleet(), said={"plan": plan, "told": {"m1": answer}}, **options)).lines
+    lines = history.report(play(fleet(), said={"plan": plan, "log": {"m1": answer}}, **options)).lines
     assert lines[0] == "swarm blue, beside /srv/old.tar.gz, read on m1:"
     assert lines[1:] == [
         "what     kind     name",

@@ -9,9 +9,11 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.releases import Profile
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import NO_ANSWER, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import maintain
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_service
@@ -35,7 +37,7 @@ def swarm(*nodes: dict[str, Any], of: str = "blue", **changes: Any) -> dict[str,
         for entry in nodes
     ]
     facts = {"cluster_id": of, "host": nodes[0]["hostname"], "autolock": False, "findings": [], "services": []}
-    facts["profile"] = dataclasses.asdict(Profile.of(map(Node.from_facts, nodes)))
+    facts["profile"] = dataclasses.asdict(Profile.of(decode(list[Node], nodes)))
     return {**facts, "nodes": list(nodes), "members": members, **changes}
 
 
@@ -55,6 +57,7 @@ def play(*swarms: dict[str, Any], said: dict[str, Any] | None = None, **options:
         said={"health_result": result, **(said or {})},
         variables={host: {} for host in hosts},
         now=NOW,
+        partial=True,
     )
 
 
@@ -62,7 +65,7 @@ def order(answer: Plan) -> list[list[str]]:
     """The hosts of each round."""
     rounds = []
     for turn in maintain.TURNS:
-        hosts = answer.facts["turns"][turn]
+        hosts = answer.turns[turn]
         numbers = sorted({number for given in hosts.values() for number in given})
         rounds += [[host for host, given in hosts.items() if number == given[-1]] for number in numbers]
     return rounds
@@ -72,7 +75,7 @@ def test_managers_come_first_and_the_leader_last_of_them() -> None:
     answer = maintain.plan(play(three()))
     assert order(answer) == [["m2"], ["m3"], ["m1"], ["w1"], ["w2"]]
     assert answer.lines == ["swarm blue: m2, m3, m1, w1, w2"]
-    through = {host: (step["through"], step["back_through"]) for host, step in answer.facts["nodes"].items()}
+    through = {host: (step.through, step.back_through) for host, step in answer.nodes.items()}
     assert through == {
         "m1": ("m2", "m1"),
         "m2": ("m1", "m2"),
@@ -95,8 +98,8 @@ def test_what_was_begun_comes_first_and_what_is_done_is_not_done_again() -> None
     found["nodes"][4]["labels"] = {"quorate.swarm.maintained": "2026-12-14T08:00:00Z 48 patch.yml"}
     answer = maintain.plan(play(found))
     assert order(answer) == [["m3"], ["m1"], ["w1"], ["w2"]]
-    assert answer.facts["nodes"]["m1"]["together"] == ["id-m1"], "m3 is back by then, and may take tasks"
-    assert answer.facts["fresh"]
+    assert answer.nodes["m1"].together == ["id-m1"], "m3 is back by then, and may take tasks"
+    assert answer.fresh
 
 
 def plan_with(services, tasks, **options):
@@ -113,7 +116,7 @@ def test_how_long_it_takes_is_said_beforehand():
 def test_the_outage_of_a_database_is_refused_before_the_first_node():
     answer = plan_with([database()], running("db", "w2"))
     assert order(answer) == []
-    (problem,) = answer.facts["left_out"]
+    (problem,) = answer.left_out
     assert "service db has volume data on w2" in problem and "maintain_allow_outage=true" in problem
 
 
@@ -139,7 +142,7 @@ def test_nothing_is_due() -> None:
     for entry in found["nodes"]:
         entry["labels"] = {"quorate.swarm.maintained": "2027-01-14T08:00:00Z 48 patch.yml"}
     answer = maintain.plan(play(found))
-    assert (answer.lines, answer.intent, answer.facts["fresh"]) == (["swarm blue: no node is due"], "", False)
+    assert (answer.lines, answer.intent, answer.fresh) == (["swarm blue: no node is due"], "", False)
 
 
 def finding(name: str, severity: str = "error") -> dict[str, str]:
@@ -160,8 +163,8 @@ def finding(name: str, severity: str = "error") -> dict[str, str]:
 )
 def test_a_swarm_with_errors_is_left_alone(changes: dict[str, Any], options: dict[str, Any], words: str) -> None:
     answer = maintain.plan(play(three(**changes), **options))
-    assert words in " ".join(answer.facts["left_out"])
-    assert bool(answer.facts["nodes"]) is not bool(words)
+    assert words in " ".join(answer.left_out)
+    assert bool(answer.nodes) is not bool(words)
 
 
 def test_hosts_that_do_not_answer_are_left_out() -> None:
@@ -170,7 +173,7 @@ def test_hosts_that_do_not_answer_are_left_out() -> None:
     found["members"][4]["host"] = ""
     answer = maintain.plan(play(found))
     assert order(answer) == [["m2"], ["m1"], ["w1"]]
-    assert answer.facts["left_out"] == ["m3 is left out: the host cannot be reached"]
+    assert answer.left_out == ["m3 is left out: the host cannot be reached"]
     assert "w2 (id-w2) is left out: it is not a host of this run" in answer.lines
 
 
@@ -178,7 +181,9 @@ def test_without_a_swarm_it_refuses() -> None:
     result: dict[str, Any] = {"m1": {"swarms": []}}
     with pytest.raises(Refused, match="no swarm was found"):
         options = {**defaults("maintain"), "tasks": "/srv/patch.yml"}
-        maintain.plan(Play(hosts=["m1"], groups={}, options=options, said={"health_result": result}, variables={}))
+        maintain.plan(
+            Play(hosts=["m1"], groups={}, options=options, said={"health_result": result}, variables={}, partial=True)
+        )
 
 
 @pytest.mark.parametrize(
@@ -219,9 +224,7 @@ def many(*zones: str) -> dict[str, Any]:
 def test_workers_of_one_zone_may_go_together(wanted: str, rounds: list[list[str]]) -> None:
     answer = maintain.plan(play(many("a", "b", "a", "a", "b"), workers_at_a_time=wanted))
     assert order(answer) == [["m1"], *rounds]
-    assert answer.facts["nodes"]["w2"]["together"] == [
-        f"id-{host}" for host in next(each for each in rounds if "w2" in each)
-    ]
+    assert answer.nodes["w2"].together == [f"id-{host}" for host in next(each for each in rounds if "w2" in each)]
 
 
 @pytest.mark.parametrize("wanted", ["0", "0%", "half", "-1", ""])
@@ -236,7 +239,7 @@ def test_the_run_ends_after_some_nodes() -> None:
     answer = maintain.plan(play(found, pause_after=2))
     assert order(answer) == [["w2"], ["m2"], ["m3"]]
     assert answer.lines == ["swarm blue: w2, m2, m3; in the next run m1, w1"]
-    assert list(answer.facts["nodes"]) == ["w2", "m2", "m3"]
+    assert list(answer.nodes) == ["w2", "m2", "m3"]
 
 
 def packages(*, version: str, held: bool = False, reboot: bool = False) -> dict[str, Any]:
@@ -249,7 +252,7 @@ def packages(*, version: str, held: bool = False, reboot: bool = False) -> dict[
         "available": releases,
         "upgrades": ["docker-ce"],
     }
-    return {"packages": {**facts, "held": ["docker-ce"] if held else []}, "reboot_required": reboot}
+    return {"state": "manager", "packages": {**facts, "held": ["docker-ce"] if held else []}, "reboot_required": reboot}
 
 
 def test_engines_are_upgraded_where_they_can_be() -> None:
@@ -260,11 +263,11 @@ def test_engines_are_upgraded_where_they_can_be() -> None:
     answer = maintain.plan(play(found, said={"packages": said}, tasks="", engine_version="newest"))
     assert order(answer) == [["m1"], ["m2"], ["w2"]]
     assert answer.lines[:2] == ["m2: Docker Engine 28.5.2 -> 28.6.0", "w2: Docker Engine 28.5.2 -> 28.6.0"]
-    assert [text.partition(" on hold")[0] for text in answer.facts["left_out"]] == [
+    assert [text.partition(" on hold")[0] for text in answer.left_out] == [
         "m1 is left out: docker-ce is",
         "m3 is left out: docker-ce is",
     ]
-    assert {host: step["packages"] for host, step in answer.facts["nodes"].items()} == {
+    assert {host: step.packages for host, step in answer.nodes.items()} == {
         "m1": [],  # it was begun, and is put back into service
         "m2": ["docker-ce-28.6.0-1.el9"],
         "w2": ["docker-ce-28.6.0-1.el9"],
@@ -287,7 +290,7 @@ def test_which_hosts_are_rebooted(options: dict[str, Any], reboot: str) -> None:
     answer = maintain.plan(
         play(swarm(node("m1"), node("m2"), node("m3")), said={"packages": said}, **{"tasks": "", **options})
     )
-    assert answer.facts["nodes"]["m2"]["reboot"] == reboot
+    assert answer.nodes["m2"].reboot == reboot
 
 
 def test_no_swarm_gets_a_defect_by_an_upgrade() -> None:
@@ -296,10 +299,10 @@ def test_no_swarm_gets_a_defect_by_an_upgrade() -> None:
     said = {host: packages(version="29.1.0") for host in ("m1", "m2", "m3", "w1", "w2")}
     options: dict[str, Any] = {"said": {"packages": said}, "tasks": "", "engine_version": "29"}
     answer = maintain.plan(play(found, **options))
-    assert not answer.facts["nodes"]
-    assert "with engine 29.1.0, when another manager joins" in answer.facts["left_out"][0]
+    assert not answer.nodes
+    assert "with engine 29.1.0, when another manager joins" in answer.left_out[0]
     answer = maintain.plan(play(found, swarm_accepted_findings=["snapshot_corrupted"], **options))
-    assert len(answer.facts["nodes"]) == 5
+    assert len(answer.nodes) == 5
 
 
 # -- meanwhile and afterwards ------------------------------------------------------------------------------------
@@ -308,13 +311,13 @@ GOOD = {"changed": True}
 BAD = {"failed": True, "msg": "the disk is full"}
 
 
-def later(found: dict[str, Any], **said: dict[str, Any]) -> Play:
+def later(found: dict[str, Any], options=None, **said: dict[str, Any]) -> Play:
     """The play after its plan was made, in which hosts have said more."""
     begun = play(found)
-    plan = {host: maintain.plan(begun).facts for host in begun.hosts}
+    plan = {host: maintain.plan(begun).result_fields() for host in begun.hosts}
     names = ("begun", "ended", "given_up", "ansible_failed_result", "now", "rest")
     more = {name: {host: said.get(name, {}).get(host, NO_ANSWER) for host in begun.hosts} for name in names}
-    return play(found, said={"plan": plan, "backup_result": said.get("backup_result", {}), **more})
+    return play(found, said={"plan": plan, "backup_result": said.get("backup_result", {}), **more}, **(options or {}))
 
 
 @pytest.mark.parametrize(
@@ -329,16 +332,15 @@ def later(found: dict[str, Any], **said: dict[str, Any]) -> Play:
     ],
 )
 def test_after_a_failure_no_further_node_has_its_turn(said: dict[str, Any], goes_on: bool) -> None:
-    assert bool(maintain.proceed(later(three(), **said)).facts["hosts"]) is goes_on
+    assert bool(maintain.proceed(later(three(), **said)).hosts) is goes_on
 
 
 def test_no_node_begins_when_the_time_is_over() -> None:
-    later_on = later(three())
-    later_on.options = {**later_on.options, "minutes": 10}
+    later_on = later(three(), {"minutes": 10})
     later_on.now += 599
-    assert maintain.proceed(later_on).facts["hosts"]
+    assert maintain.proceed(later_on).hosts
     later_on.now += 1
-    assert maintain.proceed(later_on).facts["hosts"] == []
+    assert maintain.proceed(later_on).hosts == []
     answer = maintain.report(later_on)
     assert answer.lines == ["not begun: m2, m3, m1, w1, w2, because 10 minutes are over. Run again to go on"]
     assert not answer.failures
@@ -351,7 +353,7 @@ def upgrading(**said: Any) -> Play:
     """The play after the backup of a swarm whose engines are upgraded, in which hosts have said more."""
     known = {host: packages(version="28.6.0") for host in ("m1", "m2", "m3", "w1", "w2")}
     begun = play(three(), said={"packages": known}, tasks="", engine_version="newest")
-    plan = {host: maintain.plan(begun).facts for host in begun.hosts}
+    plan = {host: maintain.plan(begun).result_fields() for host in begun.hosts}
     return play(three(), said={"plan": plan, "backup_result": {"m1": {"swarms": [ARCHIVE]}}, **said})
 
 
@@ -364,28 +366,36 @@ def upgrading(**said: Any) -> Play:
     ],
 )
 def test_the_new_engine_starts_the_archive_before_any_node_is_touched(said: dict[str, Any], problem: str) -> None:
-    rehearsal = maintain.rehearse(upgrading()).steps
+    rehearsal = encode(maintain.rehearse(upgrading()).steps)
     assert rehearsal == {
         "m2": {"cluster_id": "blue", "archive": "/srv/a.tar.gz", "packages": ["docker-ce-28.6.0-1.el9"]}
     }
     later = upgrading(rehearsal={"m1": {"steps": rehearsal}}, rehearsed={"m2": said}, now={}, rest={})
-    assert bool(maintain.proceed(later).facts["hosts"]) is not bool(problem)
+    assert bool(maintain.proceed(later).hosts) is not bool(problem)
     assert [problem in failure for failure in maintain.report(later).failures] == [True] * bool(problem)
 
 
 def test_nodes_of_lost_hosts_are_put_back_by_one_manager() -> None:
     found = three()
     nodes = [*found["nodes"][:2], {**found["nodes"][2], "labels": BEGUN}]
-    answer = maintain.rest(later(found, now={"m1": {"nodes": nodes}, "m2": {"nodes": nodes}, "m3": UNREACHABLE}))
-    assert {host: [step["id"] for step in steps] for host, steps in answer.steps.items()} == {"m1": ["id-m3"]}
+    answer = maintain.clean_up(
+        later(
+            found,
+            now={
+                "m1": {"state": "manager", "nodes": nodes},
+                "m2": {"state": "manager", "nodes": nodes},
+                "m3": UNREACHABLE,
+            },
+        )
+    )
+    assert {host: [step.id for step in steps] for host, steps in answer.steps.items()} == {"m1": ["id-m3"]}
 
 
 @pytest.mark.parametrize("wanted", [True, False])
 def test_services_are_spread_anew_when_all_nodes_are_done(wanted: bool) -> None:
     names = ("m1", "m2", "m3", "w1", "w2")
-    done = later(three(), begun=dict.fromkeys(names, GOOD), ended=dict.fromkeys(names, GOOD))
-    done.options = {**done.options, "rebalance": wanted}
-    assert maintain.report(done).facts == {"rebalance": wanted}
+    done = later(three(), {"rebalance": wanted}, begun=dict.fromkeys(names, GOOD), ended=dict.fromkeys(names, GOOD))
+    assert maintain.report(done).result_fields() == {"rebalance": wanted}
 
 
 def test_the_report_says_how_each_node_is() -> None:
@@ -397,11 +407,11 @@ def test_the_report_says_how_each_node_is() -> None:
         "begun": {"m2": {**GOOD, **drained}, "m3": GOOD, "m1": BAD},
         "ended": {"m2": GOOD},
         "ansible_failed_result": {"m3": {"failed": True, "msg": "the kernel panics"}},
-        "now": {"m1": {"nodes": [node("m1"), done, out]}},
+        "now": {"m1": {"state": "manager", "nodes": [node("m1"), done, out]}},
     }
     answer = maintain.report(later(found, **said))
     assert answer.lines == ["m2 was maintained in 48 s; no task of db ran for 4.5 s", "not begun: w1, w2"]
-    assert answer.facts == {"rebalance": False}
+    assert answer.result_fields() == {"rebalance": False}
     assert answer.failures == [
         "m3 is out of service: the kernel panics. When it is repaired, run again: it goes on with this node.",
         "m1 is in service as before: the disk is full.",

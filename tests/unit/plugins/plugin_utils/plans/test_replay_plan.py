@@ -7,7 +7,7 @@ from __future__ import annotations
 from dataclasses import asdict
 from typing import Any
 
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.objects.recreate import Entry
+from ansible_collections.quorate.swarm.plugins.module_utils.results.bring_back import Entry
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import replay
 from ansible_collections.quorate.swarm.tests.unit.hosts import fleet, play
 
@@ -51,7 +51,7 @@ def test_what_would_be_created_and_changed_is_said_before() -> None:
 
 def test_a_swarm_that_has_it_all() -> None:
     asked = replay.ask(said("found", {"objects": [entry("web", exists=True)], "nodes": [], "settings": []}))
-    assert (asked.intent, asked.facts) == ("", {"missing": False})
+    assert (asked.intent, asked.result_fields()) == ("", {"missing": False})
     assert asked.lines == ["All that the archive has is in this swarm."]
     failed = replay.ask(said("found", {"failed": True, "msg": "The port is taken."}))
     assert failed.failures == ["The port is taken."]

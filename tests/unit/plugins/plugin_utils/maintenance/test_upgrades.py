@@ -9,9 +9,12 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import NO_ANSWER, Answer
-from ansible_collections.quorate.swarm.plugins.plugin_utils.upgrades import Upgrade, upgrade_of
-from ansible_collections.quorate.swarm.tests.unit.hosts import defaults, node
+from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.upgrades import Upgrade, upgrade_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.options.maintain import MaintainOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import NO_ANSWER
+from ansible_collections.quorate.swarm.tests.unit.hosts import node
 
 
 def release(version: str, revision: int = 1) -> dict[str, Any]:
@@ -32,10 +35,8 @@ def upgrade(running: str = "28.1.0", *, reboot_required: bool = False, **changes
         "upgrades": ["docker.io", "libc6"],
         **changes,
     }
-    said = Answer(packages=facts, reboot_required=reboot_required)
-    return upgrade_of(
-        Node.from_facts({**node("m1"), "engine_version": running}), said, {**defaults("maintain"), **options}
-    )
+    said = HostInfo({"state": "manager", "packages": facts, "reboot_required": reboot_required}, partial=True)
+    return upgrade_of(decode(Node, {**node("m1"), "engine_version": running}), said, MaintainOptions(**options))
 
 
 @pytest.mark.parametrize(
@@ -68,7 +69,7 @@ def upgrade(running: str = "28.1.0", *, reboot_required: bool = False, **changes
 )
 def test_what_is_done(options: dict[str, Any], engine: str, packages: list[str], words: str) -> None:
     found = upgrade(**options)
-    assert (found.engine, found.packages, found.words, found.problem) == (engine, packages, words, "")
+    assert (found.engine, found.packages, found.summary, found.problem) == (engine, packages, words, "")
 
 
 def test_the_packages_of_the_engine_alone() -> None:
@@ -79,7 +80,7 @@ def test_the_packages_of_the_engine_alone() -> None:
 @pytest.mark.parametrize(
     ("options", "words"),
     [
-        ({"engine_version": "27"}, "has no engine 27, but 28.5.2, 29.1.0, 28.1.0"),
+        ({"engine_version": "27"}, "has no engine 27, only 28.5.2, 29.1.0, 28.1.0"),
         ({"engine_version": "26", "available": [release("26.1.5")]}, "28.1.0 is newer than 26.1.5"),
         (
             {"engine_version": "newest", "held": ["docker.io", "libc6"]},
@@ -95,7 +96,7 @@ def test_what_cannot_be_done(options: dict[str, Any], words: str) -> None:
 
 
 def test_a_host_that_says_nothing_of_its_packages() -> None:
-    some = Node.from_facts(node("m1"))
-    assert upgrade_of(some, None, defaults("maintain")) == Upgrade()
-    silent = upgrade_of(some, Answer(NO_ANSWER), defaults("maintain"))
-    assert silent.problem == "its packages could not be read (the host did not answer). Repair that"
+    some = decode(Node, node("m1"))
+    assert upgrade_of(some, None, MaintainOptions()) == Upgrade()
+    silent = upgrade_of(some, HostInfo(NO_ANSWER), MaintainOptions())
+    assert silent.problem == "its packages could not be read (the host did not answer). Fix the cause and run again"

@@ -1,0 +1,87 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The checks before a swarm is maintained. Each problem is a message, which is empty if the check passes."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event, Fate, impact_of
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.releases import defects_of_upgrade
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import writes_to_storage
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.change import SHORT_JOB
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.rules import Absence
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import SwarmHealth
+from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.upgrades import Upgrade
+from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import SITE_PREFIX
+
+#: Health findings that the run itself fixes, by its backup or by the upgrade.
+_FIXED_BY_THE_RUN = ("backup_missing", "encrypted_networks_split")
+
+
+def health_problem(swarm: SwarmHealth, *, has_escrow: bool, allow_outage: bool) -> str:
+    """Why no node of a swarm may be taken out of service."""
+    if swarm.autolock and not has_escrow:
+        return (
+            "autolock is on, and there is no escrow with the key that its managers need after a restart. Set swarm_escrow_file, "
+            "and run quorate.swarm.rotate_unlock_key with rotate_unlock_key_policy=never"
+        )
+    if swarm.host and any(Absence.of(node.labels) for node in swarm.nodes):
+        return ""  # the node that an earlier run left in maintenance may be the cause of the findings
+    accepted = (*_FIXED_BY_THE_RUN, "fault_tolerance_too_low") if allow_outage else _FIXED_BY_THE_RUN
+    return " ".join(
+        f"{finding.id} ({finding.object}): {finding.what}. {finding.remedy}."
+        for finding in swarm.findings
+        if finding.severity == "error" and finding.id not in accepted
+    )
+
+
+def upgrade_problem(swarm: SwarmHealth, upgrades: t.Iterable[Upgrade], accepted: t.Container[str]) -> str:
+    """The known defects that the new engine versions would introduce."""
+    return " ".join(
+        f"with engine {version}, {defect.consequence}. {defect.remedy}, or add {defect.id} to swarm_accepted_findings "
+        f"({defect.source})."
+        for version in sorted({upgrade.engine for upgrade in upgrades if upgrade.engine})
+        for defect in defects_of_upgrade(swarm.profile, version)
+        if defect.severity != "info" and defect.id not in accepted
+    )
+
+
+def workload_problem(workloads: Workloads, nodes: t.Iterable[Node], *, allow_outage: bool) -> str:
+    """The effects on applications that the user has not allowed."""
+    problems, down = [], []
+    for node in nodes:
+        impact = impact_of(workloads, [node.id], Event.MAINTAIN)
+        refusal = impact.refusal(f"maintain {node.hostname}", prefix=SITE_PREFIX)
+        if refusal:
+            problems.append(str(refusal))
+        down += [
+            effect.where if effect.data else f"service {effect.service} can run only on {effect.node}"
+            for effect in impact.stranded
+        ]
+    if down and not allow_outage:
+        problems.append(
+            f"{'; '.join(down)}. These tasks cannot move, and would be down while their node is maintained. Set "
+            "maintain_allow_outage=true to accept that; they then restart on the same node."
+        )
+    return " ".join(problems)
+
+
+def workload_advice(workloads: Workloads, nodes: t.Iterable[Node], *, allow_outage: bool) -> t.Iterator[str]:
+    """How to avoid interruptions. A service with a volume must never run twice, so start-first is not advised for it."""
+    effects = [effect for node in nodes for effect in impact_of(workloads, [node.id], Event.MAINTAIN).effects]
+    with_volumes = {service["ID"] for service in workloads.services if writes_to_storage(service["Spec"])}
+    with_volumes.update(effect.service_id for effect in effects if effect.data)
+    jobs = sorted({effect.service for effect in effects if effect.is_job})
+    moving = [effect for effect in effects if effect.fate is Fate.MOVES and effect.is_outage and not effect.is_job]
+    stateless = sorted({effect.service for effect in moving if effect.service_id not in with_volumes})
+    if stateless:
+        command = "docker service update --update-order start-first SERVICE"
+        yield f"To move {', '.join(stateless)} without an interruption, run first: {command}"
+    if jobs and allow_outage:
+        yield f"If {', '.join(jobs)} does not end within {SHORT_JOB} s, an engine restart will interrupt it"
+    elif jobs:
+        yield f"To continue without waiting for {', '.join(jobs)}, set maintain_allow_outage=true"

@@ -1,0 +1,88 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The plans that the phases of a maintenance run pass to the role's tasks and to each other."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan
+
+#: The groups of nodes in the order of their maintenance. C(begun) are those that an earlier run left unfinished.
+TURNS = ("begun", "followers", "leader", "workers")
+NEW_TURNS = TURNS[1:]
+#: Whether a host is rebooted. With C(ask), it is checked after the upgrade and the custom tasks.
+Reboot = t.Literal["yes", "no", "ask"]
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class NodeStep:
+    """The maintenance of one node."""
+
+    id: str
+    cluster_id: str
+    is_manager: bool
+    stays_drained: bool  #: whether it was drained before the maintenance
+    locks: bool  #: whether it must be unlocked after a restart
+    round: int  #: within its turn; the nodes of one round are maintained in parallel
+    together: list[str]  #: the IDs of the nodes that may be in maintenance at the same time
+    through: str  #: the manager that drains it
+    back_through: str  #: the manager that returns it to service
+    shared: list[str]  #: its volumes on shared storage
+    before: str  #: the current engine version
+    engine: str  #: the new engine version; empty if unchanged
+    packages: list[str]  #: the packages to install
+    engine_packages: list[str]  #: the packages of the new engine
+    fetch: list[str]  #: the command that downloads the packages
+    reboot: Reboot
+
+
+@dataclasses.dataclass(kw_only=True)
+class MaintainPlan(Plan):
+    run: str  #: the start time, which also identifies the run in node labels
+    work: str  #: a short description of the work, stored in a node label
+    turns: dict[str, dict[str, list[int]]]  #: by turn and host, the rounds up to and including the host's own
+    nodes: dict[str, NodeStep] = dataclasses.field(default_factory=dict)  #: by host
+    managers: list[str] = dataclasses.field(default_factory=list)  #: the hosts that list the nodes at the end
+    left_out: list[str] = dataclasses.field(default_factory=list)  #: an error for each skipped swarm or host
+    fresh: bool = False  #: whether a node is due that no earlier run has begun
+
+
+@dataclasses.dataclass(frozen=True)
+class Rehearsal:
+    """A test restore of a swarm's archive with the new engine."""
+
+    cluster_id: str
+    archive: str
+    packages: list[str]
+
+
+@dataclasses.dataclass(kw_only=True)
+class RehearsalPlan(Plan):
+    steps: dict[str, Rehearsal] = dataclasses.field(default_factory=dict)  #: by the host that has the archive
+
+
+@dataclasses.dataclass(kw_only=True)
+class RoundPlan(Plan):
+    hosts: list[str]  #: the hosts whose maintenance may start
+
+
+@dataclasses.dataclass(frozen=True)
+class AbandonedNode:
+    """A node that is still in maintenance because its host became unreachable."""
+
+    id: str
+    name: str
+
+
+@dataclasses.dataclass(kw_only=True)
+class CleanupPlan(Plan):
+    #: For one manager per swarm, the nodes to return to service.
+    steps: dict[str, list[AbandonedNode]] = dataclasses.field(default_factory=dict)
+
+
+@dataclasses.dataclass(kw_only=True)
+class MaintainReport(Plan):
+    rebalance: bool = False  #: whether to rebalance the services now

@@ -1,0 +1,94 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read from the registered results how far a maintenance run has got."""
+
+from __future__ import annotations
+
+import dataclasses
+
+from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
+from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import BackupInfo
+from ansible_collections.quorate.swarm.plugins.module_utils.results.maintenance import MaintenanceResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backup_results import BackupReport, SwarmBackup
+from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.model import MaintainPlan, RehearsalPlan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.options.maintain import MaintainOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
+
+
+@dataclasses.dataclass(frozen=True)
+class FailedTask:
+    """The fields of C(ansible_failed_task) that identify the task."""
+
+    name: object = None
+    action: object = None
+
+
+class NodeProgress:
+    """The results of the tasks that maintain one host."""
+
+    def __init__(self, play: Play, host: str) -> None:
+        self._play, self._host = play, host
+        self._prepared = play.outcome("prepared", object, host)
+        self._begun = play.outcome("begun", MaintenanceResult, host)
+        self._ended = play.outcome("ended", MaintenanceResult, host)
+        self._containers = play.outcome("containers", object, host)
+
+    @property
+    def has_started(self) -> bool:
+        return not (self._prepared.skipped and self._begun.skipped)
+
+    @property
+    def has_succeeded(self) -> bool:
+        return self._ended.succeeded and not self._containers.cause
+
+    def failure(self) -> str:
+        """Why the maintenance of the host failed."""
+        for outcome in (self._prepared, self._begun, self._ended, self._containers):
+            if outcome.cause:
+                return outcome.cause
+        cause = self._play.outcome("ansible_failed_result", object, self._host).cause
+        if not cause:
+            return "its host became unreachable"
+        task = self._play.outcome("ansible_failed_task", FailedTask, self._host).read_as(FailedTask)
+        name = task.name or task.action
+        return f"the task '{name}' failed: {cause}" if name else cause
+
+    def outages(self) -> dict[str, float]:
+        """Seconds without a running task, by service. The drain saw only the start of outages that lasted until the end."""
+        begun, ended = self._begun.value, self._ended.value
+        during_drain = begun.drained.interrupted if begun and begun.drained else []
+        until_end = ended.interrupted if ended else []
+        seconds: dict[str, float] = {}
+        for outage in (*during_drain, *until_end):
+            seconds[outage.name] = max(outage.seconds, seconds.get(outage.name, 0))
+        return dict(sorted(seconds.items()))
+
+
+def is_out_of_time(play: Play) -> bool:
+    """Whether maintain_minutes have passed."""
+    elapsed = play.now - moment(play.required("plan", MaintainPlan).run)
+    return 0 < play.options_for(MaintainOptions).minutes * 60 <= elapsed
+
+
+def backups(play: Play) -> list[SwarmBackup]:
+    """The outcome of the backup for each swarm; empty if the backup has left no report."""
+    report = play.outcome("backup_result", BackupReport).value
+    return report.swarms if report else []
+
+
+def backup_problems(play: Play) -> dict[str, str]:
+    """An error for each swarm whose backup or test restore failed, by cluster ID."""
+    problems = {
+        swarm.cluster_id: f"swarm {swarm.cluster_id} was not backed up: {swarm.problem}"
+        for swarm in backups(play)
+        if swarm.cluster_id and not swarm.good
+    }
+    rehearsals = play.outcome("rehearsal", RehearsalPlan).value or RehearsalPlan()
+    for host, rehearsal in rehearsals.steps.items():
+        outcome = play.outcome("rehearsed", BackupInfo, host)
+        problem = outcome.value.archives[0].problem if outcome.value and outcome.value.archives else outcome.cause
+        if problem:
+            cluster_id, engine = rehearsal.cluster_id, ", ".join(rehearsal.packages)
+            problems[cluster_id] = f"swarm {cluster_id} failed the test restore on the new engine ({engine}): {problem}"
+    return problems

@@ -1,0 +1,174 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide which nodes of one swarm are maintained, and in which order."""
+
+from __future__ import annotations
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event, impact_of
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.maintenance import as_in_service
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.rules import Absence, Visit
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import SwarmHealth
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance import checks
+from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.model import (
+    NEW_TURNS,
+    TURNS,
+    MaintainPlan,
+    NodeStep,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.rounds import (
+    split_into_rounds,
+    workers_per_round,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.upgrades import upgrade_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.work import needs_tasks_or_reboot, plan_reboot
+from ansible_collections.quorate.swarm.plugins.plugin_utils.options.maintain import MaintainOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import shared_volumes, workloads_of
+
+#: The nodes that need maintenance, by turn.
+DueNodes = dict[str, list[Node]]
+
+
+class SwarmScheduler:
+    """Adds the nodes of one swarm to a plan, or the reasons for skipping them."""
+
+    def __init__(self, play: Play, swarm: SwarmHealth, plan: MaintainPlan) -> None:
+        self._play, self._swarm, self._plan = play, swarm, plan
+        self._options = play.options_for(MaintainOptions)
+        self._members = {member.node_id: member for member in swarm.members}
+        self._hosts = {node_id: member.host for node_id, member in self._members.items() if member.host}
+        self._managers = [
+            member.host for member in swarm.members if member.host and member.state == "manager" and member.reachable
+        ]
+        self._nodes = sorted(swarm.nodes, key=self._inventory_position)
+        self._in_maintenance = [node for node in self._nodes if Absence.of(node.labels)]
+        self._upgrades = {node.id: upgrade_of(node, self._package_info(node), self._options) for node in self._nodes}
+
+    def schedule(self) -> None:
+        problem = self._swarm_problem()
+        if problem:
+            self._skip_swarm(problem)
+            return
+        self._plan.managers += self._managers
+        due = self._select_due_nodes()
+        postponed = _postpone(due, self._options.pause_after)
+        workloads = self._workloads().after_release([node.id for node in due["begun"]])
+        new_nodes = [node for turn in NEW_TURNS for node in due[turn]]
+        problem = checks.workload_problem(workloads, new_nodes, allow_outage=self._options.allow_outage)
+        if problem:
+            self._skip_swarm(problem)
+            if not due["begun"]:
+                return
+            due, postponed = {"begun": due["begun"]}, []
+        for turn in due:
+            self._schedule_turn(turn, due, workloads)
+        self._summarize([node for nodes in due.values() for node in nodes], postponed, workloads)
+
+    def _inventory_position(self, node: Node) -> int:
+        host, hosts = self._hosts.get(node.id), self._play.hosts
+        return hosts.index(host) if host in hosts else len(hosts)
+
+    def _package_info(self, node: Node) -> HostInfo | None:
+        return self._play.host_infos("packages").get(self._hosts.get(node.id, ""))
+
+    def _swarm_problem(self) -> str:
+        play, swarm = self._play, self._swarm
+        unhealthy = checks.health_problem(swarm, has_escrow=play.has_escrow, allow_outage=self._options.allow_outage)
+        return unhealthy or checks.upgrade_problem(swarm, self._upgrades.values(), play.site.swarm_accepted_findings)
+
+    def _skip_swarm(self, problem: str) -> None:
+        self._plan.left_out.append(f"swarm {self._swarm.cluster_id} is skipped: {problem}")
+
+    def _select_due_nodes(self) -> DueNodes:
+        """A node that an earlier run left in maintenance is due even if it cannot be upgraded."""
+        due: DueNodes = {turn: [] for turn in TURNS}
+        for node in self._nodes:
+            host, upgrade = self._hosts.get(node.id), self._upgrades[node.id]
+            if host is None:
+                self._plan.lines.append(f"{node.name} is skipped: it is not a host of this run")
+                continue
+            status = HostInfo({"state": self._members[node.id].state}, partial=True)
+            problem = status.why if status.is_silent else upgrade.problem
+            if problem:
+                self._plan.left_out.append(f"{host} is skipped: {problem}")
+            if node in self._in_maintenance and not status.is_silent:
+                due["begun"].append(node)
+            elif not problem and (upgrade.summary or needs_tasks_or_reboot(node, self._options, self._play.now)):
+                due[_turn_of(node)].append(node)
+        return due
+
+    def _workloads(self) -> Workloads:
+        infos = self._play.host_infos("health_info")
+        manager_view = infos.get(self._swarm.host or "", HostInfo())
+        own_views = [infos[host] for host in self._hosts.values() if host in infos]
+        return as_in_service(workloads_of(self._play, manager_view, own_views))
+
+    def _schedule_turn(self, turn: str, due: DueNodes, workloads: Workloads) -> None:
+        still_out = [node for node in self._in_maintenance if turn == "begun" or node not in due["begun"]]
+        size = workers_per_round(self._options.workers_at_a_time, self._nodes) if turn == "workers" else 1
+        zones = {node.id: self._members[node.id].zone for node in due[turn]}
+        for number, nodes in enumerate(split_into_rounds(due[turn], size, zones, workloads), 1):
+            self._plan.lines += impact_of(workloads, [node.id for node in nodes], Event.MAINTAIN).lines()
+            for node in nodes:
+                host = self._hosts[node.id]
+                self._plan.lines += self._describe_node(node)
+                self._plan.turns[turn][host] = list(range(1, number + 1))
+                self._plan.nodes[host] = self._node_step(node, number, [*still_out, *nodes], workloads)
+
+    def _node_step(self, node: Node, round_number: int, together: list[Node], workloads: Workloads) -> NodeStep:
+        host, upgrade = self._hosts[node.id], self._upgrades[node.id]
+        api_host = next((manager for manager in self._managers if manager != host), host)
+        return NodeStep(
+            id=node.id,
+            cluster_id=self._swarm.cluster_id,
+            is_manager=node.manager is not None,
+            stays_drained=(Absence.of(node.labels) or node).availability == "drain",
+            locks=bool(self._swarm.autolock and node.manager),
+            round=round_number,
+            together=[other.id for other in together],
+            through=api_host,
+            back_through=host if node.manager else api_host,
+            shared=shared_volumes(workloads, node.id),
+            before=node.engine_version,
+            engine=upgrade.engine,
+            packages=list(upgrade.packages),
+            engine_packages=list(upgrade.engine_packages),
+            fetch=list(upgrade.fetch),
+            reboot=plan_reboot(self._package_info(node), self._options),
+        )
+
+    def _describe_node(self, node: Node) -> list[str]:
+        upgrade, last = self._upgrades[node.id], Visit.of(node.labels)
+        details = [upgrade.summary] if upgrade.summary else []
+        if last:
+            details.append(f"its last maintenance took {last.seconds} s")
+        return [f"{self._hosts[node.id]}: {'; '.join(details)}"] if details else []
+
+    def _summarize(self, scheduled: list[Node], postponed: list[Node], workloads: Workloads) -> None:
+        order = ", ".join(self._hosts[node.id] for node in scheduled) or "no node is due"
+        if postponed:
+            order += f"; in the next run {', '.join(self._hosts[node.id] for node in postponed)}"
+        self._plan.lines.append(f"swarm {self._swarm.cluster_id}: {order}")
+        self._plan.lines += checks.workload_advice(workloads, scheduled, allow_outage=self._options.allow_outage)
+
+
+def _turn_of(node: Node) -> str:
+    if not node.manager:
+        return "workers"
+    return "leader" if node.manager.leader else "followers"
+
+
+def _postpone(due: DueNodes, limit: int) -> list[Node]:
+    """Remove and return the nodes beyond the limit; 0 is no limit. Unfinished nodes of an earlier run do not count."""
+    if not limit:
+        return []
+    postponed = []
+    for turn in NEW_TURNS:
+        postponed += due[turn][limit:]
+        due[turn] = due[turn][:limit]
+        limit -= len(due[turn])
+    return postponed

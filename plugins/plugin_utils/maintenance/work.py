@@ -1,0 +1,65 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The work that the options request, and whether a host still needs it."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.rules import Visit
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.model import Reboot
+from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.upgrades import NEWEST
+from ansible_collections.quorate.swarm.plugins.plugin_utils.options.maintain import MaintainOptions
+
+#: Seconds after which the same work is due again. Until then, a run continues where the last one stopped.
+_DUE_AGAIN = 6 * 86400
+
+
+def describe_work(options: MaintainOptions) -> str:
+    """Summarize the work. Node labels store this string, and later runs compare it."""
+    parts = []
+    if options.packages == "all":
+        parts.append("all packages")
+    elif options.engine_version:
+        parts.append(f"engine {options.engine_version}")
+    if options.tasks:
+        parts.append(Path(options.tasks).name)
+    if options.reboot == "always":
+        parts.append("reboot")
+    return ", ".join(parts)
+
+
+def require_work(options: MaintainOptions) -> None:
+    """Refuse options that request nothing or contradict each other."""
+    if not describe_work(options):
+        remedy = "Set maintain_engine_version, maintain_packages, maintain_tasks or maintain_reboot=always"
+        raise Refused("maintain nodes", "no work was requested", remedy)
+    if options.packages == "all" and options.engine_version not in ("", NEWEST):
+        cause = (
+            f"maintain_packages=all installs the newest engine, but maintain_engine_version is {options.engine_version}"
+        )
+        raise Refused("maintain nodes", cause, "Leave out maintain_packages or maintain_engine_version")
+
+
+def needs_tasks_or_reboot(node: Node, options: MaintainOptions, now: float) -> bool:
+    """Custom tasks and forced reboots leave no trace on the host, so the node's label decides whether they are due."""
+    if not options.tasks and options.reboot != "always":
+        return False
+    last = Visit.of(node.labels)
+    return last is None or last.work != describe_work(options) or now - moment(last.ended) >= _DUE_AGAIN
+
+
+def plan_reboot(packages: HostInfo | None, options: MaintainOptions) -> Reboot:
+    """Decide on the reboot of a host. C(packages) is None if the run upgrades nothing."""
+    if options.reboot == "always":
+        return "yes"
+    if options.reboot == "never" or packages is None:
+        return "no"
+    if packages.facts.reboot_required:
+        return "yes"
+    return "ask" if options.packages == "all" or options.tasks else "no"

@@ -10,19 +10,20 @@ module: swarm_bring_back
 short_description: Recreate removed objects of a Docker Swarm, or those of another swarm
 version_added: 0.1.0
 description:
-  - Finds removed objects in the raft log of this manager, or in an archive, and creates them again as they were, the values of secrets
-    included. Secrets, configs and networks that a service needs, and that are missing too, come with it.
-  - What exists is not changed, but for a service that O(objects) names in full. It gets back what it was in O(archive).
-  - What refers to an object by its ID gets the ID that an object of that name has now. Constraints on a node that has a new ID
-    are carried over by its host name.
-  - A task with a local volume or a writable bind mount starts on the node that has its data. For that, its service has temporary constraints
-    until it runs, and a node may be paused for a moment. The next run removes what an interrupted one has left.
-  - For what the objects were, it starts a private engine for some seconds, without a network, which runs none of their tasks and leaves
-    nothing behind. Values of secrets are on no disk outside of its private folder, and in no output.
-  - IDs, times, virtual addresses, and ports and address ranges that the swarm has chosen are not the same afterwards. A job runs again.
-  - With O(everything) it creates in this swarm what the archive of another one has, and gives nodes and swarm the settings that they had there.
-    The other swarm may go on.
-  - In check mode it finds out what it would create, and whether the ports and addresses for that are free.
+  - Recreates removed objects, including secret values, from this manager's raft log or from an archive. Missing secrets, configs
+    and networks that a service needs are recreated too.
+  - Existing objects are not changed, except that a service given by its full name in O(objects) is reverted to its version in
+    O(archive).
+  - References by ID resolve to the object that now has the same name. Constraints on a node with a new ID are matched by host
+    name.
+  - A task with a local volume or a writable bind mount starts on the node that has its data. Its service has temporary
+    constraints until it runs, and a node may be paused briefly. The next run cleans up after an interrupted one.
+  - The old specs are read with a temporary, isolated engine that has no network and runs no tasks. Secret values never appear in
+    output or on disk outside that engine's private directory.
+  - IDs, timestamps, virtual IPs, and automatically assigned ports and subnets are not preserved. Jobs run again.
+  - With O(everything), the module recreates another swarm's objects, node settings and swarm settings. That swarm may keep
+    running.
+  - Check mode reports what would be created, and verifies that the ports and subnets are free.
 extends_documentation_fragment:
   - quorate.swarm.docker
   - quorate.swarm.daemon
@@ -34,18 +35,18 @@ extends_documentation_fragment:
 options:
   objects:
     description:
-      - What to bring back, written as C(KIND/NAME), such as V(secret/db-password). The kinds are C(config), C(network), C(secret), C(service)
-        and C(stack).
-      - Of a stack, these are the services that were removed since it was deployed last, and what was removed with them.
-      - With O(everything), only these are created, with what they need. When it is empty, all are.
+      - Objects to recreate, as C(KIND/NAME), such as V(secret/db-password). The kinds are C(config), C(network), C(secret),
+        C(service) and C(stack).
+      - A stack selects the services removed since its last deployment, and the objects removed with them.
+      - With O(everything), only these objects and their dependencies are created. An empty list selects all.
     type: list
     elements: str
     required: true
   archive:
-    description: An archive of the swarm in which to look for them, instead of the log of this manager.
+    description: Archive to read instead of this manager's log.
     type: path
   archive_name:
-    description: What errors call the archive, where O(archive) is a temporary copy.
+    description: Name of the archive in error messages, if O(archive) is a temporary copy.
     type: str
   allow_other_swarm:
     description: Accept an O(archive) of another swarm. O(everything) always does.
@@ -59,27 +60,28 @@ options:
     default: {}
   everything:
     description:
-      - Create all that is in O(archive) and not in this swarm, but for jobs that O(objects) does not name as C(service/NAME), because they would run again.
-      - Labels and availability of nodes come with it, by their host names, and the settings of the swarm that can be changed.
+      - Create all objects of O(archive) that this swarm lacks. Jobs would run again, so they are skipped unless O(objects) lists
+        them as C(service/NAME).
+      - Also applies node labels and availability, matched by host name, and the swarm settings that can be updated.
     type: bool
     default: false
   but:
-    description: With O(everything), what is left out, written as in O(objects).
+    description: With O(everything), objects to skip, in the same form as O(objects).
     type: list
     elements: str
     default: []
   start:
     description:
-      - With O(everything), whether services get their tasks. With V(false) they are created without any, and a later run with V(true) gives
-        them those that they had.
+      - With O(everything), whether to start the services. V(false) creates them without tasks, and a later run with V(true)
+        starts them.
     type: bool
     default: true
   nodes:
-    description: With O(everything), the host names of nodes that are called otherwise in this swarm, by their former ones.
+    description: With O(everything), maps old host names to new ones.
     type: dict
     default: {}
   wait_timeout:
-    description: Seconds to wait for the private engine, and then for the tasks of the services.
+    description: Seconds to wait for the isolated engine, and then for the services' tasks.
 requirements:
   - cryptography and PyNaCl, to read the raft log
   - the Docker SDK for Python, and the programs C(dockerd), C(containerd), C(ip) and C(unshare)
@@ -88,18 +90,18 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Bring a secret back that somebody has removed
+- name: Recreate a removed secret
   quorate.swarm.swarm_bring_back:
     objects: [secret/db-password]
 
-- name: See what would come back of a stack from an archive
+- name: Preview the recreation of a stack from an archive
   quorate.swarm.swarm_bring_back:
     objects: [stack/shop]
     archive: /srv/swarm-backups/ARCHIVE.tar.gz
   check_mode: true
   register: found
 
-- name: Give this swarm what another one had, without its tasks
+- name: Recreate another swarm's objects without starting tasks
   quorate.swarm.swarm_bring_back:
     objects: []
     everything: true
@@ -112,32 +114,33 @@ EXAMPLES = r"""
 RETURN = r"""
 objects:
   description:
-    - What is created, in that order. Empty when all that was asked for is there.
-    - With O(everything), what is there already follows, and has no time.
+    - The objects in the order of their creation. Empty if all requested objects exist.
+    - With O(everything), existing objects follow, without a time.
   returned: success
   type: list
   elements: dict
   contains:
     kind: {description: "V(networks), V(secrets), V(configs) or V(services).", type: str}
     name: {description: Its name., type: str}
-    time: {description: "When it was removed, or a little before. Where it was not removed yet, when it was changed last.", type: str}
-    was_removed: {description: Whether the log has its removal. An archive may be from before that., type: bool}
-    asked_for: {description: "Whether O(objects) names it, and not only a service needs it.", type: bool}
-    exists: {description: "Whether it was there before, as a service that is set back, and with O(everything).", type: bool}
-    released: {description: "Whether a service that was there gets the tasks that it had, see O(start).", type: bool}
-    created: {description: "Whether it was created, or set back. Never in check mode.", type: bool}
+    time: {description: "Earliest possible time of the removal, or else the time of the last change.", type: str}
+    was_removed: {description: Whether the log contains the removal. An archive may predate it., type: bool}
+    asked_for: {description: Whether O(objects) selects the object. False for a dependency., type: bool}
+    exists: {description: Whether the object already existed. Applies to reverted services and to O(everything)., type: bool}
+    released: {description: "Whether an existing service is started, see O(start).", type: bool}
+    created: {description: Whether the object was created or reverted. Never true in check mode., type: bool}
     differences:
-      description: The fields in which it is not what it was. V(Data) is the value of a secret or config, V(RegistryLogin) the login of a service.
+      description:
+        - Fields that differ from the original. V(Data) is the value of a secret or config, V(RegistryLogin) a service's login.
       type: list
       elements: str
     held: {description: "Whether a service has no tasks until a later run, see O(start).", type: bool}
     resumed: {description: Whether it is a service whose placement an earlier run has left unfinished., type: bool}
-    cannot_run: {description: Why a service can get no task in this swarm. Empty when it can., type: str}
-    substitutions: {description: "What a service gets in place of what it had, such as a constraint or a secret.", type: list, elements: str}
+    cannot_run: {description: Why a service cannot run in this swarm. Empty if it can., type: str}
+    substitutions: {description: "Replaced parts of a service, such as a constraint or a secret.", type: list, elements: str}
     data: {description: "On which node, and with which local data, each task starts.", type: list, elements: str}
     stops_first: {description: Whether all tasks of a service stop before the new ones start., type: bool}
 left_out:
-  description: What was asked for and is not created.
+  description: Requested objects that are not created.
   returned: success
   type: list
   elements: dict

@@ -7,14 +7,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_history
-short_description: Tell what was created, changed and removed in a Docker Swarm
+short_description: List what was created, changed and removed in a Docker Swarm
 version_added: 0.1.0
 description:
-  - Reads the raft log of a manager, or of an archive, and tells what has happened to services, secrets, configs, networks, nodes,
+  - Reads the raft log of a manager, or of an archive, and lists the changes to services, secrets, configs, networks, nodes,
     volumes and the swarm itself, with the fields that were changed.
   - The log goes back to the start of its oldest file, which can be hours or months. Archives go back further. Entries from before
-    autolock was switched on do not open any more.
-  - It cannot tell who made a change, because Swarm does not record that.
+    autolock was turned on can no longer be decrypted.
+  - Swarm does not record who made a change.
   - Payloads of secrets and configs, registry logins, keys and join tokens are never returned, only the fact that they changed.
   - Environment variables, commands, arguments, health check commands, driver options and labels that look like credentials are
     hidden too, unless O(show_env) or O(show_fields) names them.
@@ -26,28 +26,29 @@ extends_documentation_fragment:
   - quorate.swarm.attributes
 options:
   archive:
-    description: An archive to read, instead of the state directory of this manager.
+    description: Archive to read instead of this manager's state directory.
     type: path
   compared_with:
     description:
-      - An older archive, also of another swarm. Then RV(events) is not what has happened, but what is new, different or missing since that
-        archive, without a time.
+      - An older archive, possibly of another swarm. RV(events) then lists what is new, changed or missing compared with it,
+        without times.
     type: path
   compared_at:
     description: Compare with the state of O(compared_with) at this point in time, see O(quorate.swarm.swarm_restore#module:at).
     type: str
   since:
-    description: Tell nothing from before this time, such as V(2026-01-31 03:03 +01:00), or from longer ago than V(90m), V(12h) or V(7d).
+    description:
+      - Omit events before this time, such as V(2026-01-31 03:03 +01:00), or older than a duration such as V(90m), V(12h) or
+        V(7d).
     type: str
   newest:
-    description: Tell the newest events only, so many of them. RV(older) tells how many others there are.
+    description: Return only this many of the most recent events. RV(older) counts the others.
     type: int
   objects:
     description:
-      - Tell of these objects only, written as C(KIND/NAME), such as V(secret/db-password), or a kind alone. C(*) and C(?) in a name stand
-        for any text and any character.
-      - The kinds are C(cluster), C(config), C(network), C(node), C(secret), C(service) and C(volume). C(stack/NAME) means all objects of
-        that stack.
+      - Objects to list, as C(KIND) or C(KIND/NAME), such as V(secret/db-password). Names may contain the wildcards C(*) and C(?).
+      - The kinds are C(cluster), C(config), C(network), C(node), C(secret), C(service) and C(volume). C(stack/NAME) selects all
+        objects of a stack.
     type: list
     elements: str
     default: []
@@ -75,7 +76,7 @@ EXAMPLES = r"""
     objects: [secret/db-password]
   register: history
 
-- name: Tell it
+- name: Print the events
   ansible.builtin.debug:
     msg: "{{ item.time }} {{ item.action }} {{ item.name }}"
   loop: "{{ history.events }}"
@@ -86,14 +87,14 @@ EXAMPLES = r"""
     objects: [stack/shop]
     since: 2026-01-30 00:00 UTC
 
-- name: See what is missing in this swarm that was in an archive
+- name: Compare this swarm with an archive
   quorate.swarm.swarm_history:
     compared_with: /srv/swarm-backups/ARCHIVE.tar.gz
 """
 
 RETURN = r"""
 events:
-  description: What has happened, the oldest first.
+  description: The changes, oldest first.
   returned: success
   type: list
   elements: dict
@@ -101,22 +102,22 @@ events:
     index: {description: Index of the entry in the raft log., type: int}
     time:
       description:
-        - When it happened by the clock of the leader.
-        - A removal has no time of its own. It was after this time, that of the entry before, and before RV(events[].until).
+        - Time of the change, by the leader's clock.
+        - A removal has no timestamp. It happened between this time, which is that of the preceding entry, and RV(events[].until).
       type: str
-    until: {description: "For a removal, the time of the next entry; empty when nothing was written since, and for all else.", type: str}
+    until: {description: "For a removal, the time of the next entry, if there is one. Otherwise empty.", type: str}
     action: {description: "V(create), V(update) or V(remove).", type: str}
     kind: {description: "Kind of the object, such as V(secrets).", type: str}
     id: {description: ID of the object., type: str}
-    name: {description: Its name., type: str}
+    name: {description: Name of the object., type: str}
     stack: {description: "The stack that it belongs to, or null.", type: str}
     changes:
       description:
-        - For an update, the value of each changed field before and after, such as C(replicas) or C(labels.stage).
-        - Null when the value before is not in the log. Then nobody can tell whether more than the state of the object was changed.
+        - For an update, the old and new value of each changed field, such as C(replicas) or C(labels.stage).
+        - Null if the previous spec is not in the log. In that case, possibly only the object's status changed.
       type: dict
 older:
-  description: How many older events there are that O(since) or O(newest) leaves out.
+  description: Number of older events that O(since) or O(newest) omitted.
   returned: success
   type: int
 unmatched:
@@ -136,11 +137,11 @@ read_until:
   returned: success
   type: str
 missing:
-  description: How many entries are missing within the log, because this manager was away and caught up from a snapshot.
+  description: Number of entries missing from the log, because this manager was offline and caught up from a snapshot.
   returned: success
   type: int
 sealed:
-  description: How many older entries do not open any more.
+  description: Number of older entries that can no longer be decrypted.
   returned: success
   type: int
 """

@@ -7,19 +7,17 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_maintenance
-short_description: Take a node of a Docker Swarm out of service for maintenance, and put it back
+short_description: Drain a Docker Swarm node for maintenance, and return it to service
 version_added: 0.1.0
 description:
-  - Makes a node ready for whatever is done to its host, such as an upgrade of the engine or a reboot. A leader hands its
-    leadership over, and the node is drained.
+  - Prepares a node for work on its host, such as an engine upgrade or a reboot. A leader steps down, and the node is drained.
   - Tasks with local data are held, so that they wait for the node; see M(quorate.swarm.swarm_hold).
-  - Afterwards it puts the node back into service, as it was before, when its engine is back, and waits until
-    the stopped tasks run again.
-  - What the node was is kept in its label C(quorate.swarm.maintenance). So a run that was cut off can be gone on with, and no
-    other node is taken out of service meanwhile.
-  - It runs on a manager, and best on another one than the node. A manager is put back into service from its own host, which then
-    waits until it has the raft log of the others.
-  - The role P(quorate.swarm.maintain#role) does it for all nodes of swarms, in the right order.
+  - Afterwards, the module waits for the engine, restores the node's previous state, and waits until the stopped tasks run again.
+  - The node label C(quorate.swarm.maintenance) stores that state. It lets an interrupted run be resumed, and blocks the
+    maintenance of other nodes.
+  - Run the module on a manager, preferably not on the node itself. End a manager's maintenance on its own host, which then waits
+    until it has caught up with the raft log.
+  - The role P(quorate.swarm.maintain#role) does this for all nodes in a safe order.
 extends_documentation_fragment:
   - quorate.swarm.docker
   - quorate.swarm.daemon
@@ -38,8 +36,7 @@ options:
     choices: [begun, ended]
     required: true
   run:
-    description:
-      - A word for the run that works on the node. Another run may go on with it, and then the first one cannot end it any more.
+    description: Identifier of this run. If another run takes over the node, this one can no longer end the maintenance.
     type: str
     default: manual
   together:
@@ -50,21 +47,20 @@ options:
     default: []
   allow_outage:
     description:
-      - With O(state=begun), accept that services stop that no other node may take, and that nobody can manage a swarm of one or
-        two managers while one of them is out of service.
-      - Tasks with local data are among them. Running jobs are then waited for only 15 seconds.
+      - With O(state=begun), accept downtime for services that can run on no other node, and for the control plane of a swarm with
+        one or two managers.
+      - This includes tasks with local data. Running jobs then get only 15 seconds to finish.
     type: bool
     default: false
   work:
     description:
-      - With O(state=ended), what was done, in a few words. The label C(quorate.swarm.maintained) keeps it, with the time. When it
-        is empty the maintenance was given up, and that label stays as it is.
+      - With O(state=ended), a short description of the work, stored with the time in the label C(quorate.swarm.maintained). If
+        empty, the maintenance counts as aborted and that label is not changed.
     type: str
     default: ""
   engine_version:
     description:
-      - With O(state=ended), the version that the engine of the node should have now, such as V(28.5). With another one the node stays
-        out of service.
+      - With O(state=ended), the expected engine version, such as V(28.5). A node with another version stays out of service.
     type: str
     default: ""
   wait_timeout:
@@ -94,17 +90,17 @@ EXAMPLES = r"""
 
 RETURN = r"""
 drained:
-  description: What the node had to get rid of. Null with O(state=ended).
+  description: The services that the drain affected. Null with O(state=ended).
   returned: success
   type: dict
   contains:
     services: {description: Names of the services that had tasks on the node., type: list, elements: str}
-    moved_first: {description: Names of those whose tasks run elsewhere before they stop there., type: list, elements: str}
+    moved_first: {description: Services whose replacement tasks start before the old ones stop., type: list, elements: str}
     interrupted:
       description: Services that had no running task for a while, each with C(name) and C(seconds), measured every half second.
       type: list
       elements: dict
-    stranded: {description: "Names of those that have no other place, see O(allow_outage).", type: list, elements: str}
+    stranded: {description: "Services that can run on no other node, see O(allow_outage).", type: list, elements: str}
 interrupted:
   description:
     - With O(state=ended), the services that had no running task during the maintenance, each with C(name) and C(seconds).
@@ -113,7 +109,7 @@ interrupted:
   type: list
   elements: dict
 since:
-  description: Since when the node is, or was, out of service. Null when it was not.
+  description: Start time of the maintenance. Null if the node was not in maintenance.
   returned: success
   type: str
   sample: "2026-01-31T02:03:04Z"

@@ -7,16 +7,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_rebalance
-short_description: Spread the tasks of uneven Docker Swarm services anew
+short_description: Redistribute the tasks of unevenly spread Docker Swarm services
 version_added: 0.1.0
 description:
-  - Swarm places a task once. A node that was drained, restarted or added stays empty until its services are updated. This module
-    finds the services whose tasks are not where the scheduler would put them today, and gives them an even spread.
-  - Even services, global ones and jobs are never touched.
-  - An uneven service with local data is left alone. When O(services) has its exact name, the module refuses before any change.
-  - One service is changed at a time, and the next one only when the tasks of this one run. When an update is paused or rolled
-    back, the services after it are left alone.
-  - It refuses while a node is neither ready nor down, because tasks on such a node count as running although they may not.
+  - Swarm does not move running tasks, so a drained, restarted or new node stays empty until services are updated. This module
+    finds the services whose spread differs from what the scheduler would choose now, and rebalances them.
+  - Even services, global services and jobs are never changed.
+  - An uneven service with local data is skipped. If O(services) has its exact name, the module fails before any change.
+  - Services are updated one at a time, each until its tasks run. The module stops if an update is paused or rolled back.
+  - It fails while a node is neither ready nor down, because the state of that node's tasks is unknown.
 extends_documentation_fragment:
   - quorate.swarm.docker
   - quorate.swarm.timeouts.wait
@@ -32,7 +31,7 @@ attributes:
         tries again.
 options:
   services:
-    description: Services to rebalance, by name or ID. V(*) stands for any text, so alone for all services.
+    description: Services to rebalance, by name or ID. V(*) is a wildcard, and alone selects all.
     type: list
     elements: str
     default: []
@@ -47,24 +46,23 @@ options:
     default: false
   method:
     description:
-      - V(force_update) restarts all tasks of a service by a rolling update, as C(docker service update --force) does. The
-        update configuration of the service says how many at a time, in which order, and what happens when a new task fails.
-      - V(scale) starts as many tasks more as are in the wrong place, and then takes the number of replicas back. Only tasks that
-        have to move are stopped; but for a moment the service has more than its replicas.
+      - V(force_update) restarts all tasks, like C(docker service update --force). The service's update configuration sets the
+        parallelism, order and failure action.
+      - V(scale) adds one replica per misplaced task, then scales back. Only misplaced tasks stop, but the service briefly has
+        extra replicas.
     type: str
     choices: [force_update, scale]
     default: force_update
   minimum_moves:
-    description: Touch a service only when at least so many of its tasks are in the wrong place.
+    description: Rebalance a service only if at least this many of its tasks are misplaced.
     type: int
     default: 1
   wait_timeout:
     description:
-      - Seconds to wait for the next task of a service to run. To them come the delay and the monitor time in its update
-        configuration, and the time that its tasks have to stop.
+      - Seconds to wait for each new task, in addition to the service's update delay, monitor period and stop grace period.
 notes:
   - Run it on one manager of the swarm, one run at a time.
-  - A forced update counts C(ForceUpdate) in the service up. A tool that writes the whole service without this number restarts
+  - A forced update increments the service's C(ForceUpdate). A tool that writes the whole service without this number restarts
     its tasks once more at its next change. C(docker stack deploy) of Docker 18.06 and newer keeps the number.
   - After a forced update, C(docker service rollback) undoes that update, not the change before it.
 seealso:
@@ -77,13 +75,13 @@ EXAMPLES = r"""
   quorate.swarm.swarm_rebalance:
     services: [web, api]
 
-- name: See which services of the swarm are uneven, and how they would be
+- name: Preview the new spread of all uneven services
   quorate.swarm.swarm_rebalance:
     services: ["*"]
   check_mode: true
   diff: true
 
-- name: Rebalance what says that it may be restarted, when it is worth it
+- name: Rebalance labelled services with at least two misplaced tasks
   quorate.swarm.swarm_rebalance:
     labels: [rebalance=true]
     minimum_moves: 2
@@ -91,7 +89,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 services:
-  description: What became of the services that were chosen and reached, by name.
+  description: The outcome for each selected service that was processed, sorted by name.
   returned: always
   type: list
   elements: dict
@@ -101,20 +99,18 @@ services:
     outcome:
       description:
         - V(even) - nothing to do.
-        - V(uneven) - fewer than O(minimum_moves) tasks are in the wrong place.
-        - V(rebalanced) - it was spread anew, or in check mode would be.
-        - V(still_uneven) - it was restarted, but the scheduler has put tasks in the wrong place again.
-        - V(failed) - the run stopped here; RV(services[].reason) says why.
-        - V(local_data) - its tasks would leave their volumes behind; it was left alone.
-        - V(global), V(job) - Swarm itself says where its tasks are.
-        - V(updating), V(paused), V(unsettled) - an update is running, the last one failed, or not all of its tasks run; it was
-          left alone.
-        - V(not_judged) - where its tasks may go depends on generic resources or cluster volumes, or there is no room for all
-          of them; it was left alone.
+        - V(uneven) - fewer than O(minimum_moves) tasks are misplaced.
+        - V(rebalanced) - the tasks were redistributed, or would be in check mode.
+        - V(still_uneven) - the tasks were restarted, but the scheduler placed them unevenly again.
+        - V(failed) - the run stopped here, see RV(services[].reason).
+        - V(local_data) - skipped, because tasks would leave their volumes behind.
+        - V(global), V(job) - skipped because of the service mode.
+        - V(updating), V(paused), V(unsettled) - skipped, because an update is running, the last one failed, or not all tasks run.
+        - V(not_judged) - skipped, because placement depends on generic resources or cluster volumes, or capacity is insufficient.
       type: str
       sample: rebalanced
-    reason: {description: "More about RV(services[].outcome); empty when there is nothing to say.", type: str}
-    moves: {description: How many tasks were in the wrong place., type: int}
+    reason: {description: Details of the outcome. May be empty., type: str}
+    moves: {description: Number of misplaced tasks., type: int}
     before:
       description: Number of tasks by host name, on the nodes that have one or may have one.
       type: dict

@@ -1,18 +1,17 @@
 ---
 argument_specs:
   main:
-    short_description: Create services, secrets, configs and networks again that were removed from a swarm
+    short_description: Recreate removed services, secrets, configs and networks
     description:
-      - Finds what was removed in the raft log of a manager, or in C(swarm_archive), and creates it again as it was,
-        with the secrets, configs and networks that it needs and that are missing too.
-      - What exists is not changed, but for a service that is named in full. It gets back what it was in the archive.
-      - Run it on all hosts of one swarm. Does nothing until O(bring_back_confirmed=true), but says what it would
-        create.
+      - Recreates removed objects and their missing secrets, configs and networks from a manager's raft log or from
+        C(swarm_archive).
+      - Existing objects are not changed, except that a service given by its full name is reverted to the archive.
+      - Run it on all hosts of one swarm. It only prints the plan unless O(bring_back_confirmed=true).
     options:
       bring_back:
         description:
-          - What to bring back, written as C(KIND/NAME), such as V(secret/db-password), V(service/shop_web) or
-            V(stack/shop). Several are separated by commas.
+          - Objects to recreate, as comma-separated C(KIND/NAME), such as V(secret/db-password), V(service/shop_web) or
+            V(stack/shop).
           - The kinds are C(config), C(network), C(secret), C(service) and C(stack).
         type: list
         elements: str
@@ -22,6 +21,6 @@ argument_specs:
         type: bool
         default: false
       bring_back_confirmed:
-        description: Say yes to it. Without it nothing is created.
+        description: Apply the plan. Without this, the role only prints it.
         type: bool
         default: false

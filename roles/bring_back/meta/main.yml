@@ -1,4 +1,4 @@
 --- # written from meta/argument_specs.yml by make generate
 galaxy_info:
-  description: Create services, secrets, configs and networks again that were removed from a swarm
+  description: Recreate removed services, secrets, configs and networks
   standalone: false

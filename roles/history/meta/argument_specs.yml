@@ -1,16 +1,16 @@
 ---
 argument_specs:
   main:
-    short_description: Tell what was created, changed and removed in every swarm, and when
+    short_description: List what was created, changed and removed in each swarm
     description:
       - Reads the raft log of one manager of each swarm, or of C(swarm_archive), and prints a table of the services,
         secrets, configs, networks, nodes and volumes that were created, changed or removed.
-      - Changes nothing. Who made a change, Swarm does not record.
+      - Changes nothing. Swarm does not record who made a change.
     options:
       history_objects:
         description:
-          - What to tell of, written as C(KIND/NAME), such as V(secret/db-password), V(service/shop_*) or V(stack/shop),
-            or a kind alone. Everything when it is empty.
+          - Objects to list, as C(KIND) or C(KIND/NAME), such as V(secret/db-password), V(service/shop_*) or
+            V(stack/shop). Empty means all.
           - The kinds are C(cluster), C(config), C(network), C(node), C(secret), C(service), C(stack) and C(volume).
         type: list
         elements: str
@@ -22,17 +22,17 @@ argument_specs:
         type: str
         default: ""
       history_newest:
-        description: How many changes to tell, the newest ones. V(0) tells all.
+        description: Number of most recent changes to list. V(0) lists all.
         type: int
         default: 50
       history_file:
-        description: File on the controller for other programs. It gets the same changes, each as a line of JSON.
+        description: File on the controller to which the changes are also written, as JSON Lines.
         type: path
         default: ""
       history_compared_with:
         description:
-          - An older archive, from the same place. Instead of what has happened, the run tells what is new, different or
-            missing beside it, in the swarm or in C(swarm_archive).
+          - An older archive in the same location. Instead of the history, the role lists how the swarm, or
+            C(swarm_archive), differs from it.
         type: path
         default: ""
       history_show_fields:

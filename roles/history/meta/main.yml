@@ -1,4 +1,4 @@
 --- # written from meta/argument_specs.yml by make generate
 galaxy_info:
-  description: Tell what was created, changed and removed in every swarm, and when
+  description: List what was created, changed and removed in each swarm
   standalone: false

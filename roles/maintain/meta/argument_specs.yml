@@ -1,35 +1,33 @@
 ---
 argument_specs:
   main:
-    short_description: Take all nodes of swarms through maintenance, one after the other
+    short_description: Perform rolling maintenance on all nodes of each swarm
     description:
-      - Judges the health of every swarm, backs it up, and then takes one node after the other out of service, works on
-        its host, and puts it back. Several swarms are maintained side by side.
+      - Checks and backs up each swarm. Then drains one node at a time, upgrades or reboots its host, and returns it to
+        service. Several swarms are maintained in parallel.
       - Run it on all managers and workers in one play without C(serial).
     options:
       maintain_engine_version:
-        description:
-          - Upgrade the packages of the engine to this version, such as V(28.5), or to V(newest), the one that the
-            package manager of each host would take.
+        description: Engine version to upgrade to, such as V(28.5). V(newest) lets each host's package manager choose.
         type: str
         default: ""
       maintain_packages:
         description:
-          - Which packages are upgraded. V(engine) is those of the engine, when O(maintain_engine_version) asks for it.
-            V(all) is all of the host, those of the engine included.
+          - V(engine) upgrades only the engine's packages, if O(maintain_engine_version) is set. V(all) upgrades all
+            packages, including the engine.
         type: str
         choices: [engine, all]
         default: engine
       maintain_reboot:
         description:
-          - When the hosts are rebooted. V(needed) is where packages are upgraded and the host asks for it.
+          - When to reboot. V(needed) applies to runs that upgrade packages, and reboots the hosts that require it.
         type: str
         choices: [never, needed, always]
         default: needed
       maintain_tasks:
         description:
-          - File on the controller with tasks of your own for each host while its node is out of service. They come
-            after the upgrade of packages, and before a reboot. Their handlers run before the next node has its turn.
+          - Task file on the controller to run on each drained host, after the upgrade and before a reboot. Its handlers
+            run before the next node starts.
         type: path
         default: ""
       maintain_handlers:
@@ -41,34 +39,30 @@ argument_specs:
         default: ""
       maintain_workers_at_a_time:
         description:
-          - How many workers of a swarm are maintained at once, as a number, or as a percentage such as V(20%). They are
-            never of two zones (C(swarm_zone_label)). Managers always go one by one.
+          - Number of workers per swarm to maintain at once, or a percentage such as V(20%). A batch never spans two
+            zones (C(swarm_zone_label)). Managers are always maintained one at a time.
         type: str
         default: "1"
       maintain_pause_after:
-        description:
-          - Number of nodes of each swarm after which the run ends, so that you can see how they do. The next run goes
-            on. V(0) is all.
+        description: Stop after this many nodes per swarm. The next run continues. V(0) means no limit.
         type: int
         default: 0
       maintain_minutes:
-        description: Minutes after which no further node begins. The next run goes on. V(0) is no limit.
+        description: Start no further node after this many minutes. The next run continues. V(0) means no limit.
         type: int
         default: 0
       maintain_allow_outage:
         description:
-          - Accept that services stop that no other node may take, and that nobody can manage a swarm of one or two
-            managers while one of them is maintained.
-          - Tasks with local data then wait for their node, and running jobs are waited for only 15 seconds.
+          - Accept downtime for services that can run on no other node, and for the control plane of a swarm with one or
+            two managers.
+          - Tasks with local data then wait for their node, and running jobs get only 15 seconds to finish.
         type: bool
         default: false
       maintain_rebalance:
-        description:
-          - When all nodes are done, spread those services anew whose tasks are uneven by then, as role
-            P(quorate.swarm.rebalance#role) does for all services.
+        description: Run P(quorate.swarm.rebalance#role) for all services after the last node.
         type: bool
         default: false
       maintain_confirmed:
-        description: Confirm the plan. Without it the run says what would be done, and fails.
+        description: Apply the plan. Without this, the role prints it and fails.
         type: bool
         default: false

@@ -1,4 +1,4 @@
 --- # written from meta/argument_specs.yml by make generate
 galaxy_info:
-  description: Take all nodes of swarms through maintenance, one after the other
+  description: Perform rolling maintenance on all nodes of each swarm
   standalone: false

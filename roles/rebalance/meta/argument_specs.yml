@@ -1,7 +1,7 @@
 ---
 argument_specs:
   main:
-    short_description: Spread the tasks of uneven services of every swarm in the inventory anew
+    short_description: Redistribute the tasks of unevenly spread services
     description:
       - Runs M(quorate.swarm.swarm_rebalance) on one manager of every swarm that the hosts of the play form.
       - Refuses to run unless services are named, by O(rebalance_services), O(rebalance_labels) or
@@ -21,8 +21,8 @@ argument_specs:
       # End of the deprecated names
       rebalance_services:
         description:
-          - Services to rebalance, by name or ID. V(*) stands for any text, so alone for all services. Every swarm of
-            the play must have them.
+          - Services to rebalance, by name or ID. V(*) is a wildcard, and alone selects all. They must exist in every
+            swarm of the play.
         type: list
         elements: str
         default: []

@@ -1,4 +1,4 @@
 --- # written from meta/argument_specs.yml by make generate
 galaxy_info:
-  description: Spread the tasks of uneven services of every swarm in the inventory anew
+  description: Redistribute the tasks of unevenly spread services
   standalone: false

@@ -1,40 +1,37 @@
 ---
 argument_specs:
   main:
-    short_description: Create all that an archive has in another swarm
+    short_description: Recreate another swarm's services, networks, secrets and configs
     description:
-      - Gives a swarm the networks, secrets, configs and services of another one, from C(swarm_archive), with the labels
-        and the availability of its nodes and its settings. What exists is never changed.
-      - The new swarm has another root CA and other addresses, and may have other versions of the engine. The former one
-        may go on.
-      - Run it on all hosts of the new swarm. Does nothing until O(replay_confirmed=true), but says what it would
-        create.
+      - Recreates the networks, secrets, configs, services, node labels, node availability and swarm settings of
+        C(swarm_archive). Existing objects are not changed.
+      - The new swarm has its own root CA and addresses, and may run other engine versions. The old swarm may keep
+        running.
+      - Run it on all hosts of the new swarm. It only prints the plan unless O(replay_confirmed=true).
     options:
       replay_only:
         description:
-          - Create only these, written as C(KIND/NAME), such as V(stack/shop), with what they need. Several are
-            separated by commas. A job is created only when it is named here as C(service/NAME), because it runs again.
+          - Create only these objects and their dependencies, as comma-separated C(KIND/NAME), such as V(stack/shop). A
+            job would run again, so it is created only if listed here as C(service/NAME).
         type: list
         elements: str
         default: []
       replay_except:
-        description: Leave these out, written likewise.
+        description: Objects to skip, as C(KIND/NAME).
         type: list
         elements: str
         default: []
       replay_start:
         description:
-          - Start the tasks of the services. Without it, services are created with no task. Run again with it when all
-            is ready, such as the data in volumes, and they get those that they had.
+          - Start the services. By default they are created without tasks. Run again with this option once their volume
+            data is in place.
         type: bool
         default: false
       replay_nodes:
-        description:
-          - The host names of nodes that are called otherwise now, by their former ones, such as
-            C({"old-worker1":"worker1"}).
+        description: Maps old host names to new ones, such as C({"old-worker1":"worker1"}).
         type: dict
         default: {}
       replay_confirmed:
-        description: Say yes to it. Without it nothing is created.
+        description: Apply the plan. Without this, the role only prints it.
         type: bool
         default: false

@@ -1,4 +1,4 @@
 --- # written from meta/argument_specs.yml by make generate
 galaxy_info:
-  description: Create all that an archive has in another swarm
+  description: Recreate another swarm's services, networks, secrets and configs
   standalone: false

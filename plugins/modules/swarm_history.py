@@ -194,9 +194,11 @@ def list_changes(host: Host) -> HistoryResult:
             timeout=10,
             tolerate=(BadArchive,),  # its engine may be writing the last record
         )
-    if params["compared_with"]:
-        log.events = differences(read_archive(host, params["compared_with"], keys, at=params["compared_at"]), log)
     known = log.names()
+    if params["compared_with"]:
+        baseline = read_archive(host, params["compared_with"], keys, at=params["compared_at"])
+        log.events = differences(baseline, log)
+        known |= baseline.names()
     wanted = [resolve(name, known) for name in wanted]
     selectors = [str(name) for name in wanted]
     matching = [event for event in log.events if not selectors or any(map(event.is_of, selectors))]

@@ -56,7 +56,7 @@ def test_a_removed_stack_comes_back(lab_factory: LabFactory, module: RunModule, 
     assert shown.strip() == "hunter2colour = blue400"
     assert [traces(host) for host in lab.hosts.values()] == [[], [], []]
     again = playbook(lab, "bring_back", confirmed)
-    assert "Nothing of that is missing" in again.stdout
+    assert "All requested objects exist" in again.stdout
 
     # From an archive that was made after the accident; and what is in the way is told before anything is changed.
     remove(manager)
@@ -94,11 +94,11 @@ def test_a_removed_stack_comes_back(lab_factory: LabFactory, module: RunModule, 
     # What is there is changed only when it is named in full: a service gets back what it was in the archive.
     there["swarm_archive"] = module(lab, "m2", "swarm_backup", method="hot")["archive"]
     manager.docker("service", "update", "--detach", "--env-add", "COLOUR=red", "--replicas", "1", "shop_web")
-    assert "Nothing of that is missing" in playbook(lab, "bring_back", {**confirmed, **there}).stdout
+    assert "All requested objects exist" in playbook(lab, "bring_back", {**confirmed, **there}).stdout
     there["bring_back"] = "service/shop_web"
     asked = playbook(lab, "bring_back", there, check_rc=False)
     assert "in Mode.Replicated.Replicas, TaskTemplate.ContainerSpec.Env" in asked.stdout
     assert specs(manager) != before
     done = playbook(lab, "bring_back", {**confirmed, **there})
-    assert done.told("Report what was created")[1:] == ["service shop_web: set back as it was"]
+    assert done.told("Report what was created")[1:] == ["service shop_web: reverted to the archived version"]
     assert (specs(manager), running(manager)) == (before, {"shop_api": 1, "shop_web": 2})

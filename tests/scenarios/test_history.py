@@ -35,7 +35,7 @@ def test_what_was_done_is_told(lab_factory: LabFactory, module: RunModule, playb
     assert "hunter" not in str(told)
 
     run = playbook(lab, "history", {"history_objects": ["service"], "history_since": "1h"})
-    told_lines = [line.split() for line in run.told("Tell it")]
+    told_lines = [line.split() for line in run.told("Report the history")]
     assert [words[1:4] for words in told_lines if words[0][:2] == "20"] == [
         ["created", "service", "web"],
         ["changed", "service", "web"],
@@ -64,8 +64,8 @@ def test_what_was_done_is_told(lab_factory: LabFactory, module: RunModule, playb
     there = {"swarm_archive_on": "m1", "swarm_unlock_keys": [lab.unlock_key], "history_objects": "secret,service"}
     for options in ({}, {"swarm_archive": after}):
         run = playbook(lab, "history", {**there, **options, "history_compared_with": backup["archive"]})
-        head, *rows = run.told("Tell it")
-        assert f"beside {backup['archive']}" in head
+        head, *rows = run.told("Report the history")
+        assert f"compared with {backup['archive']}" in head
         assert [row.split()[-3:] for row in rows] == [["what", "kind", "name"], ["created", "secret", "new"]]
     assert traces(manager) == []
     manager.docker("secret", "rm", "new")

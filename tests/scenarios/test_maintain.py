@@ -63,7 +63,7 @@ def test_reboots(lab_factory: LabFactory, playbook: RunPlaybook, tasks: Path) ->
         "w1": "active",
     }
     assert all(node["Status"]["State"] == "ready" for node in found.values())
-    print(run.told("Report what became of each node"))
+    print(run.told("Report the result for each node"))
     again = playbook(lab, "maintain", {**options, "maintain_confirmed": True})
     assert "no node is due" in again.stdout
     assert sum(numbers["changed"] for numbers in again.recap.values()) == 0
@@ -123,7 +123,9 @@ def test_an_engine_that_does_not_load_the_swarm_is_not_installed(old: Old) -> No
     refused = old.maintain(maintain_engine_version="newest", check_rc=False)
     assert "m3: Docker Engine 26.1.5+dfsg1 -> 28.9.0" in refused.stdout
     assert refused.rc != 0
-    (failure,) = [line for line in refused.stdout.splitlines() if "does not come back on the new engine" in line][:1]
+    (failure,) = [line for line in refused.stdout.splitlines() if "failed the test restore on the new engine" in line][
+        :1
+    ]
     assert "unknown raft entry" in failure
     assert {name: node["Spec"] for name, node in nodes(old.lab.hosts["m1"]).items()} == {
         name: node["Spec"] for name, node in before.items()
@@ -142,7 +144,7 @@ def test_upgrades_the_engines(old: Old) -> None:
     planned = old.maintain(**options, maintain_confirmed=False, check_rc=False)
     lines = planned.told("Decide which nodes are maintained, and in which order")
     assert "m3: Docker Engine 26.1.5+dfsg1 -> 28.5.2" in lines
-    assert any(line.startswith("m2 is left out: docker.io is on hold there") for line in lines)
+    assert any(line.startswith("m2 is skipped: docker.io is on hold there") for line in lines)
     assert set(old.versions().values()) == {"26.1"}
     lab.hosts["m2"].run("apt-mark unhold docker.io")
 
@@ -161,11 +163,11 @@ def test_upgrades_the_engines(old: Old) -> None:
                     tasks.append(len(running(lab.hosts[name], "web")))
                     return
 
-    killed = interruption("kill_before", QUORATE_KILL_BEFORE="Start its engine, as it is installed by now")
+    killed = interruption("kill_before", QUORATE_KILL_BEFORE="Start the installed version of the engine")
     with repeated(use, interval=0.5):
         old.maintain(**options, check_rc=False, env=killed)
         assert set(old.versions().values()) == {"26.1"}
-        told = old.maintain(**options).told("Report what became of each node")
+        told = old.maintain(**options).told("Report the result for each node")
     assert {config["ID"] for config in ask(lab.hosts["m1"], "GET", "/configs")}.issuperset(written)
     assert (min(tasks), len(written) > 20) == (2, True)
     assert [line.split()[0] for line in told] == ["m2", "m3", "m1", "w1", "w2"], told

@@ -156,7 +156,7 @@ def test_upgrades_that_are_killed_at_any_moment(fleet: Fleet) -> None:
                 kill_ansible(fleet.inventory)
                 run()
             print(f"kill {number + 1} after {time.monotonic() - began:.0f} s")  # any manager may be down or locked now
-        told = fleet.maintain(**options).told("Report what became of each node")
+        told = fleet.maintain(**options).told("Report the result for each node")
     print("\n".join(told))
     assert fleet.versions() == {**dict.fromkeys(before, "28.5"), "w5": "26.1"}
     assert fleet.service() == before
@@ -193,7 +193,7 @@ def test_a_manager_that_does_not_come_back(fleet: Fleet, tmp_path: Path) -> None
     failed = fleet.maintain(maintain_tasks=str(tasks), check_rc=False)
     assert failed.rc != 0
     said = " ".join(failed.stdout.split())
-    assert re.search(rf"{lost} is out of service: .+? When it is repaired, run again: it goes on with this node", said)
+    assert re.search(rf"{lost} is out of service: .+? Repair it and run again to resume with this node", said)
     patched = [name for name, host in hosts.items() if (host.disk / "srv/patched").exists()]
     assert patched == [lost, "m6"], "the other swarm went on"
     other = next(hosts[name] for name in MANAGERS if name != lost)
@@ -203,5 +203,5 @@ def test_a_manager_that_does_not_come_back(fleet: Fleet, tmp_path: Path) -> None
     hosts[lost].start()
     tasks.write_text(tasks.read_text().replace("systemctl poweroff", "true"))
     done = fleet.maintain(maintain_tasks=str(tasks), maintain_pause_after=1)
-    assert done.told("Report what became of each node")[0].startswith(f"{lost} was maintained")
+    assert done.told("Report the result for each node")[0].startswith(f"{lost} was maintained")
     assert fleet.service() == before

@@ -57,7 +57,7 @@ def test_a_swarm_is_moved(lab_factory: LabFactory, module: RunModule, playbook: 
     done = playbook(new, "replay", given)
     told = done.told("Report what was created")
     assert "secret shop_password: created as it was" in told
-    assert "node w1 got the former Labels.zone" in told
+    assert "node w1 got the archived Labels.zone" in told
     assert running(other) == dict.fromkeys(tasks, 0)
     settings = ask(other, "GET", "/swarm")["Spec"]
     assert (settings["Orchestration"]["TaskHistoryRetentionLimit"], settings["Raft"]["SnapshotInterval"]) == (3, 5000)

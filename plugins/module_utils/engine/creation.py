@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the Engine API is told so that an object which it once had is created again, and what is in the way of that. Pure."""
+"""Build the Engine API requests that recreate objects, and detect conflicts. Pure."""
 
 from __future__ import annotations
 
@@ -112,11 +112,11 @@ def _service_obstacles(body: Json, live: Objects) -> t.Iterator[str]:
 def _network_obstacles(body: Json, live: Objects) -> t.Iterator[str]:
     name = body["Name"]
     if not body.get("Driver"):
-        yield f"network {name} was never ready in the swarm, which does not tell what it should have been"
+        yield f"network {name} was never allocated, so its settings are unknown"
     source = (body.get("ConfigFrom") or {}).get("Network")
     if source and source not in map(name_of, live["config_only"]):
         yield (
-            f"network {name} takes its settings from the network {source}, which has to be made on each node before "
+            f"network {name} takes its settings from the network {source}, which must first be created on each node "
             "(docker network create --config-only)"
         )
     ingress = ingress_of(live)

@@ -12,7 +12,7 @@ import typing as t
 
 from ..errors import Refused
 from .hold_label import HOLD, Hold, without_hold
-from .model import Json, Node, Task
+from .model import Json, Node, Task, is_job
 from .parking import PARKED
 from .placement import may_run, most_per_node, qualifies, rooms
 from .storage import LocalData, is_anonymous, mounts_of
@@ -198,6 +198,7 @@ class _Case:
         self.labels = service["Spec"].get("Labels") or {}
         self.spec = without_hold(service["Spec"]) if HOLD in self.labels else service["Spec"]
         self.template = self.spec["TaskTemplate"]
+        self.is_job = is_job(self.spec)
         self.mode = next(iter(self.spec.get("Mode") or ()), "Replicated")
         self.update = (service.get("UpdateStatus") or {}).get("State") or ""
         self.all_tasks = workloads.active_tasks[service["ID"]]
@@ -208,7 +209,6 @@ class _Case:
     def effect(self) -> Effect:
         fate = self._fate()
         restart = self.template.get("RestartPolicy") or {}
-        is_job = self.mode.endswith("Job")
         is_restarted = restart.get("Condition", "any") == "any" and not restart.get("MaxAttempts")
         is_parked = PARKED in self.labels  # an update would destroy its standby tasks
         goes_on = any(task.state == "running" and task.node_id not in self.away for task in self.all_tasks)
@@ -220,10 +220,10 @@ class _Case:
             tasks=self.tasks,
             data=self.data,
             fate=fate,
-            is_job=is_job,
+            is_job=self.is_job,
             has_taker=fate is Fate.STOPS or (fate is not Fate.STRANDED and self._has_taker()),
             is_outage=not goes_on and fate is not Fate.MOVES_FIRST,
-            may_stay_dead=not (is_job or is_restarted or is_parked),
+            may_stay_dead=not (self.is_job or is_restarted or is_parked),
             anonymous=tuple(mount.get("Target") or "" for mount in mounts_of(self.spec) if is_anonymous(mount)),
             obstacle=self._obstacle() if fate is Fate.LEAVES_DATA and self.event.returns else "",
             hold=self._hold() if fate is Fate.KEPT else None,
@@ -274,7 +274,7 @@ class _Case:
             return ""
         if held is not None and any(task.id in held.tasks for task in self.all_tasks):
             return f"another run holds it on {self.workloads.hostname(held.node)}"
-        if self.mode.endswith("Job"):
+        if self.is_job:
             return "a change to its placement would run the job again"
         if self.update not in _UPDATE_ENDED:
             return f"its update is not finished: {self.update.replace('_', ' ')}"

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Run an engine that nobody else notices, on a folder of its own.
+"""Run an isolated engine in a private directory.
 
 The engine lives in namespaces of its own. It has the addresses that it needs on a loopback device and no link to anything
 else, it sees every other file read-only, and it has neither an image nor a runtime, so that no task of a swarm ever runs in
@@ -198,9 +198,7 @@ class PrivateEngine:
         if (self._folder / "ended").exists():
             lines = (self._folder / "log").read_text(errors="replace").splitlines()
             told = [line for line in lines if "level=warn" not in line] or ["it said nothing"]
-            raise DaemonFailed(
-                "run a private engine", f"it ended by itself: {told[-1][-500:]}", "Fix that, or use another host"
-            )
+            raise DaemonFailed("run a private engine", f"it exited: {told[-1][-500:]}", "Fix that, or use another host")
 
 
 def require_programs() -> None:

@@ -182,7 +182,7 @@ class Daemon:
 
     def engine_version(self) -> str:
         """Version of the engine that is installed here, asked of its program because the engine may be down."""
-        attempted = "ask for the engine's version"
+        attempted = "read the engine's version"
         out = command(self._run, ["dockerd", "--version"], attempted=attempted, remedy="Install a Docker Engine")
         return out.partition("version ")[2].partition(",")[0].strip()
 
@@ -250,7 +250,10 @@ class Daemon:
     def uncover(self) -> None:
         """Take away what cover() has laid there. The engine has started."""
         if self._covered is not None:
-            attempted, remedy = f"take away what lies over {self._covered}", "Unmount it: the state lies beneath it"
+            attempted, remedy = (
+                f"unmount the temporary mount on {self._covered}",
+                "Unmount it: it hides the swarm state",
+            )
             command(self._run, ["umount", "--lazy", str(self._covered)], attempted=attempted, remedy=remedy)
             self._covered = None
 
@@ -284,8 +287,8 @@ class Daemon:
                 lock = wait_for(self._free_lock, bool, attempted="see it end", timeout=PATIENCE)
             except TimedOut:
                 raise Refused(
-                    "begin on this host",
-                    f"another operation of quorate.swarm has been at work here for {PATIENCE} s and more, or is being "
+                    "get the operation lock on this host",
+                    f"another operation of quorate.swarm has been running here for at least {PATIENCE} s, or is being "
                     "undone because it was killed",
                     "Run again when it has ended; lslocks names its process",
                 ) from None
@@ -333,10 +336,10 @@ class Daemon:
 
     def _leave_behind(self, unit: str, *commands: str, options: t.Sequence[str] = ()) -> None:
         """Let systemd run shell commands, which have the lock of this host as file 9, and then start the engine."""
-        attempted = "have this host start the engine by itself"
+        attempted = "arm the dead man's switch"
         if not self.systemd:
-            raise Refused(attempted, "it has no systemd", "Set dead_man_timeout to 0 to go without")
-        about = "--description=Puts the Docker Engine back if an operation of quorate.swarm is cut off"
+            raise Refused(attempted, "it has no systemd", "Set dead_man_timeout to 0 to disable the switch")
+        about = "--description=Restarts Docker Engine if an operation of quorate.swarm is interrupted"
         script = "; ".join([f"exec 9< {LOCK}", *commands, *self.start_commands(), *self.after_start])
         leave_behind(self._run, unit, script, about, *options, attempted=attempted)
 
@@ -351,7 +354,7 @@ class Daemon:
             if self._is_armed():
                 raise DaemonFailed(
                     "disarm the dead man's switch",
-                    f"{SWITCH}.service does not stop, and now puts everything back as it was",
+                    f"{SWITCH}.service does not stop, and is rolling the operation back",
                     "See journalctl, and run again",
                 )
             self._limit = 0

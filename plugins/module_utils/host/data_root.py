@@ -59,7 +59,7 @@ def _option(definition: str, names: str) -> str | None:
     """The value of an option in the command line of the engine, or in the text of its variables: the last one counts."""
     found = re.findall(rf"""(?<![\w-])(?:{names})[ =]['"]?([^\s'"]+)""", definition)
     if found and "$" in found[-1]:
-        cause = f"the service of the engine has it in a variable ({found[-1]}), and the engine does not answer"
+        cause = f"the engine's service sets it with a variable ({found[-1]}), and the engine does not answer"
         raise Refused("find the data root of the engine", cause, "Give state_directory")
     return found[-1] if found else None
 
@@ -74,5 +74,5 @@ def require_of_engine(directory: Path, engine_root_dir: str | None) -> None:
         raise Refused(
             f"use {directory} as the state directory of this engine",
             f"the engine keeps its state in {engine_root_dir}/swarm",
-            "Leave state_directory out, or give that one",
+            "Omit state_directory, or set it to that path",
         )

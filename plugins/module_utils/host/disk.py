@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Write to the disk so that a power cut leaves what was there before, or all of the new, and only where there is room."""
+"""Write to disk atomically and durably, and check for free space."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Read files in pieces, and write files that nobody sees half."""
+"""Read files in pieces, and write files atomically."""
 
 from __future__ import annotations
 
@@ -66,7 +66,7 @@ def told_as(attempted: str) -> t.Iterator[None]:
         yield
     except OSError as error:
         cause = f"{error.strerror} ({error.filename})" if error.filename else str(error)
-        raise SwarmError(attempted, cause, "Make room or correct the path, and run again") from error
+        raise SwarmError(attempted, cause, "Free disk space or correct the path, and run again") from error
 
 
 def remove_leftovers(folder: Path) -> None:

@@ -44,7 +44,7 @@ class PackageManager:
     def ask(self, *argv: str, folder: str = "/") -> str:
         """Run one of its commands in a folder, and return what it prints, which is not translated."""
         words = ["env", f"--chdir={folder}", "LC_ALL=C", *argv]
-        return command(self._run, words, attempted="ask the package manager of this host")
+        return command(self._run, words, attempted="run the package manager of this host")
 
     def _try(self, *argv: str) -> tuple[int, str, str]:
         """Like ask(), for a command whose exit status is part of the answer."""
@@ -286,9 +286,7 @@ def package_manager(run: Runner) -> PackageManager:
     dnf = shutil.which("dnf") or shutil.which("dnf5")
     if dnf:
         return Dnf5(run) if os.path.realpath(dnf).endswith("dnf5") else Dnf(run)
-    raise Refused(
-        "ask the package manager of this host", "it is neither apt nor dnf", "Upgrade it with tasks of your own"
-    )
+    raise Refused("run the package manager of this host", "it is neither apt nor dnf", "Upgrade it with maintain_tasks")
 
 
 def fetching(manager: str, packages: t.Sequence[str]) -> list[str]:

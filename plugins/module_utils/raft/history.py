@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Tell what has happened to a swarm, from the raft store of a manager.
+"""Read the change history of a swarm from the raft store of a manager.
 
 The log has the whole new object of each change, for as long as its segments are kept: longer than the newest snapshot, and
 an engine needs no more than that. Who made a change is not recorded.

@@ -101,7 +101,7 @@ class Region:
         try:
             return self.octets().decode("utf-8")
         except UnicodeDecodeError:
-            raise ProtobufError("a text is not UTF-8") from None
+            raise ProtobufError("a string is not UTF-8") from None
 
     def fields(self) -> t.Iterator[tuple[int, int | Region]]:
         """Number and value of each field, in the order they are written: an integer, or a region for bytes."""

@@ -98,7 +98,7 @@ def _check(path: Path) -> Snapshot:
         for piece in _pieces(data):
             crc = crc32c(piece, crc)
         if crc != expected:
-            raise bad(path, f"the checksum is {crc:08x}, and {expected:08x} by its head", data.begin)
+            raise bad(path, f"the checksum is {crc:08x}, and {expected:08x} in its header", data.begin)
         sealed, metadata = data.part(1), data.part(2)
         index, term = metadata.integer(2), metadata.integer(3)
     if path.name != f"{term:016x}-{index:016x}.snap":

@@ -188,7 +188,7 @@ class Log:
         """How far it has come, after the last of its entries."""
         last, snapshot = self._segments[-1].path, self.snapshot.index
         if self._member is None:
-            raise bad(last, "the WAL does not say whose it is")
+            raise bad(last, "the WAL has no member ID")
         if not self.knows_snapshot:
             raise bad(last, f"the WAL does not know the snapshot at {snapshot}: it is older than the snapshot")
         if not snapshot <= self.commit_index <= self.last_index:

@@ -1,5 +1,5 @@
 ---
-- name: Create what is missing
+- name: Recreate the missing objects
   ansible.builtin.include_role:
     name: quorate.swarm.swarm
     tasks_from: create

@@ -5,7 +5,7 @@
     tasks_from: load
   when: unlock_key_escrow_tasks | default('', true) | length > 0
 
-- name: Find out the state of every manager
+- name: Read the state of every manager
   quorate.swarm.swarm_info:
     gather: [nodes, identity]
   register: __history_info
@@ -19,10 +19,10 @@
   register: __history_plan
   run_once: true
 
-- name: Read the log there
+- name: Read the raft log on the chosen hosts
   when: inventory_hostname in __history_plan.steps
   block:
-    - name: Bring the archive to compare with
+    - name: Fetch the archive to compare with
       ansible.builtin.include_role:
         name: quorate.swarm.swarm
         tasks_from: fetch
@@ -31,13 +31,13 @@
         swarm_fetched_for: "{{ __history_plan.swarms[inventory_hostname] }}"
       when: history_compared_with | length > 0
 
-    - name: Remember where that is
+    - name: Record the path of that archive
       ansible.builtin.set_fact:
         __history_other: "{{ swarm_archive_here }}"
         __history_other_taken: "{{ __swarm_archive_taken }}"
       when: history_compared_with | length > 0
 
-    - name: Bring the archive to its host
+    - name: Fetch the archive to read
       ansible.builtin.include_role:
         name: quorate.swarm.swarm
         tasks_from: fetch
@@ -45,7 +45,7 @@
         swarm_fetched_for: "{{ __history_plan.swarms[inventory_hostname] }}"
       when: swarm_archive | default('') | length > 0
 
-    - name: Read what has happened
+    - name: Read the history
       quorate.swarm.swarm_history:
         archive: "{{ swarm_archive_here.path if swarm_archive | default('') | length > 0 else omit }}"
         compared_with: "{{ __history_other.path if history_compared_with | length > 0 else omit }}"
@@ -56,15 +56,15 @@
         escrow_cluster_id: "{{ __history_plan.steps[inventory_hostname] }}"
       register: __history_log
       ignore_unreachable: true
-      ignore_errors: true # noqa ignore-errors -- told at the end, with the other swarms
+      ignore_errors: true # noqa ignore-errors -- reported at the end, with the other swarms
   always:
-    - name: Remove what was brought to the host
+    - name: Remove the temporary copy of the archive
       ansible.builtin.include_role:
         name: quorate.swarm.swarm
         tasks_from: forget
       when: swarm_archive | default('') | length > 0
 
-    - name: Remove what it was compared with
+    - name: Remove the temporary copy of the compared archive
       ansible.builtin.include_role:
         name: quorate.swarm.swarm
         tasks_from: forget
@@ -72,7 +72,7 @@
         swarm_archive_here: "{{ __history_other }}"
       when: __history_other is defined
 
-- name: Tell it
+- name: Report the history
   quorate.swarm.swarm_plan:
     operation: history
     phase: report
@@ -80,7 +80,7 @@
   register: __history_report
   run_once: true
 
-- name: Write it for other programs
+- name: Write the history to history_file
   ansible.builtin.copy:
     content: "{{ __history_report.json_lines }}"
     dest: "{{ lookup('quorate.swarm.setting', 'history_file') }}"

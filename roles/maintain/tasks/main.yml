@@ -5,12 +5,12 @@
     tasks_from: load
   when: unlock_key_escrow_tasks | default('', true) | length > 0
 
-- name: Judge the health of every swarm
+- name: Check the health of every swarm
   ansible.builtin.include_role:
     name: quorate.swarm.health
     tasks_from: judge
 
-- name: Ask the hosts which packages they could upgrade
+- name: List the available package upgrades
   quorate.swarm.swarm_info:
     gather: [packages, reboot]
     settle_timeout: 0
@@ -20,17 +20,17 @@
   ignore_errors: true # noqa ignore-errors -- the plan leaves such a host out
   when: maintain_packages == 'all' or maintain_engine_version | string | length > 0
 
-- name: Read the tasks for the hosts, and do none of them yet
+- name: Validate maintain_tasks
   any_errors_fatal: true
   when: maintain_tasks | length > 0
   block:
-    - name: Read them
+    - name: Load the custom tasks without running them
       ansible.builtin.include_tasks:
         file: "{{ maintain_tasks | realpath }}"
         apply:
           when: false
 
-    - name: Check that their handlers exist
+    - name: Check that the notified handlers exist
       quorate.swarm.swarm_handlers:
         tasks_file: "{{ maintain_tasks | realpath }}"
       run_once: true
@@ -42,7 +42,7 @@
   register: __maintain_plan
   run_once: true
 
-- name: Finish the nodes that a former run has begun
+- name: Resume the nodes that an earlier run left in maintenance
   ansible.builtin.include_tasks: round.yml
   loop: "{{ __maintain_plan.turns.begun[inventory_hostname] | default([]) }}"
   loop_control: &round
@@ -51,18 +51,18 @@
 - name: Back up the swarms before the next node
   when: __maintain_plan.fresh
   block:
-    - name: Back up one manager of each
+    - name: Back up one manager of each swarm
       ansible.builtin.include_role:
         name: quorate.swarm.backup
       vars:
         backup_method: hot # every engine is stopped once, and not twice
   rescue:
-    - name: Go on with the swarms that were backed up
+    - name: Continue with the swarms that were backed up
       ansible.builtin.debug:
-        msg: The others are left alone.
+        msg: The other swarms are skipped.
       run_once: true
 
-- name: Decide which swarms get another engine
+- name: Decide which swarms need a test restore
   quorate.swarm.swarm_plan:
     operation: maintain
     phase: rehearse
@@ -70,7 +70,7 @@
   register: __maintain_rehearsal
   run_once: true
 
-- name: Fetch the packages, so that no node is out of service for that, or for want of them
+- name: Download the packages before draining any node
   ansible.builtin.command:
     argv: "{{ __maintain_plan.nodes[inventory_hostname].fetch }}"
   environment:
@@ -82,7 +82,7 @@
   changed_when: false
   when: (__maintain_plan.nodes[inventory_hostname] | default({})).fetch | default([]) | length > 0
 
-- name: Let that engine start each of them from its archive, where nobody notices
+- name: Test-restore each archive with the new engine
   quorate.swarm.swarm_backup_info:
     archive: "{{ __maintain_rehearsal.steps[inventory_hostname].archive }}"
     level: boot
@@ -93,12 +93,12 @@
   ignore_errors: true # noqa ignore-errors -- that swarm is left alone, and the report has it
   when: inventory_hostname in __maintain_rehearsal.steps
 
-- name: Maintain the managers, one after the other
+- name: Maintain the followers, one at a time
   ansible.builtin.include_tasks: round.yml
   loop: "{{ __maintain_plan.turns.followers[inventory_hostname] | default([]) }}"
   loop_control: *round
 
-- name: Maintain the one that was the leader
+- name: Maintain the leader
   ansible.builtin.include_tasks: round.yml
   loop: "{{ __maintain_plan.turns.leader[inventory_hostname] | default([]) }}"
   loop_control: *round
@@ -108,7 +108,7 @@
   loop: "{{ __maintain_plan.turns.workers[inventory_hostname] | default([]) }}"
   loop_control: *round
 
-- name: Look at the swarms as they are now
+- name: Read the final state of the nodes
   quorate.swarm.swarm_info:
     gather: [nodes]
   register: __maintain_now
@@ -116,7 +116,7 @@
   ignore_errors: true # noqa ignore-errors -- another manager says it
   when: inventory_hostname in __maintain_plan.managers
 
-- name: Find out which nodes are still out of service because their hosts were lost
+- name: Find the nodes that unreachable hosts left in maintenance
   quorate.swarm.swarm_plan:
     operation: maintain
     phase: clean_up
@@ -124,7 +124,7 @@
   register: __maintain_left
   run_once: true
 
-- name: Put them back into service if they work
+- name: Return those nodes to service if they are ready
   quorate.swarm.swarm_maintenance:
     state: ended
     node: "{{ item.id }}"
@@ -137,7 +137,7 @@
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the report has it
 
-- name: Report what became of each node
+- name: Report the result for each node
   quorate.swarm.swarm_plan:
     operation: maintain
     phase: report
@@ -157,7 +157,7 @@
   register: __maintain_report
   run_once: true
 
-- name: Spread the services anew that are uneven by now
+- name: Rebalance the uneven services
   ansible.builtin.include_role:
     name: quorate.swarm.rebalance
   vars:

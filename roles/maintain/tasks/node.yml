@@ -1,6 +1,6 @@
 ---
 # The turn of one node, and of one in each other swarm.
-- name: Check whether something has gone wrong in its swarm
+- name: Check for earlier failures in the swarm
   quorate.swarm.swarm_plan:
     operation: maintain
     phase: proceed
@@ -14,12 +14,12 @@
   vars:
     __maintain_node: "{{ __maintain_plan.nodes[inventory_hostname] }}"
   block:
-    - name: Check that its engine can start again, and record its standalone containers
+    - name: Check that the engine can restart, and record its standalone containers
       quorate.swarm.swarm_engine:
         state: prepared
       register: __maintain_prepared
 
-    - name: Take it out of service
+    - name: Take the node out of service
       quorate.swarm.swarm_maintenance:
         state: begun
         node: "{{ __maintain_node.id }}"
@@ -30,41 +30,41 @@
       register: __maintain_begun
       delegate_to: "{{ __maintain_node.through }}"
 
-    - name: Upgrade its packages
+    - name: Upgrade the packages
       ansible.builtin.package:
         name: "{{ __maintain_node.packages }}"
         state: latest # noqa package-latest -- of those that have no version in their names
         use: "{{ __maintain_packages.packages.manager }}" # else Ansible gathers facts to find it out
       when: __maintain_node.packages | length > 0
 
-    - name: Do your own tasks
+    - name: Run the custom tasks
       ansible.builtin.include_tasks: "{{ maintain_tasks | realpath }}"
       when: maintain_tasks | length > 0
 
     - name: Run the handlers of these tasks
       ansible.builtin.meta: flush_handlers
 
-    - name: Ask the host whether it needs a reboot by now
+    - name: Check whether the host needs a reboot
       quorate.swarm.swarm_info:
         gather: [reboot]
         settle_timeout: 0
       register: __maintain_host
       when: __maintain_node.reboot == 'ask'
 
-    - name: Reboot the host if that is due
+    - name: Reboot the host if required
       when: __maintain_node.reboot == 'yes' or __maintain_host.reboot_required | default(false, true)
       block:
-        - name: Check that its engine can still start
+        - name: Check that the engine can still start
           quorate.swarm.swarm_engine:
             state: prepared
 
-        - name: Reboot it
+        - name: Reboot the host
           ansible.builtin.reboot:
 
-    - name: Check that its engine is up
+    - name: Check that the engine is up
       ansible.builtin.include_tasks: wake.yml
 
-    - name: Put it back into service
+    - name: Return the node to service
       quorate.swarm.swarm_maintenance:
         state: ended
         node: "{{ __maintain_node.id }}"
@@ -81,17 +81,17 @@
       register: __maintain_containers
       when: __maintain_woken.containers.waiting | default({}) | length > 0
   rescue:
-    - name: Put it back into service all the same if it works
+    - name: Return the node to service despite the failure, if it is ready
       ignore_errors: true # noqa ignore-errors -- the report says how it is
       block:
         # The next run would find the notifying tasks unchanged, and never run their handlers.
         - name: Run the handlers that were notified before the failure
           ansible.builtin.meta: flush_handlers
 
-        - name: Wake its engine
+        - name: Start the engine after the failure
           ansible.builtin.include_tasks: wake.yml
 
-        - name: Put it back into service, with nothing done
+        - name: Return the node to service without marking it as maintained
           quorate.swarm.swarm_maintenance:
             state: ended
             node: "{{ __maintain_node.id }}"
@@ -100,5 +100,5 @@
           register: __maintain_given_up
           delegate_to: "{{ __maintain_node.through }}"
 
-        - name: Start its standalone containers
+        - name: Start the standalone containers
           quorate.swarm.swarm_engine: *containers

@@ -1,10 +1,10 @@
 ---
-- name: Start its engine, as it is installed by now
+- name: Start the installed version of the engine
   quorate.swarm.swarm_engine:
     state: current
     drained: true
 
-- name: Unlock it
+- name: Unlock the manager
   quorate.swarm.swarm_unlock:
     escrow_cluster_id: "{{ __maintain_node.cluster_id }}"
   when: __maintain_node.locks

@@ -1,5 +1,5 @@
 ---
-- name: Find out the state of every manager
+- name: Read the state of every manager
   quorate.swarm.swarm_info:
     gather: [nodes, identity]
   register: __rebalance_info
@@ -13,7 +13,7 @@
   register: __rebalance_plan
   run_once: true
 
-- name: Rebalance the services of each swarm from there
+- name: Rebalance the services of each swarm
   quorate.swarm.swarm_rebalance:
     services: "{{ lookup('quorate.swarm.setting', 'rebalance_services') }}"
     labels: "{{ rebalance_labels }}"
@@ -21,10 +21,10 @@
     minimum_moves: "{{ rebalance_minimum_moves }}"
   register: __rebalance_outcome
   ignore_unreachable: true
-  ignore_errors: true # noqa ignore-errors -- told at the end, with the other swarms
+  ignore_errors: true # noqa ignore-errors -- reported at the end, with the other swarms
   when: inventory_hostname in __rebalance_plan.steps
 
-- name: Report what became of each swarm
+- name: Report the result for each swarm
   quorate.swarm.swarm_plan:
     operation: rebalance
     phase: report

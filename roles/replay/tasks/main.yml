@@ -1,5 +1,5 @@
 ---
-- name: Create all that the archive has
+- name: Recreate the objects of the archive
   ansible.builtin.include_role:
     name: quorate.swarm.swarm
     tasks_from: create

@@ -7,23 +7,23 @@
     tasks_from: load
   when: unlock_key_escrow_tasks | default('', true) | length > 0
 
-- name: Find out the state and the volumes of every host
+- name: Read the state and the volumes of every host
   quorate.swarm.swarm_info:
     gather: [nodes, identity, volumes]
   register: __swarm_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- one manager with a quorum is enough
 
-- name: Choose the manager that does it
+- name: Choose the manager that creates the objects
   quorate.swarm.swarm_plan:
     operation: "{{ swarm_operation }}"
     seen: [__swarm_info]
   register: __swarm_plan
   run_once: true
 
-- name: Create it, with the archive on the host of that manager
+- name: Recreate the objects through that manager
   block:
-    - name: Bring the archive there
+    - name: Fetch the archive to the manager
       ansible.builtin.include_tasks: fetch.yml
       vars:
         swarm_fetched_for: "{{ [] if swarm_creation.allow_other_swarm | bool else [__swarm_plan.cluster_id] }}"
@@ -31,7 +31,7 @@
         - inventory_hostname == __swarm_plan.host
         - swarm_archive | length > 0
 
-    - name: Find out what it was, and whether it can be created
+    - name: Read the old objects and check for conflicts
       quorate.swarm.swarm_bring_back: &create
         objects: "{{ swarm_creation.objects }}"
         everything: "{{ swarm_creation.everything | default(false) }}"
@@ -60,7 +60,7 @@
       register: __swarm_asked
       run_once: true
 
-    - name: Create it
+    - name: Create the objects
       quorate.swarm.swarm_bring_back: *create
       register: __swarm_made
       ignore_unreachable: true
@@ -80,7 +80,7 @@
         - __swarm_asked.missing
         - not ansible_check_mode
   always:
-    - name: Remove what was brought to the host
+    - name: Remove the temporary copy of the archive
       ansible.builtin.include_tasks: forget.yml
       vars:
         swarm_brought_to: "{{ __swarm_plan.host }}"

@@ -9,13 +9,13 @@ C(containers) of a host are its standalone containers.
 
 from __future__ import annotations
 
-from ansible_collections.quorate.swarm.plugins.module_utils.results.info import WorkloadInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, Task
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import Place
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.module_utils.results.hold import HoldResult
+from ansible_collections.quorate.swarm.plugins.module_utils.results.info import WorkloadInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
 from simulated.call import Call, Failed
 from simulated.facts import nodes_of
 

@@ -42,7 +42,7 @@ def require_others_in_service(nodes: t.Iterable[Node], node: Node, together: t.S
         raise Refused(
             f"take {node.name} out of service",
             f"{', '.join(others)} is still in maintenance",
-            "If no other run is at work there, run again: it goes on with that node",
+            "If no other run is active, run again to resume with that node",
             nodes=others,
         )
 
@@ -56,7 +56,7 @@ def require_quorum_without(nodes: t.Sequence[Node], node: Node, *, allow_outage:
     members = managers_of(nodes)
     few = len(members) <= 2 and all(other.is_reachable for other in members if other != node)
     if reasons and not (few and allow_outage):
-        remedy = "Set allow_outage to accept that nobody can manage the swarm meanwhile" if few else reasons[0].remedy
+        remedy = "Set allow_outage to accept that the swarm cannot be managed meanwhile" if few else reasons[0].remedy
         raise Refused(f"take {node.name} out of service", reasons[0].message, remedy)
 
 
@@ -159,22 +159,27 @@ class Maintenance:
             return False
         attempted = f"put {self.node.name} back into service"
         if absence.run != self.params["run"]:
-            raise Refused(attempted, "another run has gone on with it meanwhile", "Leave it to that run")
+            raise Refused(attempted, "another run has taken it over", "Let that run finish")
         found = survey(self.engine, timeout=timeout, settled=True, awaited=[self.node.id])
         found.require_manager()
         self.node = node = next((seen for seen in found.nodes if seen.id == self.node.id), self.node)
         if node.state != "ready" or (node.manager is not None and not node.manager.reachable):
-            cause = f"it is {node.state}" if node.state != "ready" else "the other managers do not reach it"
+            cause = f"it is {node.state}" if node.state != "ready" else "the other managers cannot reach it"
             raise TimedOut(
                 attempted,
                 f"{cause} after {timeout:g} s",
-                "See the journal of its engine; when it is repaired, run again",
+                "See journalctl -u docker on that host, fix the cause and run again",
                 node_id=node.id,
             )
         wanted = self.params["engine_version"]
         if not is_version(node.engine_version, wanted):
             cause = f"its engine is {node.engine_version} and not {wanted}"
-            raise EngineError(attempted, cause, "See which programs its service starts, and run again", node_id=node.id)
+            raise EngineError(
+                attempted,
+                cause,
+                "Check which dockerd its service starts (systemctl cat docker), and run again",
+                node_id=node.id,
+            )
         if self.host.check:
             return True
         self._change(role=absence.role, availability=absence.availability)
@@ -213,7 +218,7 @@ class Maintenance:
     def _wait_for_log(self) -> None:
         """Wait until this manager has the raft log of the others. Without it, the next one could not be spared."""
         newest = self.engine.touch_node(self.node.id)
-        attempted = f"see the raft log of the others on {self.node.name}"
+        attempted = f"catch up with the raft log on {self.node.name}"
         wal.wait_for_entry(self.host.state.path, newest, attempted=attempted, timeout=self.timeout)
 
     def _undone(self, error: SwarmError, absence: Absence) -> SwarmError:
@@ -227,7 +232,7 @@ class Maintenance:
         try:
             self.engine.update_node(self.node.id, change, attempted=f"change {self.node.name}")
         except SwarmError as second:
-            outcome, remedy = f"; it is still out of service: {second.cause}", "Run again: it goes on with that node"
+            outcome, remedy = f"; it is still out of service: {second.cause}", "Run again to resume with that node"
         else:
             outcome, remedy = "; it is back in service", error.remedy
             try:

@@ -365,7 +365,7 @@ class BringBack:
                 )
         if problems:
             raise Refused(
-                self.attempted, "; ".join(problems), "Nothing was changed. Repair that, or leave the object out"
+                self.attempted, "; ".join(problems), "Nothing was changed. Fix the conflict, or exclude the object"
             )
         problems = [
             f"service {change.entry.name}: {problem}" for change in changes for problem in change.homes.problems

@@ -188,7 +188,7 @@ class Recreation:
             wait_for(
                 look,
                 lambda found: not found,
-                attempted="see the tasks of the services run",
+                attempted="start the tasks of the services",
                 timeout=self._timeout,
                 tolerate=(Unsettled,),
                 remedy="All objects exist. See docker service ps --no-trunc for what keeps the tasks from running",

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Give a swarm all that another one had, by an archive of that: its objects, and the settings of its nodes and of the swarm.
+"""Recreate another swarm's objects, node settings and swarm settings from its archive.
 
 Neither the addresses nor the keys of the former nodes are needed. The former swarm may go on.
 """

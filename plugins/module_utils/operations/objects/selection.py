@@ -68,7 +68,7 @@ def choose(words: t.Collection[str], past: t.Iterable[PastObject], live: t.Colle
     last = {key_of(found): found for found in ordered if key_of(found) not in PREDEFINED}
     for word in words:
         if not any(means(word, kind, name, None) for kind, name in live):
-            require_known(word, last.values(), f"bring back {word}", "nothing of that name is or was in this log")
+            require_known(word, last.values(), f"bring back {word}", "no object of that name is in this log")
     by_name = [word for word in words if word.partition("/")[0] != "stack"]
     selection = Selection()
     for key, found in last.items():
@@ -132,7 +132,7 @@ def require_known(word: str, known: t.Collection[PastObject], attempted: str, ca
     if any(is_meant([word], found) for found in known):
         return
     nearest = suggestion(nearest_names(parse_object_name(word), _names(known)))
-    raise Refused(attempted, cause, nearest or "See quorate.swarm.history, or take an older archive")
+    raise Refused(attempted, cause, nearest or "See quorate.swarm.history, or use an older archive")
 
 
 def named(

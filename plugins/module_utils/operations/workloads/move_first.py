@@ -107,7 +107,7 @@ def move_first(engine: Engine, leaving: t.Collection[str], service_ids: t.Collec
         raise TimedOut(
             "move tasks to other nodes before they stop",
             f"the replacements of {', '.join(sorted(names[each] for each in late))} do not run after {timeout:g} s{words}",
-            "Look at docker service ps of these services, or give wait_timeout more seconds",
+            "See docker service ps for these services, or increase wait_timeout",
         )
 
 

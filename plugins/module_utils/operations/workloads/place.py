@@ -177,7 +177,7 @@ class Placer:
             placed = self.withdraw_pending()
         else:
             placed = {}
-            self._wait(self._clear_old_tasks, "see the old tasks stop")
+            self._wait(self._clear_old_tasks, "stop the old tasks")
         for slot in sorted(self._slots.keys() - placed.keys()):
             self._add(slot, placed)
             placed[slot] = self._slots[slot]
@@ -225,7 +225,7 @@ class Placer:
             for node_id in rivals:
                 self._engine.update_node(node_id, _paused, attempted=f"pause node {node_id}")
             self._write({**placed, slot: target}, per_node=counts[target] + 1)
-            self._wait(unassigned, f"see {self._nodes[target].hostname} take task {slot}")
+            self._wait(unassigned, f"place task {slot} on {self._nodes[target].hostname}")
         finally:
             if rivals:
                 resume_nodes(self._engine)

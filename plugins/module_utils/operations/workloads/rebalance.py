@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Spread services anew over the nodes of a swarm, one at a time, and stop when that does not work.
+"""Rebalance services one at a time, and stop at the first failure.
 
 Which services are uneven, operations/workloads/spread.py decides.
 """
@@ -195,7 +195,7 @@ class Rebalance:
         if unsure:
             raise Unsettled(
                 "rebalance services",
-                f"nobody knows whether the tasks run on {', '.join(unsure)}",
+                f"the state of the tasks is unknown on {', '.join(unsure)}",
                 "Start the engines of these nodes, or wait until they are down, or remove them",
             )
         times = collections.Counter(node.hostname for node in nodes)
@@ -228,7 +228,7 @@ class Rebalance:
         spread = self._judge(service_id)
         if SCALED in (self._services[service_id]["Spec"].get("Labels") or {}):
             self.changed = True
-            self._host.warn(f"service {name}: an earlier run had scaled it up and did not end; it is scaled back")
+            self._host.warn(f"service {name}: an interrupted run left it scaled up; it is scaled back")
             if not self._host.check:
                 self._update(service_id, name, scaled_back)
                 self._read_swarm()
@@ -237,7 +237,7 @@ class Rebalance:
         entry = ServiceBalance(service_id, name, spread.verdict, spread.reason, spread.moves, before=shown, after=shown)
         self.results.append(entry)
         if spread.verdict in ("paused", "updating", "unsettled", "not_judged"):
-            self._host.warn(f"service {name} is left alone: {spread.reason}")
+            self._host.warn(f"service {name} is skipped: {spread.reason}")
         if spread.verdict != "uneven":
             return
         if spread.moves < self._params["minimum_moves"]:
@@ -250,7 +250,7 @@ class Rebalance:
         self.changed = True
         image = (self._services[service_id]["Spec"]["TaskTemplate"].get("ContainerSpec") or {}).get("Image") or "@"
         if self._params["method"] == "force_update" and "@" not in image:
-            words = "has no digest, so a node that pulls it anew may run another version of it"
+            words = "has no digest, so a node that pulls it may get another version"
             self._host.warn(f"service {name}: its image {image} {words}")
         if self._host.check:
             entry.outcome, entry.after = "rebalanced", self._counts_by_host(spread, spread.wanted)
@@ -297,7 +297,7 @@ class Rebalance:
                 timeout=patience(before["Spec"], self._params["wait_timeout"]),
                 sleep=1.0,
                 tolerate=(Unsettled, QuorumLost),  # while the leader changes
-                remedy=f"The swarm goes on by itself; see docker service ps --no-trunc {name}, and run again",
+                remedy=f"Swarm continues the update; see docker service ps --no-trunc {name}, and run again",
             )
 
         seen = seen_with_more_than(-1)

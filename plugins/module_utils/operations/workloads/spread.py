@@ -79,7 +79,7 @@ def judge(service: Json, places: t.Sequence[Place], tasks: t.Sequence[Task]) -> 
         ("global", "Replicated" not in mode, "it has a task on every node"),
         ("not_judged", reservations.get("GenericResources"), "it reserves generic resources"),
         ("not_judged", any(mount.get("Type") == "cluster" for mount in mounts), "it mounts cluster volumes"),
-        ("updating", update in ("updating", "rollback_started"), "an update of it is running"),
+        ("updating", update in ("updating", "rollback_started"), "an update is in progress"),
         ("paused", update in ("paused", "rollback_paused"), f"its last update is {update.replace('_', ' ')}"),
         ("unsettled", {running, len(own)} != {replicas}, f"{running} of its {replicas} tasks run"),
     ):

@@ -110,7 +110,7 @@ def test_another_run_goes_on_and_the_first_one_ends_nothing(run_module: RunModul
     second = run_module(swarm_maintenance.main, node="w1", state="begun", run="second")
     assert (second["changed"], second["since"]) == (True, first["since"])
     refused = run_module(swarm_maintenance.main, node="w1", state="ended", run="first")
-    assert "another run has gone on with it meanwhile" in refused["msg"]
+    assert "another run has taken it over" in refused["msg"]
     assert run_module(swarm_maintenance.main, node="w1", state="ended", run="second")["changed"]
     assert spec(swarm, "w1")["Availability"] == "active"
 

@@ -177,7 +177,7 @@ def test_one_whose_last_update_failed_is_left_alone(
     services.services["id-web"]["UpdateStatus"]["State"] = "paused"
     result = run_module(swarm_rebalance.main, services=["web"])
     assert (outcomes(result), result["changed"], writes(api)) == ({"web": "paused"}, False, [])
-    assert warnings == ["service web is left alone: its last update is paused"]
+    assert warnings == ["service web is skipped: its last update is paused"]
 
 
 def test_one_without_progress(api: FakeApi, run_module: RunModule, services: FakeServices, clock: Clock) -> None:
@@ -217,7 +217,7 @@ def test_a_run_that_was_killed_while_it_had_scaled_up(
     assert (planned["changed"], writes(api)) == (True, [])
     result = run_module(swarm_rebalance.main, services=["web"], method=method)
     assert (result["changed"], outcomes(result)) == (True, {"web": "even"})
-    assert "an earlier run had scaled it up" in warnings[0]
+    assert "an interrupted run left it scaled up" in warnings[0]
     assert (services.held("web"), web["Spec"]["Labels"]) == (EVEN, {"tier": "front"})
 
 

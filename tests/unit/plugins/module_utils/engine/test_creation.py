@@ -88,7 +88,7 @@ def test_addresses_that_another_network_has_are_an_obstacle(subnet: str, is_take
 def test_a_network_that_never_was_ready_is_not_created_as_something_else() -> None:
     body = creation.body_of("networks", {**NETWORK, "Driver": "", "IPAM": {"Driver": "", "Config": None}})
     (problem,) = creation.obstacles("networks", body, {"networks": []})
-    assert problem.startswith("network front was never ready")
+    assert problem.startswith("network front was never allocated")
 
 
 def test_what_differs_is_told_by_its_path() -> None:

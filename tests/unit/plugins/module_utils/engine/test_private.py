@@ -114,7 +114,7 @@ def test_last_words_of_an_engine_that_ends(path: str, folder: Path) -> None:
         (folder / "fail").touch()
         private.start()
         eventually((folder / "ended").exists)
-        with pytest.raises(DaemonFailed, match="it ended by itself: failed to start daemon: no luck") as caught:
+        with pytest.raises(DaemonFailed, match="it exited: failed to start daemon: no luck") as caught:
             private.require_running()
         assert "all is well" not in str(caught.value)
     assert not folder.exists()
@@ -124,7 +124,7 @@ def test_it_ends_after_its_time(path: str, folder: Path) -> None:
     with engine_in(folder, limit=1) as private:
         private.start()
         eventually((folder / "ended").exists)
-        with pytest.raises(DaemonFailed, match="it ended by itself"):
+        with pytest.raises(DaemonFailed, match="it exited"):
             private.require_running()
 
 

@@ -242,7 +242,7 @@ def test_arm_and_release(lock: Path) -> None:
         [
             "systemd-run",
             f"--unit={SWITCH}",
-            "--description=Puts the Docker Engine back if an operation of quorate.swarm is cut off",
+            "--description=Restarts Docker Engine if an operation of quorate.swarm is interrupted",
             "/bin/sh",
             "-c",  # systemd leaves a doubled dollar to the shell
             f"exec 9< {lock}; flock --wait 900 9; [ $$? = 1 ] && kill -KILL {os.getpid()}; flock 9 || exit; "
@@ -261,7 +261,7 @@ def test_a_switch_that_cannot_be_armed_is_told() -> None:
 def test_nothing_is_a_success_that_the_switch_will_undo() -> None:
     daemon = Daemon(Systemd(stops=False), systemd=True)
     daemon.arm(seconds=300)
-    with pytest.raises(DaemonFailed, match="does not stop, and now puts everything back as it was"):
+    with pytest.raises(DaemonFailed, match="does not stop, and is rolling the operation back"):
         daemon.release()
 
 
@@ -281,7 +281,7 @@ def another(lock: Path) -> Iterator[IO[str]]:
 @pytest.mark.parametrize("systemd", [True, False])
 def test_without_the_switch_too_one_operation_at_a_time(clock: Clock, another: IO[str], systemd: bool) -> None:
     daemon = Daemon(Systemd(), systemd=systemd)
-    with pytest.raises(Refused, match="another operation of quorate.swarm has been at work here for 120 s"):
+    with pytest.raises(Refused, match="another operation of quorate.swarm has been running here for at least 120 s"):
         daemon.arm(seconds=0)
     assert sum(clock.pauses) == pytest.approx(120)
     another.close()
@@ -370,7 +370,7 @@ def test_an_engine_that_a_controller_has_stopped_starts_by_itself(lock: Path) ->
     assert systemd.commands[-1] == [
         "systemd-run",
         "--unit=quorate-swarm-start",
-        "--description=Puts the Docker Engine back if an operation of quorate.swarm is cut off",
+        "--description=Restarts Docker Engine if an operation of quorate.swarm is interrupted",
         "--on-active=900",
         "--timer-property=AccuracySec=1s",
         "/bin/sh",

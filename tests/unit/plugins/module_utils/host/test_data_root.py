@@ -66,7 +66,7 @@ def test_definition_of_an_engine_that_is_down(daemon_json: Path, definition: str
 
 
 def test_a_variable_in_the_path_is_not_guessed() -> None:
-    with pytest.raises(Refused, match=r"has it in a variable \(\$\{ROOT\}/docker\).*Give state_directory"):
+    with pytest.raises(Refused, match=r"sets it with a variable \(\$\{ROOT\}/docker\).*Give state_directory"):
         state_directory({}, None, lambda: "dockerd --data-root ${ROOT}/docker -H fd://")
 
 
@@ -86,5 +86,5 @@ def test_a_directory_of_no_engine_is_refused(tmp_path: Path) -> None:
     for directory, root in ((real, real), (link, real), (real, link)):
         require_of_engine(directory / "swarm", str(root))
     require_of_engine(real / "swarm", None)
-    with pytest.raises(Refused, match="the engine keeps its state in /var/lib/docker/swarm. Leave state_directory out"):
+    with pytest.raises(Refused, match="the engine keeps its state in /var/lib/docker/swarm. Omit state_directory"):
         require_of_engine(real / "swarm", "/var/lib/docker")

@@ -182,7 +182,7 @@ def remove_the_raft_store(log: Log) -> None:
         (cut_four_bytes_short, "behind the end of the file"),
         (cut_inside_a_frame_length, "the WAL was cut short|data is behind it"),
         (cut_below_the_snapshot, "it is older than the snapshot"),
-        (empty_the_log, "does not say whose it is"),
+        (empty_the_log, "has no member ID"),
         (remove_the_log, "there is no .wal file: an engine would come up active with an empty swarm"),
         (remove_the_raft_store, "there is no .wal file|does not know the snapshot"),
     ],

@@ -50,7 +50,7 @@ def test_what_would_be_created_is_told_with_its_time() -> None:
     found = bring_back.ask(said("found", {"objects": objects}))
     assert found.lines == [
         "secret password: removed at 2026-01-31 02:03:04 UTC or later; a service needs it",
-        "service shop_web: as it was at 2026-01-31 02:03:04 UTC, when it changed last",
+        "service shop_web: last changed at 2026-01-31 02:03:04 UTC",
     ]
     assert found.intent.startswith("Will recreate secret password, service shop_web.")
     assert found.result_fields() == {"missing": True}
@@ -62,10 +62,10 @@ def test_what_a_service_was_is_given_back_to_it() -> None:
     assert found.lines == [
         "service web: differs from its version of 2026-01-31 02:03:04 UTC in TaskTemplate.ContainerSpec.Env"
     ]
-    assert found.intent == "Will set back to the version in the archive: service web."
+    assert found.intent == "Will revert to the version in the archive: service web."
     done = {**changed, "created": True, "differences": []}
     told = bring_back.report(said("made", {"objects": [done, changed], "failed": True, "msg": "It broke."})).lines
-    assert told == ["service web: set back as it was", "service web: NOT SET BACK"]
+    assert told == ["service web: reverted to the archived version", "service web: NOT REVERTED"]
 
 
 def test_nothing_is_done_where_nothing_is_missing_or_it_cannot_be_found() -> None:

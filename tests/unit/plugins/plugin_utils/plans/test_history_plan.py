@@ -29,7 +29,7 @@ def test_one_manager_of_each_swarm_is_read_also_without_a_leader() -> None:
 
 def test_a_swarm_that_nobody_can_read_is_told() -> None:
     found = history.plan(play(fleet(g1=info("g1", "locked", of="green")), **LIVE))
-    assert found.unread == ["swarm green: nobody can read its log (g1: it is locked (autolock))"]
+    assert found.unread == ["swarm green: no host can read its log (g1: it is locked (autolock))"]
     with pytest.raises(Refused, match="Set swarm_archive"):
         history.plan(play({"m1": UNREACHABLE}, **LIVE))
 
@@ -89,20 +89,20 @@ def test_each_changed_field_has_a_line() -> None:
         "                                                  labels.stage: no longer test",
         "                                                  env.TOKEN: changed",
         f"                                                  image: (empty) -> {'x' * 57}...",
-        "2026-01-31T02:03:04Z  changed  service  api       perhaps only its state: what it was before is not in the log",
+        "2026-01-31T02:03:04Z  changed  service  api       possibly only its status: the previous spec is not in the log",
         "2026-01-31T02:03:04Z  REMOVED  secret   password",
         "2026-01-31T02:03:04Z  REMOVED  config   site      or later, before 2026-01-31T03:03:10Z",
         "2026-01-31T02:03:04Z  REMOVED  network  front     or later",
     ]
-    assert "from 2026-01-01T00:00:00Z to 2026-01-31T04:00:00Z, and not who did it" in lines[-2]
-    assert lines[-1].endswith("such as with -e bring_back=network/front")
+    assert "2026-01-01T00:00:00Z to 2026-01-31T04:00:00Z and does not record who" in lines[-2]
+    assert lines[-1].endswith("for example with -e bring_back=network/front")
 
 
 def test_what_is_left_out_is_told() -> None:
     lines = report(told(older=7, sealed=3)).lines
-    assert lines[1] == "Nothing of that kind has happened."
-    assert lines[2].startswith("7 older changes are left out")
-    assert lines[4].startswith("3 older entries of it do not open any more")
+    assert lines[1] == "No matching changes."
+    assert lines[2].startswith("7 older changes are not shown")
+    assert lines[4].startswith("3 older entries cannot be decrypted")
 
 
 def test_a_log_that_cannot_be_read_is_a_failure() -> None:
@@ -119,7 +119,7 @@ def test_a_comparison_has_no_times() -> None:
     options = {**LIVE, "compared_with": "/srv/old.tar.gz"}
     plan = {"m1": {"steps": {"m1": "blue"}, "unread": []}}
     lines = history.report(play(fleet(), said={"plan": plan, "log": {"m1": answer}}, **options)).lines
-    assert lines[0] == "swarm blue, beside /srv/old.tar.gz, read on m1:"
+    assert lines[0] == "swarm blue, compared with /srv/old.tar.gz, read on m1:"
     assert lines[1:] == [
         "what     kind     name",
         "changed  service  web       replicas: 2 -> 3",

@@ -173,8 +173,8 @@ def test_hosts_that_do_not_answer_are_left_out() -> None:
     found["members"][4]["host"] = ""
     answer = maintain.plan(play(found))
     assert order(answer) == [["m2"], ["m1"], ["w1"]]
-    assert answer.left_out == ["m3 is left out: the host cannot be reached"]
-    assert "w2 (id-w2) is left out: it is not a host of this run" in answer.lines
+    assert answer.left_out == ["m3 is skipped: the host cannot be reached"]
+    assert "w2 (id-w2) is skipped: it is not a host of this run" in answer.lines
 
 
 def test_without_a_swarm_it_refuses() -> None:
@@ -189,7 +189,7 @@ def test_without_a_swarm_it_refuses() -> None:
 @pytest.mark.parametrize(
     ("options", "words"),
     [
-        ({"tasks": ""}, "nothing is to be done to them"),
+        ({"tasks": ""}, "no work was requested"),
         ({"tasks": "", "reboot": "always"}, ""),
         ({"engine_version": "28.5", "packages": "all"}, "Leave out maintain_packages or maintain_engine_version"),
         ({"engine_version": "newest", "packages": "all"}, ""),
@@ -264,8 +264,8 @@ def test_engines_are_upgraded_where_they_can_be() -> None:
     assert order(answer) == [["m1"], ["m2"], ["w2"]]
     assert answer.lines[:2] == ["m2: Docker Engine 28.5.2 -> 28.6.0", "w2: Docker Engine 28.5.2 -> 28.6.0"]
     assert [text.partition(" on hold")[0] for text in answer.left_out] == [
-        "m1 is left out: docker-ce is",
-        "m3 is left out: docker-ce is",
+        "m1 is skipped: docker-ce is",
+        "m3 is skipped: docker-ce is",
     ]
     assert {host: step.packages for host, step in answer.nodes.items()} == {
         "m1": [],  # it was begun, and is put back into service
@@ -342,7 +342,7 @@ def test_no_node_begins_when_the_time_is_over() -> None:
     later_on.now += 1
     assert maintain.proceed(later_on).hosts == []
     answer = maintain.report(later_on)
-    assert answer.lines == ["not begun: m2, m3, m1, w1, w2, because 10 minutes are over. Run again to go on"]
+    assert answer.lines == ["not started: m2, m3, m1, w1, w2, because 10 minutes have passed. Run again to continue"]
     assert not answer.failures
 
 
@@ -410,9 +410,9 @@ def test_the_report_says_how_each_node_is() -> None:
         "now": {"m1": {"state": "manager", "nodes": [node("m1"), done, out]}},
     }
     answer = maintain.report(later(found, **said))
-    assert answer.lines == ["m2 was maintained in 48 s; no task of db ran for 4.5 s", "not begun: w1, w2"]
+    assert answer.lines == ["m2 was maintained in 48 s; no task of db ran for 4.5 s", "not started: w1, w2"]
     assert answer.result_fields() == {"rebalance": False}
     assert answer.failures == [
-        "m3 is out of service: the kernel panics. When it is repaired, run again: it goes on with this node.",
+        "m3 is out of service: the kernel panics. Repair it and run again to resume with this node.",
         "m1 is in service as before: the disk is full.",
     ]

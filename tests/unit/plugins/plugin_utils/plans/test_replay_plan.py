@@ -41,9 +41,9 @@ def test_what_would_be_created_and_changed_is_said_before() -> None:
     assert asked.lines == [
         "Will create services: web",
         "Will start services: api",
-        "node w1 will get the former Labels.zone",
-        "node w2 is not in this swarm; name the one in its place in replay_nodes",
-        "the swarm will get the former Raft",
+        "node w1 will get the archived Labels.zone",
+        "node w2 is not in this swarm; name its replacement in replay_nodes",
+        "the swarm will get the archived Raft",
     ]
     assert "Will create 1 object(s) of the archive in this swarm. No service will start" in asked.intent
     assert "Services will start" in replay.ask(said("found", answer, start=True)).intent
@@ -52,7 +52,7 @@ def test_what_would_be_created_and_changed_is_said_before() -> None:
 def test_a_swarm_that_has_it_all() -> None:
     asked = replay.ask(said("found", {"objects": [entry("web", exists=True)], "nodes": [], "settings": []}))
     assert (asked.intent, asked.result_fields()) == ("", {"missing": False})
-    assert asked.lines == ["All that the archive has is in this swarm."]
+    assert asked.lines == ["All objects in the archive exist in this swarm."]
     failed = replay.ask(said("found", {"failed": True, "msg": "The port is taken."}))
     assert failed.failures == ["The port is taken."]
 
@@ -65,7 +65,7 @@ def test_every_object_is_in_the_report() -> None:
         "service db: exists but differs in Labels",
         "service api: NOT CREATED",
     ]
-    assert made.failures == ["It broke. A second run does what is missing."]
+    assert made.failures == ["It broke. Run again to finish."]
 
 
 def test_a_swarm_that_lacks_something_is_not_called_complete():

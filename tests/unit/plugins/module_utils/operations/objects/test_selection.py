@@ -71,12 +71,12 @@ def test_of_a_stack_the_services_of_its_last_deployment_come_back() -> None:
 def test_a_name_that_never_was_is_refused_with_the_nearest_ones() -> None:
     known = [past("secret/db-password"), past("service/shop_web", stack="shop")]
     with pytest.raises(
-        Refused, match="nothing of that name is or was in this log. The nearest names are secret/db-password"
+        Refused, match="no object of that name is in this log. The nearest names are secret/db-password"
     ):
         chosen(["secret/db-pasword"], *known)
     with pytest.raises(Refused, match="The nearest names are stack/shop"):
         chosen(["stack/shopp"], *known)
-    with pytest.raises(Refused, match="take an older archive"):
+    with pytest.raises(Refused, match="use an older archive"):
         chosen(["network/zzz"])
 
 
@@ -163,7 +163,7 @@ def test_the_exact_letter_case_wins():
 @pytest.mark.parametrize(
     ("given", "cause"),
     [
-        ("secret/x,secret/typo", "secret/typo: nothing of that name"),
+        ("secret/x,secret/typo", "secret/typo: no object of that name"),
         ("web", "can mean config/web or service/web"),
         ("config/Db", "can mean config/DB or config/db"),
         ("secert/x", "'secert' is not a kind"),

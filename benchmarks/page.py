@@ -22,15 +22,12 @@ from matplotlib import pyplot  # noqa: E402
 
 PAGE = ROOT / "benchmarks" / "results.md"
 CHARTS = ROOT / "docs" / "benchmarks"
-HEAD = """# What it costs
+HEAD = """# Benchmarks
 
-Measured on real hosts by `make bench`, which also writes this page and its charts. The figures are in
-`benchmarks/results/`.
+`make bench` measures on real hosts and writes this page and its charts. The raw figures are in `benchmarks/results/`.
 
-Every figure with a chart is a ratio to a baseline that was measured in the same run on the same lab, one right after the other, in turns
-from the first to the last and from the last to the first. A ratio is the median of its rounds, with the least and the most
-of them behind it. Seconds are those of the machine of that figure, with its load average (jobs that wait for a
-processor) before the figure began, and say nothing about another machine.
+Each charted figure is a ratio to a baseline measured in the same run on the same lab, in alternating order. A ratio is the median of
+its rounds, followed by their range. Absolute times apply only to the machine and load average named with the figure.
 """
 #: Text stays text, and neither a date nor random names of elements change a chart that shows the same.
 STYLE = {"svg.fonttype": "none", "svg.hashsalt": "quorate", "font.family": "sans-serif", "font.size": 9}

@@ -66,7 +66,9 @@ class ActionModule(ActionBase):
         operation, task_vars = args["operation"], settings.variables
         hosts = described = task_vars["ansible_play_hosts_all"]
         delegates = delegation.requested(operation, task_vars)
-        if args["phase"].startswith("delegated_"):  # one host acts for its swarm, and reaches the others by delegation
+        if args["phase"].startswith("host_"):  # each host decides for itself
+            hosts = described = [task_vars["inventory_hostname"]]
+        elif args["phase"].startswith("delegated_"):  # one host acts for its swarm, and reaches the others by delegation
             hosts = [task_vars["inventory_hostname"]]
             described = [*hosts, *task_vars["groups"].get(options["swarm_managers_group"], ())]
         elif delegates:

@@ -51,6 +51,7 @@ class Outcome(t.Generic[T_co]):
         return [
             Outcome(self._kind, item, f"{self._path}[{index}]", partial=self._partial)
             for index, item in enumerate(self._registered.get("results") or ())
+            if isinstance(item, t.Mapping)  # the module dnf returns strings under the same key
         ]
 
     def loop_item(self, kind: type[U]) -> U:

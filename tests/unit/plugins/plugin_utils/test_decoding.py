@@ -69,3 +69,10 @@ def test_a_failed_loop_has_the_cause_and_the_values_of_its_items():
     outcome = Outcome(Backup, {"failed": True, "msg": "One or more items failed", "results": results})
     assert (outcome.value, outcome.cause) == (None, "The disk is full")
     assert [(item.loop_item(str), item.value) for item in outcome.items] == [("m1", VALUE), ("m2", None)]
+
+
+def test_the_results_of_dnf_are_not_taken_for_a_loop():
+    assert (
+        Outcome(object, {"failed": True, "msg": "Depsolve Error", "results": ["Installed: x"]}).cause
+        == "Depsolve Error"
+    )

@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.become import stay_user  # noqa: F401
 from ansible_collections.quorate.swarm.plugins.plugin_utils.module_action import ModuleAction
 
 

@@ -17,7 +17,7 @@ from ansible.template import Templar
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.plugin_utils import ansible_internals, delegation
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import NO_ANSWER, Json, Plan, Play, confirm
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import NO_ANSWER, Json, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.presentation import present
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import HOST_VARIABLES, SITE, options_of
@@ -50,7 +50,7 @@ class ActionModule(ActionBase):
         except AnsibleLookupError as error:
             return {**result, "failed": True, "msg": str(error)}
         settings.warn_of_old_names()
-        decide = confirm if args["phase"] == "confirm" else getattr(plans, args["phase"])
+        decide = getattr(plans, args["phase"])
         try:
             options = _options(operation, getattr(plans, "SETTINGS", ()), settings)
             play = self._play(args, options, settings)
@@ -68,7 +68,9 @@ class ActionModule(ActionBase):
         delegates = delegation.requested(operation, task_vars)
         if args["phase"].startswith("host_"):  # each host decides for itself
             hosts = described = [task_vars["inventory_hostname"]]
-        elif args["phase"].startswith("delegated_"):  # one host acts for its swarm, and reaches the others by delegation
+        elif args["phase"].startswith(
+            "delegated_"
+        ):  # one host acts for its swarm, and reaches the others by delegation
             hosts = [task_vars["inventory_hostname"]]
             described = [*hosts, *task_vars["groups"].get(options["swarm_managers_group"], ())]
         elif delegates:

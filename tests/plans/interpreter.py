@@ -32,7 +32,9 @@ from simulated_modules import MODULES
 from simulated_swarm import Json, World
 
 from ansible_collections.quorate.swarm.plugins.action import swarm_escrow, swarm_plan
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
+from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import FetchedArchive
 from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow import Escrow
 from ansible_collections.quorate.swarm.plugins.plugin_utils.escrowed_call import EscrowedCall
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import module_options
@@ -407,7 +409,12 @@ class Run:
     def _module(self, name: str, options: Json, host: str, check: bool) -> Json:
         """A module of the collection, with the keys of the escrow, as its action plugin runs it."""
         if name in ("swarm_archive_fetch", "swarm_archive_copy"):
-            return {"path": options["archive"], "remote_src": True}  # all hosts see the files of the test
+            path = options["archive"]  # all hosts see the files of the test
+            return encode(
+                FetchedArchive(
+                    name=Path(path).name, source=path, cluster_id="", path=path, checksum="", remote_src=True
+                )
+            )
         cluster = options.pop("escrow_cluster_id", None)
         if not cluster:
             return self._answer(name, options, host, check)

@@ -127,15 +127,3 @@ def render(kind: str, cluster_id: str, samples: t.Iterable[Sample]) -> MetricsFi
 
 def _escaped(text: str) -> str:
     return str(text).replace("\\", "\\\\").replace('"', '\\"').replace("\n", "\\n")
-
-
-def metrics_of_backup(result: t.Any) -> t.Any:
-    from ansible_collections.quorate.swarm.plugins.plugin_utils.old_filters.health import prometheus_metrics
-
-    return prometheus_metrics(result, "backup")[0]
-
-
-def verify_metrics(archives: t.Any, level: str, now: float) -> t.Any:
-    from ansible_collections.quorate.swarm.plugins.plugin_utils.old_filters.health import prometheus_metrics
-
-    return prometheus_metrics({"archives": archives, "level": level}, "verify", now=now)

@@ -13,9 +13,9 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorate.swarm.plugins.module_utils.host import daemon
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery import force_new_cluster, recover
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery.fence import Peer
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import store as raft_store
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import wal
+from ansible_collections.quorate.swarm.plugins.module_utils.results.forced_cluster import Peer
 from ansible_collections.quorate.swarm.plugins.module_utils.state import directory as state_directory
 from ansible_collections.quorate.swarm.plugins.modules import swarm_recover as module
 from ansible_collections.quorate.swarm.tests.unit.conftest import RunModule

@@ -10,7 +10,7 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery import force_new_cluster as module
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery.fence import Peer
+from ansible_collections.quorate.swarm.plugins.module_utils.results.forced_cluster import Peer
 
 # Whether another manager may be alive
 

@@ -31,11 +31,13 @@ from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery 
     force_new_cluster,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery import recover as module
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery.fence import Peer
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import store as raft_store
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import wal
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.snapshot import newest_snapshot_index
+from ansible_collections.quorate.swarm.plugins.module_utils.results.forced_cluster import Peer
+from ansible_collections.quorate.swarm.plugins.module_utils.results.recover import CompletedRecovery
 from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
+from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import NO_DECISION, FakeApi, in_turn
 from ansible_collections.quorate.swarm.tests.unit.fake_host import (
     KEY,
@@ -104,7 +106,7 @@ class World:
         recovery = self.recovery(**more)
         killed = False
         try:
-            result = encode(recovery.run()) if recovery.prepare() else None
+            result = encode(decode(CompletedRecovery, encode(recovery.run()))) if recovery.prepare() else None
             self.came_back = recovery.came_back
             return result
         except Killed:

@@ -34,10 +34,12 @@ from ansible_collections.quorate.swarm.plugins.module_utils.operations.backups.b
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.temporary_address import Loan
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery import force_new_cluster
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery import restore as module
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery.fence import Peer
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import store as raft_store
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import wal
+from ansible_collections.quorate.swarm.plugins.module_utils.results.forced_cluster import Peer
+from ansible_collections.quorate.swarm.plugins.module_utils.results.restore import CompletedRestore
 from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
+from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import NO_DECISION, FakeApi, api_info, in_turn
 from ansible_collections.quorate.swarm.tests.unit.fake_host import (
     KEY,
@@ -223,7 +225,7 @@ class World:
         backup = Backup(seen)
         engine.close = lambda: setattr(source.api, "closed", source.api.closed + 1)  # type: ignore[method-assign]
         backup.prepare()
-        self.archive = Path(encode(backup.run())["archive"])
+        self.archive = Path(backup.run().archive)
         return self.archive
 
     def restore(self, **more: Any) -> module.Restore:
@@ -235,7 +237,7 @@ class World:
         killed = False
         try:
             restore.prepare()
-            return encode(restore.run())
+            return encode(decode(CompletedRestore, encode(restore.run())))
         except Killed:
             killed = True
             raise

@@ -79,11 +79,6 @@ class Point:
             )
         return lines
 
-    def as_dict(self) -> dict[str, t.Any]:
-        """The return value C(point) of the modules."""
-        ambiguous = [dataclasses.asdict(removal) for removal in self.ambiguous]
-        return {**dataclasses.asdict(self), "ambiguous": ambiguous, "summary": self.summary()}
-
 
 def find_point(state_dir: Path, keys: RaftKeys, at: str, *, created: str | None = None) -> Point:
     """Find the point that the operator means in the log of an archive, which was made at the time C(created).

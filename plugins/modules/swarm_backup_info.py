@@ -132,31 +132,31 @@ archives:
     inventory:
       description:
         - The swarm's objects by kind (nodes, services, networks, secrets, configs), with names, IDs, versions, and
-          the size of each secret and config in bytes. At level V(raft) and above.
+          the size of each secret and config in bytes. Only at level V(raft) and above.
         - Cluster (CSI) volumes, if any, are listed under C(volumes).
       type: dict
     managers:
-      description: The members of its raft group, as C(id) and C(address). At level V(raft) and above.
+      description: The members of its raft group, as C(id) and C(address). Only at level V(raft) and above.
       type: list
       elements: dict
     uncommitted:
       description:
         - Changes that a restore loses because the raft store does not record them as committed, with C(action),
-          C(kind), C(id), C(name) and C(version). At level V(raft) and above.
+          C(kind), C(id), C(name) and C(version). Only at level V(raft) and above.
       type: list
       elements: dict
     unlock_key_is_current:
       description:
         - Whether the key that opens the archive is the unlock key recorded in its raft store. Null without autolock.
-          At level V(raft) and above.
+          Only at level V(raft) and above.
       type: bool
     restorable_until:
-      description: The time after which the archive can no longer be restored. At level V(raft) and above.
+      description: The time after which the archive can no longer be restored. Only at level V(raft) and above.
       type: str
     warnings:
       description:
         - Signs of earlier damage, an expired node certificate, and what a restore needs besides the archive (an external CA, the
-          data of cluster volumes). At level V(raft) and above.
+          data of cluster volumes). Only at level V(raft) and above.
         - From the level V(files) on, the files outside the state directory, which are ignored.
       type: list
       elements: str

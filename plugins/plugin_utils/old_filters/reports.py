@@ -126,7 +126,7 @@ def swarm_report(swarm: Json, *, before: Json | None = None) -> list[str]:
     """The objects and nodes of a swarm, compared with an earlier inventory."""
     quorum = swarm["quorum"]
     return [
-        *status_lines(HostInfo(swarm, partial=True), Baseline.from_variable(before or {}))[:-1],
+        *status_lines(HostInfo({"state": "manager", **swarm}, partial=True), Baseline.from_variable(before or {}))[:-1],
         f"quorum: {quorum['reachable']} of {quorum['managers']} managers reachable, majority {quorum['majority']}, "
         f"{quorum['can_lose']} may fail",
         *(f"{reason['message']}: {reason['remedy']}" for reason in quorum["reasons"]),

@@ -141,12 +141,12 @@ def test_check_mode_keeps_nothing(scene: Scene, kind: str, exists: bool) -> None
     [
         (
             {"password": "amiss"},
-            "Could not run restic cat: it ended with 1: Fatal: wrong password or no key found. Give",
+            "Could not run restic cat: it exited with status 1: Fatal: wrong password or no key found. Give",
         ),
         ({"initialize": False}, "set initialize to true"),
         ({"checksum": "0" * 64}, f"not {'0' * 64}. Make a new backup"),
         ({"keep_last": -1}, "keep_last is -1"),
-        ({"repository": "rest:https://me:hush@store/"}, "a password in it"),
+        ({"repository": "rest:https://me:hush@store/"}, "contains a password"),
     ],
 )
 def test_refusals_and_failures(scene: Scene, options: dict[str, Any], words: str) -> None:

@@ -191,7 +191,7 @@ def test_what_is_missing_is_found(tmp_path: Path) -> None:
 def test_what_runs_or_ran_is_found(tmp_path: Path, path: str, answer: Any) -> None:
     drill = drill_in(tmp_path)
     FakePrivateEngine.made.api.answers[path] = lambda dummy: [200, answer]
-    with pytest.raises(EngineError, match="without running anything of it"):
+    with pytest.raises(EngineError, match="without running its tasks"):
         drill.run()
 
 

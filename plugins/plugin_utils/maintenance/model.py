@@ -65,6 +65,11 @@ class RehearsalPlan(Plan):
 
 
 @dataclasses.dataclass(kw_only=True)
+class StartPlan(Plan):
+    engine_state: t.Literal["ready", "restarted"]  #: the option C(state) of swarm_engine
+
+
+@dataclasses.dataclass(kw_only=True)
 class RoundPlan(Plan):
     hosts: list[str]  #: the hosts whose maintenance may start
 

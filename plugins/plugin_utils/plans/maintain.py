@@ -21,6 +21,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.model im
     Rehearsal,
     RehearsalPlan,
     RoundPlan,
+    StartPlan,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.progress import (
     NodeProgress,
@@ -78,6 +79,15 @@ def proceed(play: Play) -> RoundPlan:
         if progress.has_started and not progress.has_succeeded:
             stopped.add(step.cluster_id)
     return RoundPlan(hosts=[host for host, step in steps.items() if step.cluster_id not in stopped])
+
+
+def host_start(play: Play) -> StartPlan:
+    """Restart a worker again if the swarm still lists it as down. On a manager, swarm_engine detects that itself."""
+    (host,) = play.hosts
+    node_id = play.required("plan", MaintainPlan).nodes[host].id
+    seen = play.host_infos("seen").get(host)
+    is_down = seen is not None and any(node.id == node_id and node.state == "down" for node in seen.nodes)
+    return StartPlan(engine_state="restarted" if is_down else "ready")
 
 
 def clean_up(play: Play) -> CleanupPlan:

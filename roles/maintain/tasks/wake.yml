@@ -19,13 +19,15 @@
   delegate_to: "{{ __maintain_node.through }}"
   when: not __maintain_node.is_manager
 
-# A manager finds that out by itself.
+- name: Decide whether the engine needs another restart
+  quorate.swarm.swarm_plan:
+    operation: maintain
+    phase: host_start
+    seen: [__maintain_plan, __maintain_seen]
+  register: __maintain_start
+
 - name: Complete the start, with another restart if the swarm still lists the node as down
   quorate.swarm.swarm_engine:
-    state: "{{ 'restarted' if 'down' in __maintain_states else 'ready' }}"
+    state: "{{ __maintain_start.engine_state }}"
     drained: true
   register: __maintain_woken
-  vars:
-    __maintain_states: >-
-      {{ __maintain_seen.nodes | default([], true) | selectattr('id', 'eq', __maintain_node.id)
-         | map(attribute='state') | list }}

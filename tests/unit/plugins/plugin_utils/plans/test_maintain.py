@@ -416,3 +416,11 @@ def test_the_report_says_how_each_node_is() -> None:
         "m3 is out of service: the kernel panics. Repair it and run again to resume with this node.",
         "m1 is in service as before: the disk is full.",
     ]
+
+
+@pytest.mark.parametrize(("down", "state"), [("w1", "restarted"), ("w2", "ready"), (None, "ready")])
+def test_only_a_worker_that_is_listed_as_down_is_restarted_again(down, state):
+    seen = {"w1": info("m1", nodes=[node(down, role="worker", state="down")])} if down else {}
+    on_worker = upgrading(seen=seen)
+    on_worker.hosts = ["w1"]
+    assert maintain.host_start(on_worker).engine_state == state

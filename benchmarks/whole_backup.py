@@ -85,7 +85,7 @@ PLAY = """
       vars:
         followers: "{% for host in ansible_play_hosts if not hostvars[host].info.node.is_leader %}{{ host }} {% endfor %}"
 """
-CALLS = ("Find out the state of every manager", "Back up the manager that was chosen")
+CALLS = ("Gather the state of every manager", "Back up the selected manager")
 
 
 def spent(log: str, seconds: float) -> dict[str, float]:

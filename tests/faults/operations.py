@@ -118,14 +118,14 @@ class Operation:
 
 class Backup(Operation):
     name = "backup"
-    modules = ("operations/backups/backup",)
+    modules = ("operations/backups/backup", "operations/backups/state_copy", "operations/backups/resumption")
     last = "wait until reachable"
     worst = "copy"
     roles = ("backup/tasks/main.yml",)
     unreached: ClassVar[dict[str, str]] = {
         "step: hand over the leadership": "only with peer_docker_host, which the role does not use",
         "step: copy while running": "only of a hot backup, which stops nothing",
-        "task: Let a leader that is backed up step down first": "there is a follower",
+        "task: Transfer the leadership before backing up a leader": "there is a follower",
     }
     patience = 60
 
@@ -155,11 +155,11 @@ class Restore(Operation):
         "step: give the workers time": "there is no worker",
         "step: park services": "no service has local data",
         "step: start": "it is started outside the swarm, because there is nobody else in it",
-        "task: Remove the entries of managers that are gone": "nobody has more managers than come back",
-        "task: Give the new node the labels and the availability of a removed one": "only with a list of former nodes",
+        "task: Remove the node entries of lost managers": "nobody has more managers than come back",
+        "task: Apply the labels and availability of a removed node": "only with a list of former nodes",
         "task: Compare the running swarm with restore_at": "only of a second run",
-        "task: Unlock the manager of an earlier run that was cut off by a power failure": "only of a second run",
-        "task: Clean up after an earlier run that was cut off by a power failure": "only of a second run",
+        "task: Unlock the manager of an earlier run that a power failure interrupted": "only of a second run",
+        "task: Clean up after an earlier run that a power failure interrupted": "only of a second run",
     }
     loaded = False
     keeps_quorum = False
@@ -222,10 +222,10 @@ class RecoverQuorum(Operation):
         "step: give the workers time": "there is no worker",
         "step: park services": "no service has local data",
         "step: start": "it is started outside the swarm, because there is nobody else in it",
-        "task: Clean up after a recovery that was cut off by a power failure": "only of a second run",
+        "task: Clean up after a recovery that a power failure interrupted": "only of a second run",
         "task: Stop the engine of each other survivor": "there is one survivor",
         "task: Start the engine of each other survivor again": "there is one survivor",
-        "task: Remove the entries of managers that are gone": "nobody has more managers than come back",
+        "task: Remove the node entries of lost managers": "nobody has more managers than come back",
     }
     loaded = False
     keeps_quorum = False
@@ -298,8 +298,8 @@ class RejoinManager(Operation):
     roles = ("rejoin_manager/tasks/main.yml", "swarm/tasks/join.yml", "swarm/tasks/finish.yml")
     unreached: ClassVar[dict[str, str]] = {
         "step: wait until it is drained": "nothing is drained",
-        "task: Give the new node the labels and the availability of a removed one": "only with a list of former nodes",
-        "task: Change the nodes": "it makes a host a manager again that has not left, as the faults themselves lead to",
+        "task: Apply the labels and availability of a removed node": "only with a list of former nodes",
+        "task: Update the nodes": "it makes a host a manager again that has not left, as the faults themselves lead to",
     }
     worst = "join"
     short = True
@@ -331,8 +331,8 @@ class Unlock(Operation):
     roles = ("unlock/tasks/main.yml",)
     unreached: ClassVar[dict[str, str]] = {
         "step: restart": "only with the module option restart_if_stuck",
-        "task: Restart the engine that the unlock holds up": "only with unlock_restart_if_stuck",
-        "task: Get these nodes ready, and start these containers": "only for a manager that stays down, or containers that wait",
+        "task: Restart engines that are blocked by the unlock": "only with unlock_restart_if_stuck",
+        "task: Restart managers that stay down, and start the standalone containers": "only for a manager that stays down, or containers that wait",
     }
     keeps_quorum = False
     takes_key = True
@@ -397,13 +397,13 @@ class Maintain(Operation):
     modules = ("operations/nodes/maintenance",)
     roles = ("maintain/tasks/node.yml",)
     unreached: ClassVar[dict[str, str]] = {
-        "task: Upgrade its packages": "no package is upgraded",
+        "task: Upgrade the packages": "no package is upgraded",
         "task: Run the handlers of these tasks": "there are none",
         "task: Run the handlers that were notified before the failure": "only after a failure",
-        "task: Start its standalone containers": "only after a failure",
-        "task: Check that its engine can still start": "it needs no reboot",
-        "task: Reboot it": "it needs no reboot",
-        "task: Put it back into service, with nothing done": "only after a failure, as the faults themselves lead to",
+        "task: Start the standalone containers": "only after a failure",
+        "task: Check that the engine can still start": "it needs no reboot",
+        "task: Reboot the host": "it needs no reboot",
+        "task: Return the node to service without marking it as maintained": "only after a failure, as the faults themselves lead to",
     }
     worst = "drain the node"
     short = True

@@ -33,7 +33,7 @@ KILLED = -signal.SIGKILL
 SECRET = re.compile(r"SWMKEY-1|SWMTKN-1")
 #: What Ansible, Jinja and Python say when the collection is wrong, and not its user or a host.
 DEFECT = re.compile(
-    r"Traceback|\b[A-Z]\w+Error\b|is undefined|has no attribute|not what it has to be|templating|Unsupported parameters"
+    r"Traceback|\b[A-Z]\w+Error\b|is undefined|has no attribute|invalid input|templating|Unsupported parameters"
 )
 #: The lines of a playbook that newer versions of Ansible show with an error.
 LISTING = re.compile(r"^\d+ .*", re.MULTILINE)

@@ -60,5 +60,5 @@ def test_renew_trust_lists_the_outdated_copies_of_its_swarm(site, shared):
     for outcome in ("older ones are refused", "nothing was renewed"):
         run = site.play("renew_trust", *options)
         assert run.status == 0 and outcome in run.output, run.output
-        assert f"copies in {shared} on the controller with the keys from before: {OURS}\n" in run.output
+        assert f"copies in {shared} on the controller with the old keys: {OURS}\n" in run.output
     assert "older ones are refused" not in run.output

@@ -78,5 +78,5 @@ def test_a_run_that_only_asks_leaves_no_archive_on_the_host(site: Site, name: st
         site.world.stop("m1")
         run = site.play(name, bring_back="secret/password", swarm_archive=archive)
     assert f"Set {name}_confirmed to true to do it" in run.output, run.output
-    assert "Bring it to this host" in run.output
+    assert "Transfer the archive to this host" in run.output
     assert not list((site.world.folder / "tmp").rglob("swarm_*"))

@@ -148,8 +148,8 @@ def test_nightly_playbook_as_it_stands(lab: Lab, nightly: AnsibleRun) -> None:
     assert (swarm["good"], swarm["host"], swarm["archive"]) == (True, f"manager{host.name[1:]}", archive)
     assert swarm["checksum"] == host.run(["sha256sum", archive]).stdout.split()[0]
     did = changes(run)
-    assert did[0] == "Note that an engine is going to be stopped"
-    assert did[-1] == "Take the note away"
+    assert did[0] == "Create a marker for the planned engine stop"
+    assert did[-1] == "Remove the marker"
     for each in lab.hosts.values():
         assert each.run("ls /run/maintenance", check=False).returncode != 0
         assert each.run("ls /var/lib/docker/swarm", check=False).returncode != 0

@@ -35,7 +35,7 @@ SELECTION = [
     ("backup", "write and verify the archive", "fill_archive_disk", [RERUN]),
     (
         "rotate_unlock_key",
-        "Prove on every manager that it has the new key, and no longer an old one",
+        "Verify the new key on every manager",
         "kill_ansible",
         [RERUN],
     ),

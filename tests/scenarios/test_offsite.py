@@ -218,7 +218,7 @@ def test_copies_that_make_no_sense_are_refused_before_anything_is_done(
     before = archives(scene.manager)
     ran = run(scene, playbook, "backup", {**ALONE, "swarm_copies": copies}, check_rc=False)
     assert ran.rc != 0
-    assert "Could not see where copy 1 goes" in ran.stdout
+    assert "Could not validate destination 1" in ran.stdout
     assert archives(scene.manager) == before
 
 

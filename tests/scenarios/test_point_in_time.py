@@ -156,7 +156,7 @@ def test_an_archive_from_before_renew_trust_with_a_rebooted_worker(lab_factory, 
         playbook(lab, "backup", site)
         (archive,), before = tmp_path.glob("swarm_*"), now()
         renewed = playbook(lab, "renew_trust", {**site, "renew_trust_older_than": 0, "renew_trust_confirmed": True})
-        assert f"on the controller with the keys from before: {archive.name}" in renewed.stdout
+        assert f"on the controller with the old keys: {archive.name}" in renewed.stdout
         events = module(lab, "m1", "swarm_history", objects=["cluster"], since=before)["events"]
         assert {"root_ca", "join_tokens.manager"} <= {field for event in events for field in event["changes"]}
         (newer,) = module(lab, "m1", "swarm_backup_info", newest=1, level="raft", at=before)["archives"]

@@ -43,7 +43,7 @@ def nothing_changes(swarm: RealisticSwarm, archive: str) -> Iterator[None]:
 def test_verify_backup(swarm: RealisticSwarm, playbook: RunPlaybook) -> None:
     variables = {"verify_backup_host": "m2", "verify_backup_level": "boot", "swarm_unlock_keys": [swarm.lab.unlock_key]}
     run = playbook(swarm.lab, "verify_backup", variables)
-    assert "9 services, 3 networks, 1 secret, 1 config, no container, unlock key proven" in run.stdout
+    assert "9 services, 3 networks, 1 secret, 1 config, no container, unlock key verified" in run.stdout
 
 
 def test_history(swarm: RealisticSwarm, playbook: RunPlaybook) -> None:
@@ -58,7 +58,7 @@ def test_report(swarm: RealisticSwarm, playbook: RunPlaybook, tmp_path: Path) ->
     page = (tmp_path / "quorate-swarm.md").read_text()
     assert [name for name in SERVICES if f"| {name} |" not in page] == []
     assert "| migrate | replicated job | 0 |" in page
-    assert "below their replicas" not in page
+    assert "with missing replicas" not in page
 
 
 def test_copy_archive(swarm: RealisticSwarm, playbook: RunPlaybook, archive: str, tmp_path: Path) -> None:

@@ -158,7 +158,7 @@ def flip_in_the_trailer(data: bytearray) -> bytearray:
 CRT = "swarm/certificates/swarm-node.crt"
 NO_CRT = ("certificates/swarm-node.crt is missing", "would delete the whole state directory", "use another archive")
 NO_RAFT = ("raft/wal-v3-encrypted has no .wal file", "with an empty swarm", "use another archive")
-LEADS_ELSEWHERE = ("may lead elsewhere", "do not trust this archive")
+LEADS_ELSEWHERE = ("has an unsafe path", "do not trust this archive")
 NO_PLAIN_FILE = ("plain files and directories only", "do not trust this archive")
 USE_ANOTHER = "use another one, or copy it again"
 
@@ -181,7 +181,7 @@ CHANGED: dict[str, tuple[Change, tuple[str, ...]]] = {
         add(special_member("swarm/disk", tarfile.BLKTYPE)),
         ("member swarm/disk is a block device", *NO_PLAIN_FILE),
     ),
-    "duplicate": (add(file_member(CRT, b"")), (f"member {CRT} is there twice", USE_ANOTHER)),
+    "duplicate": (add(file_member(CRT, b"")), (f"member {CRT} occurs twice", USE_ANOTHER)),
     "not-in-manifest": (
         add(file_member("swarm/more", b"")),
         ("member swarm/more is not in its manifest", USE_ANOTHER),
@@ -277,7 +277,7 @@ def test_damaged_archive(verdicts: Verdicts, name: str) -> None:
 @pytest.mark.parametrize("what", MIXED)
 def test_archive_put_together_from_two(scene: Scene, verdicts: Verdicts, what: str) -> None:
     said, found = (read_manifest(path)[what]["id"] for path in (scene.sealed, scene.plain))
-    words = (f"its manifest is of {what} {said}, its certificate of {what} {found}", "put together from two")
+    words = (f"its manifest is of {what} {said}, its certificate of {what} {found}", "mixes files from two")
     check(verdicts, f"mixed-{what}", words)
 
 

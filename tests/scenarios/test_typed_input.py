@@ -56,7 +56,7 @@ def test_names_keys_and_printed_times(lab, module, playbook):
     host.run("for name in x y keep; do echo value | docker secret create $name -; done; docker secret rm x y")
     archive = module(lab, "m1", "swarm_backup", method="hot")["archive"]
     typed = "history_objects='secret/X, secret/kep' history_since='2h ago'"
-    lines = playbook(lab, "history", args=["-e", typed]).told("Tell it")
+    lines = playbook(lab, "history", args=["-e", typed]).told("Report the history")
     rows = [line.split() for line in lines if line.startswith("20")]
     assert [row[1:4] for row in rows] == [["created", "secret", "x"], ["REMOVED", "secret", "x"]]
     assert "secret/kep matches nothing in this log. The nearest names are secret/keep" in " ".join(lines)

@@ -224,7 +224,7 @@ def test_a_new_key_that_cannot_be_kept_is_told(site: dict[str, Any]) -> None:
     options = {"escrow_cluster_id": CLUSTER, "rotate": True}
     answer = Runner("swarm_unlock_key", options, Swarm(site, *NEW, fails_after=True)).run(task_vars=site)
     assert (answer["failed"], answer["error"]) == (True, "bad_escrow")
-    assert "exit status 1: full. Run it by hand to see more. Only the swarm has the key" in answer["msg"]
+    assert "exit status 1: full. Run the program manually for details. Only the swarm has the key" in answer["msg"]
     assert answer["unlock_key_fingerprint"] == fingerprint(NEW[1])
 
 

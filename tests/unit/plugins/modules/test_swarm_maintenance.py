@@ -185,7 +185,7 @@ def test_the_quorum_has_to_hold(
 def test_a_service_has_to_have_another_place(run_module: RunModule, swarm: FakeSwarm) -> None:
     swarm.services = [api_service("web", "node.labels.rack==1")]
     refused = run_module(swarm_maintenance.main, node="w1", state="begun")
-    assert "no other node may take: web" in refused["msg"]
-    assert "set allow_outage to stop these tasks all the same" in refused["msg"]
+    assert "no other node can run: web" in refused["msg"]
+    assert "set allow_outage to stop these tasks anyway" in refused["msg"]
     allowed = run_module(swarm_maintenance.main, node="w1", state="begun", allow_outage=True)
     assert allowed["drained"]["stranded"] == ["web"]

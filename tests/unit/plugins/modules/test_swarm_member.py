@@ -378,7 +378,7 @@ def test_the_state_of_an_engine_that_another_operation_has_stopped_stays_where_i
     service.disturbed = True
     result = put_aside(run_module, host)
     assert (result["failed"], result["error"], service.commands) == (True, "refused", [])
-    assert "another operation of quorate.swarm has been at work here" in result["msg"]
+    assert "another operation of quorate.swarm has been running here" in result["msg"]
     assert (host.directory / "state.json").exists()
 
 

@@ -641,7 +641,7 @@ def test_a_missing_library_is_found_before_the_stop(world: World, monkeypatch: p
 
 def test_a_second_operation_on_this_host_is_refused(world: World) -> None:
     world.host.switch = "of a restore"
-    with pytest.raises(Refused, match="another operation of quorate.swarm has been at work here"):
+    with pytest.raises(Refused, match="another operation of quorate.swarm has been running here"):
         world.make()
     assert world.effects == ["settle"]
     assert world.host.switch == "of a restore"
@@ -694,7 +694,7 @@ def test_without_the_switch_nothing_is_armed(world: World) -> None:
 
 def test_without_a_switch_too_a_second_operation_is_refused(world: World) -> None:
     world.host.switch = "of a restore"
-    with pytest.raises(Refused, match="another operation of quorate.swarm has been at work here"):
+    with pytest.raises(Refused, match="another operation of quorate.swarm has been running here"):
         world.make(dead_man_timeout=0)
     assert "stop" not in world.host.effects
     assert world.host.switch == "of a restore"

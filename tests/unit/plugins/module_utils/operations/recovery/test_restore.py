@@ -872,7 +872,7 @@ def another_ca(world: World) -> None:
 FAILURES: list[tuple[Callable[[World], None], list[str], type[Exception], str]] = [
     (no_stop, ["arm", "stop"], DaemonFailed, "Could not stop docker and its socket"),
     (no_start, STARTED[:5], DaemonFailed, "Could not start docker"),
-    (no_uncover, STARTED, DaemonFailed, "Could not take away what lies over"),
+    (no_uncover, STARTED, DaemonFailed, "Could not unmount the temporary mount on"),
     (no_load, ["arm", "stop", "swap", "start"], TimedOut, "confirm that the engine loaded the state"),
     (no_force, UP, EngineError, "candidate KEK"),
     (no_decision, UP, SwarmError, "did not respond in time"),

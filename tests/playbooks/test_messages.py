@@ -14,5 +14,8 @@ def test_a_failed_backup_names_the_variable_that_allows_it(site: Site) -> None:
     site.world.add_swarm(RED, ["m1"])
     run = site.play("backup", "backup_method=cold")
     assert run.status != 0
-    assert "Set backup_allow_control_plane_outage to accept that" in run.output.partition("Report what became")[2]
+    assert (
+        "Set backup_allow_control_plane_outage to accept that"
+        in run.output.partition("Report the result for each swarm")[2]
+    )
     assert site.play("backup", "backup_method=cold", "backup_allow_control_plane_outage=true").status == 0

@@ -8,16 +8,9 @@ from __future__ import annotations
 import dataclasses
 
 from ..encoding import OMIT_NONE
+from .interruption import Interruption
 from .manifest import Manifest
 from .steps import Step
-
-
-@dataclasses.dataclass(frozen=True)
-class Interruption:
-    """The outage of a service or standalone container."""
-
-    name: str
-    seconds: float
 
 
 @dataclasses.dataclass(frozen=True)

@@ -7,7 +7,8 @@ from __future__ import annotations
 
 import dataclasses
 
-from .node import DrainSummary, Interruption
+from .interruption import Interruption
+from .node import DrainSummary
 
 
 @dataclasses.dataclass(frozen=True)

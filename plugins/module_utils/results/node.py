@@ -9,6 +9,7 @@ import dataclasses
 import typing as t
 
 from ..encoding import OMIT_NONE
+from .interruption import Interruption
 
 
 @dataclasses.dataclass(frozen=True)
@@ -20,14 +21,6 @@ class NodeSummary:
     labels: dict[str, str]
     state: str
     leader: bool | None = dataclasses.field(default=None, metadata=OMIT_NONE)  #: only with step_down
-
-
-@dataclasses.dataclass(frozen=True)
-class Interruption:
-    """For how long a service had no running task."""
-
-    name: str
-    seconds: float
 
 
 @dataclasses.dataclass(frozen=True)

@@ -13,7 +13,7 @@ from ...engine.storage import Policy
 from ...engine.workload import read_workloads
 from ...errors import SwarmError
 from ...module import Host
-from ...results.backup import Interruption
+from ...results.interruption import Interruption
 from ..hosts.standalone import remember_containers, start_containers
 from ..workloads.hold import REPORTED, hold, release
 from ..workloads.outage import wait_until_running
@@ -63,8 +63,7 @@ class OwnWorkloads:
             release(engine, self._node.id, timeout=timeout, grace=REPORTED if began else 0)
         if began:
             ran = [task for effect in self.impact.effects for task in effect.tasks if task.state == "running"]
-            outages = wait_until_running(engine, ran, timeout=timeout, began=began)
-            self.interrupted = [Interruption(**outage) for outage in outages]
+            self.interrupted = wait_until_running(engine, ran, timeout=timeout, began=began)
             names = [name for dummy, name in self.impact.containers if name not in containers.removed]
             self.interrupted += [Interruption(name, round(containers_back - began, 1)) for name in names]
         containers.require_started()

@@ -14,7 +14,8 @@ from ...engine.model import Node, Task
 from ...engine.placement import ENDED, REPLACED
 from ...engine.workload import Workloads
 from ...errors import Refused
-from ...results.node import DrainSummary, Interruption
+from ...results.interruption import Interruption
+from ...results.node import DrainSummary
 
 
 @dataclasses.dataclass

@@ -24,7 +24,7 @@ from ...host.critical import uninterrupted
 from ...module import Host
 from ...moment import moment, moment_text
 from ...raft import wal
-from ...results.node import Interruption
+from ...results.interruption import Interruption
 from ..workloads.hold import Held, hold, release
 from ..workloads.move_first import move_first
 from ..workloads.outage import drained_from, wait_until_running
@@ -206,9 +206,7 @@ class Maintenance:
             return
         release(self.engine, self.node.id, timeout=self.timeout, grace=0)
         stopped = drained_from(self.engine.tasks(), self.node.id, absence.since)
-        self.interrupted = [
-            Interruption(**gap) for gap in wait_until_running(self.engine, stopped, timeout=self.timeout)
-        ]
+        self.interrupted = wait_until_running(self.engine, stopped, timeout=self.timeout)
 
     def _change(self, **change: t.Any) -> None:
         self.engine.update_node(

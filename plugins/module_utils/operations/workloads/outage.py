@@ -12,6 +12,7 @@ from ...engine.client import Engine
 from ...engine.model import Task
 from ...errors import QuorumLost, TimedOut, Unsettled
 from ...moment import moment
+from ...results.interruption import Interruption
 from ...wait import watch
 
 
@@ -67,8 +68,8 @@ def outages(stopped: t.Sequence[Task], tasks: t.Sequence[Task], *, began: float 
 
 def wait_until_running(
     engine: Engine, stopped: t.Sequence[Task], *, timeout: float, began: float | None = None
-) -> list[dict[str, t.Any]]:
-    """Wait for the successors of stopped tasks. Returns C(name) and C(seconds) of each outage. Raises TimedOut."""
+) -> list[Interruption]:
+    """Wait for the successors of stopped tasks. Returns the outages. Raises TimedOut."""
     if not stopped:
         return []
     tasks = watch(
@@ -84,4 +85,4 @@ def wait_until_running(
         cause = f"{', '.join(late)} did not run again within {timeout:g} s"
         raise TimedOut("restart the stopped tasks", cause, f"Run: docker service ps --no-trunc {' '.join(late)}")
     seconds = {names.get(service, service): gap for service, gap in outages(stopped, tasks, began=began).items()}
-    return [{"name": name, "seconds": round(gap, 1)} for name, gap in sorted(seconds.items())]
+    return [Interruption(name, round(gap, 1)) for name, gap in sorted(seconds.items())]

@@ -12,7 +12,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Info, Json, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json, Play
 
 #: The operations whose roles all set the fact first. For any other it may be left over from an earlier role.
 _OPERATIONS = frozenset({"bring_nodes_back", "membership", "move_manager", "recover_quorum", "restore"})
@@ -30,12 +30,12 @@ def delegates_of(play: Play) -> t.Sequence[str]:
     return play.delegates if isinstance(play, DelegatedPlay) else ()
 
 
-def requested(operation: str, task_vars: Info) -> list[str]:
+def requested(operation: str, task_vars: t.Mapping[str, t.Any]) -> list[str]:
     """The delegates of the running role."""
     return list(task_vars.get("__swarm_delegates", ())) if operation in _OPERATIONS else []
 
 
-def answers(name: str, variables: t.Iterable[Info], delegates: t.Container[str]) -> Json:
+def answers(name: str, variables: t.Iterable[t.Mapping[str, t.Any]], delegates: t.Container[str]) -> Json:
     """The latest result of each delegate for a name such as C(info), from the variables of the hosts that run the tasks."""
     results = (
         result for known in variables for result in known.get(f"__swarm_{name}_delegated", {}).get("results", ())

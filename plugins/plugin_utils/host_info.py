@@ -54,18 +54,19 @@ class HostInfo:
         self.raw = raw or {}
         self.aliases = frozenset(aliases)
         self.outcome = Outcome(SwarmInfo, self.raw, path, partial=partial)
+        self._partial = partial
 
     @functools.cached_property
     def facts(self) -> SwarmInfo:
         """The module's result, even if the task counts as failed. Empty if the module returned none."""
-        if self.raw.get("state"):
+        if self._partial or self.raw.get("state"):
             return self.outcome.read_as(SwarmInfo)
-        return SwarmInfo("failed", OwnNode(), EngineInfo())
+        return SwarmInfo("", OwnNode(), EngineInfo())
 
     @property
     def state(self) -> str:
         """A state of swarm_info, or C(unreachable) or C(failed)."""
-        return "unreachable" if self.outcome.unreachable else self.facts.state
+        return "unreachable" if self.outcome.unreachable else self.facts.state or "failed"
 
     @property
     def is_silent(self) -> bool:

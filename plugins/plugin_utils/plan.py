@@ -1,137 +1,28 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a plan is made from, and what it says. The plans themselves are in the folder plans, one file an operation."""
+"""The input (Play) and output (Plan) of a planner. The planners are in plans/, one for each operation."""
 
 from __future__ import annotations
 
 import dataclasses
-import functools
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.address import host_of
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
-from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import BadResult, decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.swarm import SwarmOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
 
 T = t.TypeVar("T")
 Json = t.Dict[str, t.Any]
-Info = t.Mapping[str, t.Any]
+#: The registered result of a task on one host, before it is parsed.
+RawResult = t.Mapping[str, t.Any]
 
-
-class Answer(t.Dict[str, t.Any], HostInfo):
-    """What a task has returned on a host, with what plans ask of it. Most of that is for results of swarm_info."""
-
-    def __init__(self, raw: t.Any = (), *, partial: bool = True, **more: t.Any) -> None:
-        dict.__init__(self, raw, **more)
-        HostInfo.__init__(self, self, partial=partial)
-
-    @property
-    def words(self) -> frozenset[str]:
-        return self.aliases
-
-    @words.setter
-    def words(self, aliases: frozenset[str]) -> None:
-        self.aliases = aliases
-
-    @property
-    def state(self) -> str:
-        """What the host is in its swarm: a state of swarm_info, else C(unreachable) or C(failed)."""
-        return "unreachable" if self.get("unreachable") else self.get("state") or "failed"
-
-    @property
-    def is_silent(self) -> bool:
-        """Whether the host says nothing of its swarm."""
-        return self.state in ("unreachable", "failed")
-
-    @property
-    def node(self) -> Info:
-        """What the engine says of its own node."""
-        return self.get("node") or {}
-
-    @property
-    def disk(self) -> Info:
-        """What the state directory says."""
-        return self.get("state_directory") or {}
-
-    @property
-    def cluster_id(self) -> str:
-        """The ID of its swarm: from the engine, else from the certificate on its disk; empty when it has neither."""
-        return (self.get("cluster") or {}).get("id") or self.disk.get("cluster_id") or ""
-
-    @property
-    def node_id(self) -> str:
-        """The ID of its node, likewise."""
-        return self.node.get("id") or self.disk.get("node_id") or ""
-
-    @property
-    def own_addresses(self) -> set[str]:
-        """The addresses of its interfaces; where nobody has asked for them, the one that its engine names."""
-        known = self.get("addresses")
-        return {self.node.get("address") or ""} if known is None else {entry["address"] for entry in known}
-
-    @functools.cached_property
-    def nodes(self) -> list[Node]:
-        """The nodes of its swarm; none where it sees no quorum."""
-        return [Node.from_facts(entry) for entry in self.get("nodes") or ()]
-
-    @property
-    def raft_address(self) -> str:
-        """The address and port by which the managers know it; empty where it is none, or sees no quorum."""
-        return next((node.manager.address for node in self.nodes if node.manager and node.id == self.node_id), "")
-
-    @property
-    def known_managers(self) -> dict[str, str]:
-        """The managers that its engine knows, with or without a quorum: the address of each, by its node ID."""
-        return {entry["id"]: host_of(entry["address"]) for entry in self.node.get("remote_managers") or ()}
-
-    @property
-    def unstartable(self) -> str:
-        """Why its engine would not start again, and what to do; empty when no reason is known."""
-        return ". ".join(f"{each['message']}. {each['remedy']}" for each in self.get("start_problems") or ())
-
-    @property
-    def why(self) -> str:
-        """Why the host is not a manager that an operation can take, in words."""
-        return {
-            "unreachable": "the host cannot be reached",
-            "daemon_down": "its engine is down",
-            "locked": "it is locked (autolock)",
-            "quorum_lost": "the quorum is lost",
-            "unsettled": "its swarm gave no decisive answer",
-            "pending": "it is still joining",
-            "error": "its swarm is in state error",
-            "worker": "it is a worker",
-            "manager": "it is a manager",
-            "inactive": "it is in no swarm",
-            "absent": "it is not a manager of this play",
-            "failed": f"its state could not be read ({self.get('msg') or 'no answer'})",
-        }.get(self.state, self.state)
-
-    @property
-    def cause(self) -> str:
-        """Why the task has failed, without a full stop; empty when it has not. Of a loop, why its first item has."""
-        if not self.get("failed") and not self.get("unreachable"):
-            return ""
-        items = [item for item in self.get("results") or () if item.get("failed")]
-        return str((items or [self])[0].get("msg") or "the host did not answer").rstrip(". ")
-
-
-Answers = t.Mapping[str, Answer]
-
-
-def part(facts: Info, *names: str) -> Json:
-    """Some of the facts; None for those that are not there."""
-    return {name: facts.get(name) for name in names}
-
-
-#: What stands for the answer of a host that has given none.
-NO_ANSWER: Info = {"unreachable": True}
-#: What stands for that of a host which the run leaves out.
-LEFT_OUT: Info = {"failed": True, "msg": "this run leaves it out, by --limit for instance"}
+#: Stands in for the result of a host that registered none.
+NO_ANSWER: RawResult = {"unreachable": True}
+#: Stands in for the result of a host that is not part of the run.
+LEFT_OUT: RawResult = {"failed": True, "msg": "this run leaves it out, by --limit for instance"}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -150,33 +41,31 @@ class HostVariables:
 
 @dataclasses.dataclass
 class Play:
-    """The hosts of a play, what they have said, and what the operator wants."""
+    """The input of a planner. Planners read options, results and variables through the methods, which parse them."""
 
-    hosts: t.Sequence[str]  #: of the play, in the order of the inventory
-    groups: t.Mapping[str, t.Sequence[str]]  #: of the inventory, also with hosts that this play leaves out
-    #: Those of the operation, typed and without its name (backup_hosts is hosts), and those of the site, with their full names.
-    options: Info
-    #: For each registered result, without the name of the operation or "swarm" (__backup_info is info), what each host has
-    #: answered that had the task. One that did not answer has NO_ANSWER.
-    said: t.Mapping[str, Answers]
-    variables: t.Mapping[str, Info]  #: for each host, those that the inventory gives it and a plan may need
-    check: bool = False  #: whether nothing should be changed
+    hosts: t.Sequence[str]  #: in inventory order
+    groups: t.Mapping[str, t.Sequence[str]]  #: the inventory's groups, including hosts outside the play
+    #: The role's variables without its prefix (backup_hosts is hosts), and the site's variables with their full names.
+    options: t.Mapping[str, t.Any]
+    #: Registered results by short name (__backup_info is info) and host, without the hosts that skipped the task.
+    said: t.Mapping[str, t.Mapping[str, RawResult]]
+    variables: t.Mapping[str, t.Mapping[str, t.Any]]  #: for each host, the HostVariables that the inventory sets
+    check: bool = False  #: check mode
     now: float = 0.0  #: seconds since 1970
     partial: bool = False  #: whether results may lack fields, because they were written by hand
+    #: For each host, other names and addresses by which a swarm may know it. By default they come from the inventory.
+    aliases: t.Mapping[str, t.Sequence[str]] | None = None
 
     def __post_init__(self) -> None:
         self._outcomes: dict[tuple[str, type], dict[str, Outcome[t.Any]]] = {}
+        self._host_infos: dict[str, HostInfos] = {}
         self._options: dict[type, t.Any] = {}
-        self.said = {
-            name: {host: self._answer(host, answer) for host, answer in answers.items()}
-            for name, answers in self.said.items()
-        }
 
-    def _answer(self, host: str, said: Info) -> Answer:
-        answer = Answer(said, partial=self.partial)
-        words = (host, self.variables.get(host, {}).get("ansible_host"), self.address_of(host))
-        answer.words = frozenset(str(word) for word in words if word)
-        return answer
+    def register(self, name: str, results: t.Mapping[str, RawResult]) -> None:
+        """Add or replace the results of a task, by host."""
+        self.said = {**self.said, name: results}
+        self._outcomes.clear()
+        self._host_infos.pop(name, None)
 
     @property
     def site(self) -> SwarmOptions:
@@ -223,40 +112,48 @@ class Play:
         """Return a copy of the play in which these hosts have another first result of swarm_info."""
         return dataclasses.replace(self, said={**self.said, "info": {**self.said["info"], **raw}})
 
-    def host_infos(self, name: str) -> Answers:
+    def host_infos(self, name: str) -> HostInfos:
         """Return a registered result of swarm_info for each host that did not skip the task."""
-        return self.said.get(name, {})
+        if name not in self._host_infos:
+            self._host_infos[name] = {
+                host: HostInfo(raw, self._aliases_of(host), path=f"{host}.{name}", partial=self.partial)
+                for host, raw in self.said.get(name, {}).items()
+            }
+        return self._host_infos[name]
+
+    def _aliases_of(self, host: str) -> list[str]:
+        if self.aliases is not None:
+            return [host, *self.aliases.get(host, ())]
+        return [str(alias) for alias in (host, self.inventory(host).ansible_host, self.address_of(host)) if alias]
 
     @property
-    def infos(self) -> Answers:
-        """What the hosts have said first of their swarm."""
-        return self.said["info"]
+    def infos(self) -> HostInfos:
+        """The first result of swarm_info on each host. Raises BadResult if this phase was not given it."""
+        if not self.has_result("info"):
+            raise BadResult("info", "the result was not passed to this phase")
+        return self.host_infos("info")
 
     @property
     def has_escrow(self) -> bool:
-        """Whether the site keeps its unlock keys."""
-        return bool(self.options["swarm_escrow_file"] or self.options["swarm_escrow_program"])
+        """Whether the site has an escrow for its unlock keys."""
+        return bool(self.site.swarm_escrow_file or self.site.swarm_escrow_program)
 
     def address_of(self, host: str) -> str:
-        """The address in its swarm that the inventory gives a host; empty when it gives none."""
-        return str(self.variables.get(host, {}).get("swarm_advertise_address") or "")
+        """Return a host's advertise address from the inventory, or an empty string."""
+        return str(self.inventory(host).swarm_advertise_address or "")
 
     def members(self, group: str) -> list[str]:
-        """The hosts of the play in a group that an option names, such as C(swarm_managers_group); in their order there."""
+        """Return the play's hosts in the group that a variable such as C(swarm_managers_group) names, in group order."""
         return [host for host in self.groups.get(self.options[group], ()) if host in self.hosts]
 
-    def result(self, name: str) -> Answer:
-        """The result of a task with C(run_once), which is the same for all hosts; empty when it was skipped."""
-        return next((answer for answer in self.said.get(name, {}).values() if answer != NO_ANSWER), Answer())
-
-    def latest(self, group: str) -> dict[str, Answer]:
-        """What swarm_info has returned last on each host of such a group (C(later), else C(info)), left out or not."""
-        last = {**self.infos, **self.said.get("later", {})}
+    def latest(self, group: str) -> dict[str, HostInfo]:
+        """Return the newest result of swarm_info (C(later), else C(info)) for all inventory hosts in such a group."""
+        newest = {**self.infos, **self.host_infos("later")}
         hosts = self.groups.get(self.options[group], ())
-        return {host: last[host] if host in last else self._answer(host, LEFT_OUT) for host in hosts}
+        return {host: newest[host] if host in newest else HostInfo(LEFT_OUT, self._aliases_of(host)) for host in hosts}
 
-    def everybody(self) -> dict[str, Answer]:
-        """What all managers and workers of the inventory have said last."""
+    def everybody(self) -> dict[str, HostInfo]:
+        """Return the newest result of swarm_info for all managers and workers of the inventory."""
         return {**self.latest("swarm_workers_group"), **self.latest("swarm_managers_group")}
 
 
@@ -264,23 +161,17 @@ class Play:
 class Plan:
     """The decision of one phase. The fields that a subclass adds become keys of the registered result."""
 
-    lines: list[str] = dataclasses.field(default_factory=list)  #: what was seen, what is next, and why, for people
-    steps: Json = dataclasses.field(default_factory=dict)  #: what each host does that does something
-    facts: Json = dataclasses.field(default_factory=dict)  #: what else the next tasks need, in the registered result
-    intent: str = ""  #: what will be done, in a sentence, where the operator has to confirm it
-    so_far: str = "Checked, and nothing changed."  #: what was done before that
+    lines: list[str] = dataclasses.field(default_factory=list)  #: the report that the operator reads
+    steps: Json = dataclasses.field(default_factory=dict)  #: the next step of each host that has one
+    intent: str = ""  #: one sentence on what will be done, for the operator to confirm
+    so_far: str = "Checked, and nothing changed."  #: what was done before the confirmation
     failures: list[str] = dataclasses.field(default_factory=list)  #: why the run fails, shown below the lines
-    #: What a workflow gets, as quorate_OPERATION. Ansible drops the statistics of a task that fails: so a plan with statistics
-    #: does not fail by itself, and the next task of its role does, by the failures in the result.
+    #: Published to workflows as quorate_OPERATION. Ansible drops the statistics of a failed task, so a plan with
+    #: statistics never fails itself: the role's next task fails on the failures in its result.
     stats: t.Any = None
     decided_at: float = 0.0  #: set in the registered result, in seconds since 1970
 
     def result_fields(self) -> Json:
         """Return the fields of the subclass as JSON."""
         common = {field.name for field in dataclasses.fields(Plan)}
-        return {**self.facts, **{key: value for key, value in encode(self).items() if key not in common}}
-
-
-def confirm(play: Play) -> Plan:
-    """Ask for what the first phase has decided, now that the tasks after it have checked whether it can be done."""
-    return Plan(intent=play.result("plan")["intent"])
+        return {key: value for key, value in encode(self).items() if key not in common}

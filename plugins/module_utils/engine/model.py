@@ -126,12 +126,6 @@ class Node:
             version=version_of(node),
         )
 
-    @classmethod
-    def from_facts(cls, entry: Json) -> Node:
-        """The node of which as_dict() gave this."""
-        manager = entry["manager"]
-        return cls(**{**entry, "manager": Manager(**manager) if manager else None})
-
     @property
     def name(self) -> str:
         """Host name and ID, for messages: host names need not be unique."""
@@ -151,9 +145,6 @@ class Node:
     def places(self) -> set[str]:
         """The addresses by which the managers know it."""
         return {self.address, host_of(self.manager.address) if self.manager else ""} - {"", "0.0.0.0"}
-
-    def as_dict(self) -> dict[str, t.Any]:
-        return dataclasses.asdict(self)
 
 
 def version_of(thing: Json) -> int:

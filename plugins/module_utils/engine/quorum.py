@@ -74,9 +74,6 @@ class QuorumHealth:
     healthy: bool
     reasons: tuple[Reason, ...]
 
-    def as_dict(self) -> dict[str, t.Any]:
-        return dataclasses.asdict(self)
-
 
 def quorum_health(nodes: t.Collection[Node]) -> QuorumHealth:
     """Judge the quorum by the node list of one manager that has a leader.

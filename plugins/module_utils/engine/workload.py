@@ -81,28 +81,6 @@ class Workloads:
         ]
         return dataclasses.replace(self, services=services, tasks=tasks)
 
-    def as_facts(self) -> dict[str, t.Any]:
-        """Services, tasks and nodes as swarm_info returns them."""
-        return {
-            "services": [without_secrets(service) for service in self.services],
-            "tasks": [{**vars(task), "error": ""} for tasks in self.active_tasks.values() for task in tasks],
-            "nodes": [
-                {**dataclasses.asdict(place), "plugins": sorted(place.plugins), "resources": list(place.resources)}
-                for place in self.places
-            ],
-        }
-
-    @classmethod
-    def from_facts(cls, facts: Json, **more: t.Any) -> Workloads:
-        """The workloads of which as_facts() gave this, with more attributes."""
-        places = [
-            Place(
-                Node.from_facts(entry["node"]), entry["facts"], frozenset(entry["plugins"]), tuple(entry["resources"])
-            )
-            for entry in facts.get("nodes") or ()
-        ]
-        return cls(facts.get("services") or (), [Task(**task) for task in facts.get("tasks") or ()], places, **more)
-
 
 def read_workloads(engine: Engine, policy: Policy, *, here: str = "") -> Workloads:
     """Read the workloads from a manager. Given its node ID C(here), include its containers and shared storage."""

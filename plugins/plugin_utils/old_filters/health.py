@@ -113,7 +113,7 @@ def _register_escrow(play: Play, escrow: Infos) -> None:
         if entry:
             known = [{"fingerprint": fingerprint} for fingerprint in entry.get("known") or ()]
             keys[host] = {"unlock_key_fingerprint": entry.get("current"), "escrow": known, "msg": entry.get("problem")}
-    play.said = {**play.said, "key": keys}
+    play.register("key", keys)
 
 
 def _old_swarm(swarm: SwarmHealth) -> Json:

@@ -8,21 +8,20 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Answer, Info, Json, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json, Play, RawResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import SITE, options_of
 
 #: A result for each inventory host.
-Infos = t.Mapping[str, Info]
+Infos = t.Mapping[str, RawResult]
 #: For each inventory host, the names and addresses by which a swarm may know it.
 Addresses = t.Mapping[str, t.Sequence[str]]
 
 
-def answers_of(infos: Infos, addresses: Addresses | None = None) -> dict[str, Answer]:
+def answers_of(infos: Infos, addresses: Addresses | None = None) -> dict[str, HostInfo]:
     """The results of the hosts, each with the aliases of its host."""
-    answers = {host: Answer(info) for host, info in infos.items()}
-    for host, answer in answers.items():
-        answer.words = frozenset((host, *(addresses or {}).get(host, ())))
-    return answers
+    return {
+        host: HostInfo(info, (host, *(addresses or {}).get(host, ())), partial=True) for host, info in infos.items()
+    }
 
 
 def play_of(operation: str, infos: Infos, addresses: Addresses | None = None, **options: t.Any) -> Play:
@@ -30,21 +29,20 @@ def play_of(operation: str, infos: Infos, addresses: Addresses | None = None, **
     documented = {**options_of(SITE), **options_of(operation)}
     defaults = {name.removeprefix(f"{operation}_"): option.get("default") for name, option in documented.items()}
     hosts = list(infos)
-    play = Play(
+    return Play(
         hosts=hosts,
         groups={"all": hosts, defaults["swarm_managers_group"]: hosts},
         options={**defaults, **options},
-        said={},
+        said={"info": infos},
+        aliases=addresses or {},
         partial=True,
         variables={host: {} for host in hosts},
     )
-    play.said = {"info": answers_of(infos, addresses)}
-    return play
 
 
-def register(play: Play, name: str, result: Info) -> None:
+def register(play: Play, name: str, result: RawResult) -> None:
     """Add the result of an earlier task with C(run_once)."""
-    play.said = {**play.said, name: {"localhost": Answer(result)}}
+    play.register(name, {"localhost": result})
 
 
 def set_variable(play: Play, name: str, values: t.Mapping[str, str]) -> None:

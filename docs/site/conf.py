@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Tells Sphinx how to build the documentation site. tests/run_checks.py puts the pages together, see its step "docs"."""
+"""Sphinx configuration. The step "docs" of tools/run_checks.py assembles the pages."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ version = release = GALAXY["version"]
 
 extensions = ["myst_parser", "sphinx_antsibull_ext"]
 exclude_patterns = ["docs/site"]
-#: A link to a heading of another page, as GitHub makes them.
+#: Generate the same heading anchors as GitHub.
 myst_heading_anchors = 3
 default_role = "any"
 nitpicky = True
@@ -35,11 +35,6 @@ html_show_sphinx = False
 html_use_index = False
 html_copy_source = False
 
-#: Pages of the repository that are pages of the site as well.
-_LINK = re.compile(
-    re.escape(GALAXY["repository"]) + r"/blob/main/((?:docs|roles|benchmarks)/[\w/.-]+\.md|CONTRIBUTING\.md)"
-)
-
 #: Labels of Ansible's own documentation to which antsibull-docs refers. An inventory of it would have to be downloaded.
 _ANSIBLE = "https://docs.ansible.com/ansible/latest"
 _ANSIBLE_MODULE = re.compile(r"ansible_collections\.ansible\.builtin\.(\w+_module)")
@@ -49,12 +44,6 @@ _ANSIBLE_LABELS = {
     "callback_plugins": f"{_ANSIBLE}/plugins/callback.html",
     "common_return_values": f"{_ANSIBLE}/reference_appendices/common_return_values.html",
 }
-
-
-def link_inside(app: Any, page: str, source: list[str]) -> None:
-    """Turn links to pages of the repository, as a README on Galaxy needs them, into links within the site."""
-    up = "../" * page.count("/")
-    source[0] = _LINK.sub(lambda link: f"{up}{link[1]}", source[0])
 
 
 def link_to_ansible(app: Any, environment: Any, reference: Any, content: Any) -> Any:
@@ -69,4 +58,3 @@ def link_to_ansible(app: Any, environment: Any, reference: Any, content: Any) ->
 def setup(app: Any) -> None:
     """Called by Sphinx."""
     app.connect("missing-reference", link_to_ansible)
-    app.connect("source-read", link_inside)

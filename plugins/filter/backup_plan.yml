@@ -42,7 +42,7 @@ DOCUMENTATION:
       instead.
 
 EXAMPLES: |
-  - name: Choose
+  - name: Compute the plan
     ansible.builtin.debug:
       msg: "{{ infos | quorate.swarm.backup_plan(leader='step_down') }}"
 

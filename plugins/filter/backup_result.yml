@@ -29,7 +29,7 @@ DOCUMENTATION:
       instead.
 
 EXAMPLES: |
-  - name: See which swarms have an archive
+  - name: Show which swarms have an archive
     ansible.builtin.debug:
       msg: "{{ (plan | quorate.swarm.backup_result(outcomes)).swarms | map(attribute='archive') }}"
 

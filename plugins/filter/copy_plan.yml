@@ -28,7 +28,7 @@ DOCUMENTATION:
       instead.
 
 EXAMPLES: |
-  - name: See where the copies go
+  - name: Show where the copies go
     ansible.builtin.debug:
       msg: "{{ copies | quorate.swarm.copy_plan(hosts=groups.all) | map(attribute='target') }}"
 

@@ -21,7 +21,7 @@ DOCUMENTATION:
       plugin_type: filter
 
 EXAMPLES: |
-  - name: Want enough managers for the loss of one
+  - name: Require a fault tolerance of one
     ansible.builtin.assert:
       that: groups['swarm_managers'] | length | quorate.swarm.fault_tolerance >= 1
 

@@ -67,7 +67,7 @@ DOCUMENTATION:
       instead.
 
 EXAMPLES: |
-  - name: Fail when one more manager must not fail
+  - name: Fail if no fault tolerance is left
     ansible.builtin.assert:
       that: verdict.worst != 'error'
       fail_msg: "{{ verdict.lines | join('\n') }}"

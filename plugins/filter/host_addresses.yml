@@ -18,7 +18,7 @@ DOCUMENTATION:
       required: true
 
 EXAMPLES: |
-  - name: Look
+  - name: Gather swarm facts
     ansible.builtin.debug:
       msg: "{{ hostvars['m1'] | quorate.swarm.host_addresses }}"
 

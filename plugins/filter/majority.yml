@@ -21,7 +21,7 @@ DOCUMENTATION:
       plugin_type: filter
 
 EXAMPLES: |
-  - name: Say how many must be up
+  - name: Show how many must be up
     ansible.builtin.debug:
       msg: "{{ groups['swarm_managers'] | length | quorate.swarm.majority }} managers must be up"
 

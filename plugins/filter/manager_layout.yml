@@ -27,7 +27,7 @@ DOCUMENTATION:
     - module: quorate.swarm.swarm_quorum
 
 EXAMPLES: |
-  - name: See how five managers are spread over three data centres
+  - name: Show how five managers are spread over three data centres
     ansible.builtin.debug:
       msg: "{{ 5 | quorate.swarm.manager_layout(zones=['north', 'south', 'west']) }}"
 

@@ -40,7 +40,7 @@ DOCUMENTATION:
     - When the plan is refused, only the reason is meaningful.
 
 EXAMPLES: |
-  - name: Say what has to be done
+  - name: Show what has to be done
     ansible.builtin.debug:
       msg: "{{ infos | quorate.swarm.move_plan(target='m1', addresses={'m1': '10.0.0.21'}) }}"
 

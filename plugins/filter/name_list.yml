@@ -19,7 +19,7 @@ DOCUMENTATION:
       required: true
 
 EXAMPLES: |
-  - name: Look at all managers but those that are lost, also with -e lost=m2,m3
+  - name: Query all managers except the lost ones, also with -e lost=m2,m3
     ansible.builtin.debug:
       msg: "{{ groups['swarm_managers'] | difference(lost | quorate.swarm.name_list) }}"
 

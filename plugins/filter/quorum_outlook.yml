@@ -41,7 +41,7 @@ DOCUMENTATION:
       instead.
 
 EXAMPLES: |
-  - name: Say how long it makes sense to wait
+  - name: Show how long to wait
     ansible.builtin.debug:
       msg: "{{ (infos | quorate.swarm.quorum_outlook(lost=['m2'], addresses={}, settle_timeout=60)).settle_timeout }}"
 

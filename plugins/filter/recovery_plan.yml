@@ -35,7 +35,7 @@ DOCUMENTATION:
     - When the plan is refused, only the reason is meaningful.
 
 EXAMPLES: |
-  - name: Say where it would be recovered
+  - name: Show where it would be recovered
     ansible.builtin.debug:
       msg: "{{ (infos | quorate.swarm.recovery_plan(lost=[], addresses={})).host }}"
 

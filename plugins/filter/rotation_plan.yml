@@ -31,7 +31,7 @@ DOCUMENTATION:
       instead.
 
 EXAMPLES: |
-  - name: See who is there
+  - name: List the available managers
     ansible.builtin.debug:
       msg: "{{ infos | quorate.swarm.rotation_plan(missing=['manager3']) }}"
 

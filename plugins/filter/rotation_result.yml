@@ -27,7 +27,7 @@ DOCUMENTATION:
       instead.
 
 EXAMPLES: |
-  - name: See which swarms have a new key
+  - name: Show which swarms have a new key
     ansible.builtin.debug:
       msg: "{{ (plan | quorate.swarm.rotation_result(outcomes)).swarms | selectattr('change', 'equalto', 'rotate') }}"
 

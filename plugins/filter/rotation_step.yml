@@ -53,7 +53,7 @@ DOCUMENTATION:
       instead.
 
 EXAMPLES: |
-  - name: Decide
+  - name: Compute the plan
     ansible.builtin.debug:
       msg: "{{ unlock_key_escrow_entries | quorate.swarm.rotation_step(current=now.unlock_key_fingerprint) }}"
 

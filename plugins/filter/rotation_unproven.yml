@@ -28,7 +28,7 @@ DOCUMENTATION:
       instead.
 
 EXAMPLES: |
-  - name: Judge
+  - name: Check the health
     ansible.builtin.debug:
       msg: "{{ proof.results | quorate.swarm.rotation_unproven(current=now.unlock_key_fingerprint) }}"
 

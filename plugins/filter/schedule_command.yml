@@ -25,7 +25,7 @@ DOCUMENTATION:
       required: true
 
 EXAMPLES: |
-  - name: Show it
+  - name: Show the result
     ansible.builtin.debug:
       msg: "ExecStart={{ ['/usr/bin/echo', '100 %'] | quorate.swarm.schedule_command('command') }}"
 

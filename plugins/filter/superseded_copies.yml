@@ -33,7 +33,7 @@ DOCUMENTATION:
       required: true
 
 EXAMPLES: |
-  - name: See what would be removed
+  - name: Show what would be removed
     ansible.builtin.debug:
       msg: "{{ paths | quorate.swarm.superseded_copies(paths | first, {'keep_daily': 7, 'keep_monthly': 12}) }}"
 

@@ -34,11 +34,11 @@ DOCUMENTATION:
       link: https://jmespath.org/specification.html
 
 EXAMPLES: |
-  - name: Look
+  - name: Gather swarm facts
     quorate.swarm.swarm_info:
     register: swarm
 
-  - name: Name the nodes that are down
+  - name: List the nodes that are down
     ansible.builtin.debug:
       msg: "{{ swarm | quorate.swarm.swarm_query(query) }}"
     vars:

@@ -25,7 +25,7 @@ DOCUMENTATION:
       required: true
 
 EXAMPLES: |
-  - name: Say how long it took
+  - name: Show how long it took
     ansible.builtin.debug:
       msg: "{{ restored.steps | quorate.swarm.time_spent(seconds=77) }}"
 

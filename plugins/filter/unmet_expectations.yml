@@ -32,11 +32,11 @@ DOCUMENTATION:
       plugin_type: filter
 
 EXAMPLES: |
-  - name: Look
+  - name: Gather swarm facts
     quorate.swarm.swarm_info:
     register: swarm
 
-  - name: Fail when the swarm is not as it should be
+  - name: Fail if an expectation is not met
     ansible.builtin.assert:
       that: unmet | length == 0
       fail_msg: "{{ unmet | map(attribute='message') | join('; ') }}"

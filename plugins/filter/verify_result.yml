@@ -23,7 +23,7 @@ DOCUMENTATION:
       instead.
 
 EXAMPLES: |
-  - name: See which archives are good
+  - name: Show which archives are good
     ansible.builtin.debug:
       msg: "{{ (results | quorate.swarm.verify_result).archives | selectattr('good') | map(attribute='archive') }}"
 

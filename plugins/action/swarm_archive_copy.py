@@ -66,7 +66,7 @@ def decrypted(archive: str, identity: str) -> str:
     attempted = f"decrypt {os.path.basename(archive)}"
     if not identity:
         remedy = "Set swarm_archive_age_identity to the identity file that decrypts the archive"
-        raise CopyFailed(attempted, "no identity is given", remedy)
+        raise CopyFailed(attempted, "no age identity is set", remedy)
     plain = os.path.join(stage(), os.path.basename(archive)[: -len(ENCRYPTED)])
     command = map(os.path.expanduser, ["age", "--decrypt", "--identity", identity, "--output", plain, archive])
     try:
@@ -74,5 +74,5 @@ def decrypted(archive: str, identity: str) -> str:
     except OSError as error:
         raise CopyFailed(attempted, f"age: {error.strerror}", "Install age on the controller") from error
     if done.returncode:
-        raise CopyFailed(attempted, done.stderr.strip(), "Give the identity for which it was encrypted")
+        raise CopyFailed(attempted, done.stderr.strip(), "Use the identity for which the archive was encrypted")
     return plain

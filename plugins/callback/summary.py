@@ -101,7 +101,7 @@ class _Result(t.NamedTuple):
             values.get("module_stderr"),
             values.get("module_stdout"),
         ]
-        return "\n".join(str(part).strip() for part in parts if part) or "it gave no message"
+        return "\n".join(str(part).strip() for part in parts if part) or "no error message"
 
 
 class CallbackModule(CallbackBase):

@@ -106,15 +106,15 @@ def checked_arguments(module: AnsibleModule) -> dict[str, t.Any]:
         value, problem = module.params.get(name), ""
         texts = [text for text in (value if isinstance(value, list) else [value]) if isinstance(text, str)]
         if isinstance(value, (int, float)) and not 0 <= value <= _MOST:
-            problem = f"is {value}; give a number from 0 to {_MOST}"
+            problem = f"is {value}; use a number from 0 to {_MOST}"
         elif name == "timeout" and value == 0 and "docker_host" in module.params:
             problem = "is 0; give the engine at least 1 second to answer"
         elif any(re.search(r"[\x00-\x1f\x7f]", text) for text in texts):
-            problem = "has a line break or another control character in it; leave that out"
+            problem = "contains a line break or another control character; remove it"
         elif argument["type"] == "path" and texts and not os.path.isabs(value):
-            problem = "is not an absolute path; give one that begins with /"
+            problem = "is not an absolute path; it must begin with /"
         elif name == "service_name" and not re.match(r"[A-Za-z0-9_][A-Za-z0-9:_.@\\-]*\Z", value):
-            problem = "is not the name of a service; use letters, digits, and : _ . @ - between them"
+            problem = "is not a valid service name; use letters, digits, and : _ . @ - between them"
         if problem:  # the value of a text is not in it: that may be a secret
             module.fail_json(msg=f"{name} {problem}")
     return module.params

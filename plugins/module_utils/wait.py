@@ -46,11 +46,11 @@ def wait_for(
             seen = probe()
             if done(seen):
                 return seen
-            last = f"the last thing seen was {seen!r}"
+            last = f"last observed state: {seen!r}"
         except tolerate as error:
             last = str(error)
         if clock() >= end:
-            raise TimedOut(attempted, f"not within {timeout:g} s; {last}", remedy, timeout=timeout)
+            raise TimedOut(attempted, f"timed out after {timeout:g} s; {last}", remedy, timeout=timeout)
         pause(min(sleep, max(0.0, end - clock())))
 
 

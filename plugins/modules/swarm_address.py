@@ -122,7 +122,7 @@ def require_unused(managers: t.Iterable[tuple[str, str]], address: str) -> None:
         if host_of(raft_address) == address:
             raise Refused(
                 f"remove the address {address} from this host",
-                f"the swarm on this host still has the manager {node_id} at it",
+                f"the swarm on this host still has the manager {node_id} at that address",
                 "Rejoin that manager at an address of this host first, or set force",
                 node_id=node_id,
             )

@@ -180,7 +180,7 @@ def list_changes(host: Host) -> HistoryResult:
     wanted = parse_object_names(params["objects"])
     since = parse_time(params["since"]) if params["since"] else ""
     if since and params["compared_with"]:
-        host.warn("The time limit is ignored: the differences from an archive have no time.")
+        host.warn("The time limit is ignored: the differences from an archive have no timestamps.")
         since = ""
     keys = parse_unlock_keys(params["unlock_keys"])
     if params["archive"]:

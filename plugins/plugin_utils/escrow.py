@@ -173,7 +173,7 @@ class Program:
         self._run("write", text)
         if load(self.read()) != load(text):
             attempted = f"write the escrow with {self._path}"
-            raise BadEscrow(attempted, "it does not read back what was written", "Repair the program")
+            raise BadEscrow(attempted, "the data read back differs from what was written", "Repair the program")
 
     def _run(self, action: str, text: str) -> str:
         attempted, command = f"{action} the escrow with {self._path}", [str(self._path), action]

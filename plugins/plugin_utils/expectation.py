@@ -103,7 +103,7 @@ def _compiled(query: t.Any) -> t.Any:
     """Compile an expression and check the names of its functions."""
     attempted = f"evaluate the query {query}"
     if not HAS_JMESPATH:
-        cause = "jmespath is not installed on the controller for the Python of Ansible"
+        cause = "jmespath is not installed on the controller for Ansible's Python interpreter"
         raise MissingLibrary(attempted, cause, "Install it there with pip, or put it into the execution environment")
     if not isinstance(query, str) or not query.strip():
         raise Refused(
@@ -114,7 +114,7 @@ def _compiled(query: t.Any) -> t.Any:
         compiled = jmespath.compile(query)
     except jmespath.exceptions.ParseError as error:
         rest = query[error.lex_position :] if isinstance(error.lex_position, int) else ""
-        kind = f"it cannot be read before {rest[:20]!r}" if rest.strip() else "it ends too early"
+        kind = f"syntax error before {rest[:20]!r}" if rest.strip() else "the expression is incomplete"
         raise Refused(attempted, f"it is not valid JMESPath: {kind}", _SYNTAX) from error
     known = jmespath.functions.Functions.FUNCTION_TABLE
     unknown = sorted(_functions(compiled.parsed).difference(known))

@@ -15,7 +15,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.address import host_
 from ansible_collections.quorate.swarm.plugins.plugin_utils import host_names
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
 
-_IF_LOST = "if it is switched off for good or wiped, name"
+_IF_LOST = "if it is permanently powered off or wiped, name"
 
 
 @dataclasses.dataclass(frozen=True)

@@ -22,7 +22,7 @@ RawResult = t.Mapping[str, t.Any]
 #: Stands in for the result of a host that registered none.
 NO_ANSWER: RawResult = {"unreachable": True}
 #: Stands in for the result of a host that is not part of the run.
-LEFT_OUT: RawResult = {"failed": True, "msg": "this run leaves it out, by --limit for instance"}
+LEFT_OUT: RawResult = {"failed": True, "msg": "it is excluded from this run, for example by --limit"}
 
 
 @dataclasses.dataclass(frozen=True)

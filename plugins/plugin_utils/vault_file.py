@@ -71,7 +71,7 @@ class VaultFile:
                 except BlockingIOError:
                     if time.monotonic() >= end:
                         raise BadEscrow(
-                            attempted, "another run holds it", "Run again when that run has finished"
+                            attempted, "another run holds the lock", "Run again when that run has finished"
                         ) from None
                     time.sleep(0.1)
             yield
@@ -108,7 +108,9 @@ class VaultFile:
         finally:
             temporary.unlink(missing_ok=True)
         if self._read_bytes() != encrypted:
-            raise BadEscrow(attempted, "it does not hold what was written", "Check what else writes to this file")
+            raise BadEscrow(
+                attempted, "its content differs from what was written", "Check what else writes to this file"
+            )
 
     def _read_bytes(self) -> bytes | None:
         try:
@@ -130,7 +132,7 @@ class VaultFile:
             text, dummy, secret = VaultLib(self._secrets).decrypt_and_get_vault_id(encrypted)
             return bytes(text).decode("utf-8"), secret
         except (AnsibleError, UnicodeDecodeError):
-            cause = f"no vault secret of this run opens it (vault IDs: {known})"
+            cause = f"no vault secret of this run decrypts it (vault IDs: {known})"
             raise BadEscrow(attempted, cause, "Supply the vault password that encrypted the file") from None
 
     def _encrypting_secret(self) -> tuple[str, t.Any]:

@@ -106,7 +106,7 @@ def test_host_keeps_it_while_a_manager_needs_it(lab: Lab, host: Host, free: str,
     has_looked = f"systemctl status '{KEEPER}*' | grep -q 'sleep 30'"
     wait_until(lambda: host.run(has_looked, check=False).returncode == 0, timeout=30, what="the service to look")
     refused = module(lab, "n1", "swarm_address", address=free, state="absent")
-    assert refused["error"] == "refused" and "still has the manager x at it" in refused["msg"], refused
+    assert refused["error"] == "refused" and "still has the manager x at that address" in refused["msg"], refused
     assert has(host, free) and KEEPER in keeper(host)
     host.run(["rm", MANAGERS])
     wait_until(lambda: not has(host, free), timeout=60, what="the host to give the address back")

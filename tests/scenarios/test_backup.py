@@ -201,7 +201,7 @@ def test_listing(lab: Lab, module: RunModule) -> None:
     assert list(problems) == [*sorted((short, flipped, source), reverse=True), foreign]
     assert problems[source] is None
     told = {path: (problem or "").replace(path, "") for path, problem in problems.items() if path != source}
-    assert "damaged or cut short" in told[short]
+    assert "damaged or truncated" in told[short]
     assert "damaged" in told[flipped] or "SHA-256" in told[flipped]
     assert "not a tar file" in told[foreign]
     # without reading them to the end, only what is no archive at all is found

@@ -207,7 +207,7 @@ def test_two_backups_of_a_host(lab: Lab, module: RunModule) -> None:
             wait_until(lambda: len(modules(host)) == 2, timeout=60, what="the second backup")
         results = [first(), second()]
     assert not [result for result in results if result.get("failed")], results
-    assert "Waited for the end of another operation of quorate.swarm on this host." in results[1]["warnings"]
+    assert "Waited for another quorate.swarm operation on this host to finish." in results[1]["warnings"]
     assert archives(host, directory) == [result["archive"] for result in results]
     assert traces(host) == []
 

@@ -267,7 +267,7 @@ def test_playbook_lets_all_archives_come_back_on_another_host(scene: Scene, play
 
 @pytest.mark.parametrize(
     ("keys", "why"),
-    [([], "no unlock key was given"), (["SWMKEY-1-" + "A" * 43], "none of these keys fits")],
+    [([], "no unlock key was given"), (["SWMKEY-1-" + "A" * 43], "none of these keys matches")],
 )
 def test_what_does_not_open_is_not_started(scene: Scene, module: RunModule, keys: list[str], why: str) -> None:
     with unnoticed(scene.spare) as seen:

@@ -150,7 +150,7 @@ def test_a_plugin_service_and_a_cluster_volume(
     lost = {"id": "lost1", "name": "media"}
     pack(with_manifest(members, lambda manifest: manifest["inventory"]["volumes"].append(lost)), tmp_path / "other")
     result = module(lab, "m1", "swarm_backup_info", archive=give(tmp_path / "other", manager), level="raft")
-    assert "the cluster volume media (lost1) is not in it" in result["archives"][0]["problem"]
+    assert "the cluster volume media (lost1) is missing" in result["archives"][0]["problem"]
 
 
 def test_an_engine_that_is_unpacked_into_the_folder(lab_factory: LabFactory, module: RunModule) -> None:

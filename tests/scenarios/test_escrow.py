@@ -107,7 +107,7 @@ def test_what_is_wrong_is_told_and_nothing_is_changed(runner: Runner, escrow: Es
     assert "this run has no vault secret" in reason
     other = escrow.password_file("other", "wrong")
     reasons = use(runner, escrow, put(KEYS[1]), {}, args=("--vault-password-file", str(other)))
-    assert all("no vault secret of this run opens it (vault IDs: default)" in reason for reason in reasons)
+    assert all("no vault secret of this run decrypts it (vault IDs: default)" in reason for reason in reasons)
     assert escrow.path.read_bytes() == before
 
 

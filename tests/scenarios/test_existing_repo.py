@@ -224,7 +224,7 @@ def test_engine_whose_certificate_is_of_another_authority(
     result = from_here(playbook, lab, engine, task)
     assert result["failed"] is True
     assert "certificate verify failed" in result["msg"]
-    assert f"there is no TLS connection to tcp://{lab.hosts['m2'].address}:2376" in result["msg"]
+    assert f"the TLS connection to tcp://{lab.hosts['m2'].address}:2376" in result["msg"]
 
 
 # -- all engines are down; this is last ------------------------------------------------------------------------------

@@ -124,7 +124,7 @@ def test_it_stops_at_a_failed_update(lab: Lab, playbook: RunPlaybook) -> None:
     untouched = identities(lab, *others)
     run = playbook(lab, "rebalance", {"rebalance_services": "*", "swarm_wait_timeout": 30}, check_rc=False)
     assert run.rc != 0
-    assert re.search(r"rebalance service broken: (its update is paused|not within 45 s)", run.stdout)
+    assert re.search(r"rebalance service broken: (its update is paused|timed out after 45 s)", run.stdout)
     assert re.search(r"(No such image: |tasks with the image )gone:1", run.stdout)
     assert identities(lab, *others) == untouched
     wait_until(lambda: len(tasks(lab, "broken")) == 2, timeout=30, what="the end of the one task that was replaced")

@@ -208,7 +208,7 @@ def test_refused_while_managers_are_not_named_as_lost(loss: Loss, playbook: RunP
     said = refuse(loss, playbook, variables, inventory)
     assert "another manager may be alive, which would cause a split brain" in said
     assert (
-        f"{here}: the host cannot be reached; if it is switched off for good or wiped, name it in restore_lost_managers"
+        f"{here}: the host cannot be reached; if it is permanently powered off or wiped, name it in restore_lost_managers"
         in said
     )
     assert f"manager {elsewhere} ({address}) of the swarm does not answer" in said

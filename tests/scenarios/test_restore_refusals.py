@@ -196,10 +196,10 @@ CHANGED: dict[str, tuple[Change, tuple[str, ...]]] = {
 }
 #: Archives that were damaged on their way.
 DAMAGED: dict[str, tuple[Callable[[bytearray], bytearray], tuple[str, ...]]] = {
-    "cut-short": (cut_short, ("damaged or cut short (Compressed file ended", USE_ANOTHER)),
+    "cut-short": (cut_short, ("damaged or truncated (Compressed file ended", USE_ANOTHER)),
     # it depends on what the bit is whether the compressed data makes no sense, or makes another file
     "flipped-in-the-middle": (flip_in_the_middle, (USE_ANOTHER,)),
-    "flipped-in-the-trailer": (flip_in_the_trailer, ("damaged or cut short (CRC check failed", USE_ANOTHER)),
+    "flipped-in-the-trailer": (flip_in_the_trailer, ("damaged or truncated (CRC check failed", USE_ANOTHER)),
 }
 #: Archives whose manifest is of another cluster, or of another node, than the state that is with it.
 MIXED = ("cluster", "node")
@@ -277,7 +277,7 @@ def test_damaged_archive(verdicts: Verdicts, name: str) -> None:
 @pytest.mark.parametrize("what", MIXED)
 def test_archive_put_together_from_two(scene: Scene, verdicts: Verdicts, what: str) -> None:
     said, found = (read_manifest(path)[what]["id"] for path in (scene.sealed, scene.plain))
-    words = (f"its manifest is of {what} {said}, its certificate of {what} {found}", "mixes files from two")
+    words = (f"its manifest belongs to {what} {said}, but its certificate to {what} {found}", "mixes files from two")
     check(verdicts, f"mixed-{what}", words)
 
 
@@ -289,7 +289,7 @@ def test_no_bad_archive_changes_the_host(verdicts: Verdicts) -> None:
 def test_archive_not_there(stopped: Scene, refused: Callable[..., str]) -> None:
     message = refused("/root/nowhere.tar.gz", error="bad_archive")
     assert "/root/nowhere.tar.gz: No such file or directory" in message
-    assert "Give a readable archive" in message
+    assert "Specify a readable archive" in message
 
 
 # -- unlock keys -----------------------------------------------------------------------------------------------------
@@ -311,7 +311,7 @@ def test_unlock_key_malformed(stopped: Scene, refused: Callable[..., str]) -> No
 def test_unlock_key_of_another_swarm(running: Scene, refused: Callable[..., str]) -> None:
     """The engine runs and goes on running: the key is tried on the archive."""
     message = refused(give(running.sealed, running.host), error="wrong_key", live=True, unlock_key=ANOTHER_KEY)
-    assert "none of these keys fits" in message
+    assert "none of these keys matches" in message
 
 
 # -- hosts -----------------------------------------------------------------------------------------------------------
@@ -321,7 +321,7 @@ def test_state_of_another_swarm(stopped: Scene, refused: Callable[..., str], mod
     archive = give(stopped.sealed, stopped.host)
     message = refused(archive, error="refused", unlock_key=stopped.key, allow_other_cluster=False)
     archived, found = (read_manifest(path)["cluster"]["id"] for path in (stopped.sealed, stopped.plain))
-    assert f"the archive is of swarm {archived}, and this host has the state of another one, {found}" in message
+    assert f"the archive belongs to swarm {archived}, but this host has the state of another one, {found}" in message
     assert "set allow_other_cluster" in message
     options: dict[str, Any] = {"archive": archive, "unlock_key": stopped.key, "replace_state": True}
     allowed = module(

@@ -160,7 +160,7 @@ def test_manifest_promises_more_than_the_raft_store_has(scene: Scene, module: Ru
     started = engine_started(scene.host)
     result = restore(scene, module, promising(scene, tmp_path))
     assert result["failed"] and result["error"] == "bad_archive", result
-    assert f"the service lost-service ({'z' * 25}) is not in it" in result["msg"]
+    assert f"the service lost-service ({'z' * 25}) is missing" in result["msg"]
     assert engine_started(scene.host) == started
     assert_nothing_left(scene.host)
     assert serves(scene)

@@ -113,7 +113,7 @@ def test_wrong_key_is_refused_before_the_engine_is_asked(lab: Lab, playbook: Run
     told = report(run)
     assert told.pop("swarm") == "FAILED: no quorum: 0 of 3 managers known to be unlocked, 2 needed"
     for words in told.values():
-        assert re.match(f"FAILED: .*none of these keys fits: {FINGERPRINT}; .*kek-version \\d+", words)
+        assert re.match(f"FAILED: .*none of these keys matches: {FINGERPRINT}; .*kek-version \\d+", words)
     assert changed(run) == set()
     assert [unlock_requests(host) for host in lab.hosts.values()] == [0, 0, 0]
     assert {state(host) for host in lab.hosts.values()} == {"locked"}

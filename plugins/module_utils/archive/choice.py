@@ -67,14 +67,14 @@ def in_directory(wanted: str, directory: Path, relative_to: str | None, cluster_
         found = [path for path in paths if os.path.exists(path)]
         # The name that a backup gave an archive identifies it, wherever it is.
         if len(found) > 1 and not time_of_name(wanted) and not _are_equal(found[0], found[1]):
-            raise Refused(f"fetch {wanted}", f"the name is ambiguous: {' and '.join(found)} differ", "Give the path")
+            raise Refused(f"fetch {wanted}", f"the name is ambiguous: {' and '.join(found)} differ", "Specify the path")
         if found:
             return by_path(found[0], None, cluster_ids)
     archives = _archives_in(directory)
     others = sorted(path.name for path in directory.glob("[!.]*"))
     if others and not archives:
         cause = f"no file in {directory} has the name or the manifest of an archive. It contains {_some(others)}"
-        raise CopyFailed(f"fetch {wanted}", cause, "Give the file name of a backup that was made by hand")
+        raise CopyFailed(f"fetch {wanted}", cause, "Specify the file name of a backup that was made by hand")
     return directory / among(wanted, archives, str(directory), cluster_ids)
 
 

@@ -90,4 +90,4 @@ class DirectoryReader(ArchiveReader):
         try:
             yield
         except OSError as error:
-            raise self.bad(str(error), "Give a directory that this user can read") from None
+            raise self.bad(str(error), "Specify a directory that this user can read") from None

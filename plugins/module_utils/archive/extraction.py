@@ -35,7 +35,7 @@ def extract(archive: ArchiveFacts, target: Path) -> None:
     try:
         target.mkdir(mode=0o700)
     except OSError as error:
-        raise SwarmError(attempted, str(error), "Give a path that does not exist yet") from error
+        raise SwarmError(attempted, str(error), "Specify a path that does not exist yet") from error
     try:
         _extract_members(archive, target)
         for directory, dummy, dummy in os.walk(target):

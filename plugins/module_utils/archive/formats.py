@@ -27,7 +27,7 @@ def open_reader(path: Path) -> ArchiveReader:
     found = format_of(path)
     if found is None:
         cause = "it is not a tar file (plain, gzip, xz, bzip2 or zstd), a zip file or a directory"
-        raise bad_archive(path, cause, "Give a backup archive")
+        raise bad_archive(path, cause, "Specify a backup archive")
     if found is Format.AGE:
         remedy = "Decrypt it with age --decrypt, or use a playbook with swarm_archive_age_identity"
         raise bad_archive(path, "it is encrypted with age", remedy)

@@ -70,7 +70,7 @@ def list_archives(directory: Path) -> list[Listed]:
     except FileNotFoundError:
         return []
     except OSError as error:
-        raise SwarmError(f"list the archives of {directory}", str(error), "Give a readable directory") from error
+        raise SwarmError(f"list the archives of {directory}", str(error), "Specify a readable directory") from error
     found = [describe(directory / name) for name in names if time_of_name(name) and not name.endswith(ENCRYPTED)]
     return sorted(found, key=lambda listed: (listed.created, listed.path.name), reverse=True)
 

@@ -113,7 +113,7 @@ def _open_copy(archive: ArchiveFacts, copy: Path, unlock_keys: t.Collection[byte
             if archive.manifest[what]["id"] != found:
                 raise BadArchive(
                     attempted,
-                    f"its manifest is of {what} {archive.manifest[what]['id']}, its certificate of {what} {found}",
+                    f"its manifest belongs to {what} {archive.manifest[what]['id']}, but its certificate to {what} {found}",
                     "The archive mixes files from two backups; use another archive",
                 )
         require_manifest(archive.manifest, contents, attempted=attempted)

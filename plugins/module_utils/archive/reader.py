@@ -17,8 +17,8 @@ from ..errors import BadArchive
 from ..host.files import chunks_of, sha256_of
 from . import limits
 
-DAMAGED = "The archive is damaged or was cut short; use another one, or copy it again"
-ONLY_THE_STATE = "Give an archive of one swarm state directory (/var/lib/docker/swarm)"
+DAMAGED = "The archive is damaged or truncated; use another one, or copy it again"
+ONLY_THE_STATE = "Specify an archive of one swarm state directory (/var/lib/docker/swarm)"
 
 FILE, DIRECTORY = "a file", "a directory"
 _KINDS = {
@@ -68,10 +68,10 @@ def open_regular_file(path: Path) -> t.BinaryIO:
     try:
         file = open(path, "rb", buffering=0, opener=lambda name, how: os.open(name, how | os.O_NONBLOCK))  # noqa: SIM115
     except OSError as error:
-        raise bad_archive(path, error.strerror or str(error), "Give a readable archive") from None
+        raise bad_archive(path, error.strerror or str(error), "Specify a readable archive") from None
     if not stat.S_ISREG(os.fstat(file.fileno()).st_mode):
         file.close()
-        raise bad_archive(path, "it is not a regular file", "Give a readable archive")
+        raise bad_archive(path, "it is not a regular file", "Specify a readable archive")
     return file
 
 
@@ -171,4 +171,4 @@ class FileReader(ArchiveReader):
         try:
             yield
         except self._damage as error:
-            raise self.bad(f"its data is damaged or cut short ({escaped(str(error))})") from None
+            raise self.bad(f"its data is damaged or truncated ({escaped(str(error))})") from None

@@ -74,7 +74,7 @@ def _masked(message: str, environment: t.Mapping[str, str]) -> str:
 
 
 def _timed_out(verb: str, status: int, text: str, timeout: float) -> SwarmError:
-    cause = f"it did not end within {timeout:g} s"
+    cause = f"it did not finish within {timeout:g} s"
     remedy = "Check that the backend answers without prompting, or raise timeout"
     if status == -signal.SIGKILL:
         remedy += ". restic had to be killed; to remove any lock that it has left, run: restic unlock"
@@ -88,7 +88,7 @@ def failure(verb: str, status: int, text: str) -> SwarmError:
         return _InUse(f"run restic {verb}", text)
     remedy = "Correct it, and run again"
     if "wrong password" in low or status == 12:
-        remedy = "Give the password of this repository"
+        remedy = "Use the password of this repository"
     elif "unable to create lock" in low:
         remedy = "Storing an archive needs write access to the repository"
     elif "unable to open config file" in low or status == 10:

@@ -43,7 +43,7 @@ def rules_of(keep: t.Any) -> dict[str, int]:
         raise Refused(attempted, f"there is no rule {', '.join(unknown)}", f"Use {', '.join(KEEP)}")
     rules = keep_rules(given, attempted=attempted)
     if keep is not None and not rules:
-        raise Refused(attempted, f"keep is {keep!r}, and at least the new archive is kept", "Give 1 or more")
+        raise Refused(attempted, f"keep is {keep!r}, but the new archive must be kept", "Give 1 or more")
     return rules
 
 

@@ -83,7 +83,7 @@ class TarStream(FileReader):
 
     def _check_end(self) -> None:
         if self._input.last.count(0) != tarfile.BLOCKSIZE:
-            raise self.bad("a member's header is damaged or cut short")
+            raise self.bad("a member's header is damaged or truncated")
         end = self._input.tell()
         while rest := self._input.read(CHUNK):
             if not is_zeros(rest):
@@ -91,7 +91,7 @@ class TarStream(FileReader):
             if self._input.tell() - end > limits.PADDING_SIZE:
                 raise self.bad(f"more than {limits.PADDING_SIZE >> 20} MiB of padding follow the end of the archive")
         if self._program is not None and self._program.wait() != 0:
-            raise self.bad("its data is damaged or cut short (zstd does not decompress it)")
+            raise self.bad("its data is damaged or truncated (zstd does not decompress it)")
 
     def _decompressed(self, compression: Format) -> t.IO[bytes]:
         if compression is Format.TAR:

@@ -110,7 +110,7 @@ def _scan(reader: ArchiveReader, search: ManifestSearch, room: int | None) -> tu
 
 def _require_room(reader: ArchiveReader, needed: int, room: int | None) -> None:
     if room is not None and needed > room:
-        cause = f"its state takes {needed} bytes, and there is room for {room}"
+        cause = f"its state needs {needed} bytes, but there is only room for {room}"
         raise reader.bad(cause, "Free space on the file system of the state directory", needed=needed, room=room)
 
 
@@ -162,7 +162,7 @@ def _compare(
         if name not in checksums:
             raise reader.bad(f"{name} is in its manifest, but missing", _INCOMPLETE, member=name)
         if expected["size"] != state[name].size:
-            cause = f"{name} has {state[name].size} bytes, and {expected['size']} by its manifest"
+            cause = f"{name} has {state[name].size} bytes, but its manifest records {expected['size']}"
             raise reader.bad(cause, member=name)
         if expected["sha256"] != checksums[name]:
-            raise reader.bad(f"{name} does not have the SHA-256 of its manifest", member=name)
+            raise reader.bad(f"{name} does not match the SHA-256 in its manifest", member=name)

@@ -39,13 +39,13 @@ class ZipReader(FileReader):
         if info.flag_bits & _ENCRYPTED_FLAG:
             raise self.bad("it is protected with a password", _UNPACK)
         if info.compress_type not in (zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED):
-            raise self.bad_member(info.filename, "is compressed with another method than deflate", _UNPACK)
+            raise self.bad_member(info.filename, "is compressed with a method other than deflate", _UNPACK)
         with self._reporting_damage(), self._zip.open(info) as content:
             for chunk in chunks_of(content):
                 size += len(chunk)
                 yield chunk
         if size != info.file_size:
-            raise self.bad_member(info.filename, "is cut short")
+            raise self.bad_member(info.filename, "is truncated")
 
     def _stored_members(self) -> t.Iterator[Member]:
         with self._reporting_damage():

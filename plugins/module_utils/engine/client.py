@@ -158,10 +158,10 @@ class Engine:
         text = str(error)
         if "Permission denied" in text or "PermissionError" in text:
             remedy = "Run the task with become, or join the docker group"
-            return PermissionDenied(attempted, f"this user may not use {self.base_url}", remedy)
+            return PermissionDenied(attempted, f"this user has no permission to access {self.base_url}", remedy)
         if "SSLError" in text:
             remedy = "Correct ca_path, client_cert and client_key, or the address in docker_host"
-            return Unreachable(attempted, f"there is no TLS connection to {self.base_url} ({text})", remedy, tls=True)
+            return Unreachable(attempted, f"the TLS connection to {self.base_url} failed ({text})", remedy, tls=True)
         hangs = isinstance(error, requests.exceptions.Timeout) or "timed out" in text.lower()
         if hangs and "connect timeout" not in text.lower():  # a host that is off hangs too, but does not even connect
             return Unsettled(

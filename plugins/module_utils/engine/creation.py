@@ -101,7 +101,7 @@ def _service_obstacles(body: Json, live: Objects) -> t.Iterator[str]:
     for other in live["services"]:
         if name_of(other) == name:
             if other["Spec"]["Mode"].keys() != body["Mode"].keys():
-                yield f"service {name} has another mode now, which no update can change (docker service rm {name})"
+                yield f"service {name} now has a different mode, which no update can change (docker service rm {name})"
             continue
         for port in _ports(endpoint):
             for taken in _ports(other.get("Endpoint") or {}):

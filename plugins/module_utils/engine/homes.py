@@ -141,7 +141,7 @@ class _Search:
             for slot, node_id in located.items():
                 self._problem(
                     slot,
-                    f"is on {self._names([node_id])}, and a job cannot be steered there while other nodes are active",
+                    f"is on {self._names([node_id])}, and a job cannot be placed there while other nodes are active",
                 )
 
     def on_every_node(self) -> None:

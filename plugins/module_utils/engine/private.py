@@ -178,7 +178,7 @@ class PrivateEngine:
         shutil.rmtree(self._folder, ignore_errors=True)
         if self._folder.exists():
             raise DaemonFailed(
-                "remove the folder of the drill", f"{self._folder} is still there", "Remove it: it holds keys"
+                "remove the drill's directory", f"{self._folder} still exists", "Remove it manually: it contains keys"
             )
 
     def start(self) -> None:
@@ -197,8 +197,10 @@ class PrivateEngine:
         """
         if (self._folder / "ended").exists():
             lines = (self._folder / "log").read_text(errors="replace").splitlines()
-            told = [line for line in lines if "level=warn" not in line] or ["it said nothing"]
-            raise DaemonFailed("run a private engine", f"it exited: {told[-1][-500:]}", "Fix that, or use another host")
+            told = [line for line in lines if "level=warn" not in line] or ["no output"]
+            raise DaemonFailed(
+                "run a private engine", f"it exited: {told[-1][-500:]}", "Fix the cause, or use another host"
+            )
 
 
 def require_programs() -> None:
@@ -210,7 +212,7 @@ def require_programs() -> None:
     """
     attempted = "run a private engine on this host"
     if os.geteuid() != 0:
-        raise Refused(attempted, "it takes root", "Run the task with become")
+        raise Refused(attempted, "root privileges are required", "Run the task with become")
     missing = [program for program in _PROGRAMS if shutil.which(program, path=_PATH) is None]
     if missing:
         remedy = "; ".join(dict.fromkeys(_PROGRAMS[program] for program in missing))

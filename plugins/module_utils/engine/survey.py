@@ -72,7 +72,7 @@ def survey(
     """
     attempted = "determine the state of this engine's swarm"
     remedy = "Run again; if the problem persists, restart the engine of this host"
-    last = Survey("unsettled", error=Unsettled(attempted, f"not within {timeout:g} s: its engine hangs", remedy))
+    last = Survey("unsettled", error=Unsettled(attempted, f"timed out after {timeout:g} s: its engine hangs", remedy))
     end = time.monotonic() + timeout
 
     def probe() -> Survey:
@@ -141,5 +141,5 @@ def wait_until_settled(engine: Engine, *, timeout: float) -> tuple[Node, ...]:
     found.require_manager()
     for reason in settling_reasons(found.nodes):
         remedy = "Start the engines of these nodes or remove the nodes, or increase wait_timeout"
-        raise Unsettled("wait for the swarm to settle", f"not within {timeout:g} s: {reason.message}", remedy)
+        raise Unsettled("wait for the swarm to settle", f"timed out after {timeout:g} s: {reason.message}", remedy)
     return found.nodes

@@ -57,7 +57,7 @@ def command(run: Runner, argv: list[str], *, attempted: str, remedy: str = "") -
     """Run a command, and return what it prints. Raises DaemonFailed when it fails."""
     rc, out, err = run(argv)
     if rc != 0:
-        raise DaemonFailed(attempted, f"{shlex.join(argv)} ended with {rc}: {(err or out).strip()}", remedy)
+        raise DaemonFailed(attempted, f"{shlex.join(argv)} exited with status {rc}: {(err or out).strip()}", remedy)
     return out
 
 
@@ -284,15 +284,15 @@ class Daemon:
         lock = self._free_lock()
         if lock is None:
             try:
-                lock = wait_for(self._free_lock, bool, attempted="see it end", timeout=PATIENCE)
+                lock = wait_for(self._free_lock, bool, attempted="wait for it to finish", timeout=PATIENCE)
             except TimedOut:
                 raise Refused(
                     "get the operation lock on this host",
                     f"another operation of quorate.swarm has been running here for at least {PATIENCE} s, or is being "
                     "undone because it was killed",
-                    "Run again when it has ended; lslocks names its process",
+                    "Run again when it has finished; lslocks shows its process",
                 ) from None
-            warn("Waited for the end of another operation of quorate.swarm on this host.")
+            warn("Waited for another quorate.swarm operation on this host to finish.")
         Daemon._lock = lock
 
     def _free_lock(self) -> t.IO[bytes] | None:

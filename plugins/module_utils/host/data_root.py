@@ -37,7 +37,7 @@ def state_directory(
     unsupported = unsupported_engine(params.get("docker_host") or "")
     if unsupported:
         cause = f"the engine does not answer, and {unsupported}, which is not supported"
-        raise Refused("find the data root of the engine", cause, "Start the engine, or give state_directory")
+        raise Refused("find the data root of the engine", cause, "Start the engine, or set state_directory")
     return Path(_configured(definition()), "swarm")
 
 

@@ -28,7 +28,7 @@ def require_room(place: Path, needed: int, *, attempted: str) -> None:
     if free < needed:
         raise Refused(
             attempted,
-            f"there is room for {free >> 20} MiB, {needed >> 20} MiB are needed ({MARGIN >> 20} MiB stay free)",
+            f"{free >> 20} MiB are available, {needed >> 20} MiB are needed ({MARGIN >> 20} MiB are reserved)",
             "Free space on that file system",
             room=free,
             needed=needed,

@@ -243,7 +243,9 @@ class Dnf(PackageManager):
         """The version that an upgrade would install, by package. Unlike repoquery, check-update obeys version locks."""
         status, shown, errors = self._try(self.name, "--quiet", "check-update")
         if status not in (0, 100):  # 100: there are upgrades
-            raise DaemonFailed("list the upgrades", f"{self.name} check-update ended with {status}: {errors.strip()}")
+            raise DaemonFailed(
+                "list the upgrades", f"{self.name} check-update exited with status {status}: {errors.strip()}"
+            )
         upgrades = shown.partition("Obsoleting")[0]
         return dict(re.findall(r"^(\S+)\.\w+\s+(?:\d+:)?(\S+-\S+)\s", upgrades, re.MULTILINE))
 

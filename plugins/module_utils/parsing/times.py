@@ -14,7 +14,9 @@ from ..moment import moment_text
 from .text import unquoted
 
 _EXAMPLES = "Use a form such as 2026-01-31T14:03Z, '2026-01-31 15:03 +01:00' or '2h ago'"
-_QUOTES = "-e cuts a value at the first blank unless it has inner quotes, as in -e \"NAME='2026-01-31 15:03 +01:00'\""
+_QUOTES = (
+    "-e truncates a value at the first space unless it has inner quotes, as in -e \"NAME='2026-01-31 15:03 +01:00'\""
+)
 
 _MONTHS = ("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec")
 _UNITS = {
@@ -108,7 +110,7 @@ def _duration(text: str) -> float:
     seconds = 0.0
     for amount, unit in re.findall(_AMOUNT, text):
         if unit not in _UNITS:
-            raise ValueError(f"the unit {unit!r} is none of s, m, h, d and w")
+            raise ValueError(f"the unit {unit!r} is not one of s, m, h, d and w")
         seconds += float(amount) * _UNITS[unit]
     return seconds
 

@@ -120,7 +120,7 @@ def creation(kind: str, written: bytes) -> bytes:
 
 def _message(value: int | Region) -> Region:
     if isinstance(value, int):
-        raise ProtobufError("an object is a number")
+        raise ProtobufError("an object is encoded as a number")
     return value
 
 

@@ -96,7 +96,7 @@ def find_point(state_dir: Path, keys: RaftKeys, at: str, *, created: str | None 
     except Refused as error:
         raise Refused(attempted, error.cause, _FORMS) from None
     if created and time > created:
-        raise Refused(attempted, f"the archive was made before, at {created}", "Use a newer archive")
+        raise Refused(attempted, f"the archive was made earlier, at {created}", "Use a newer archive")
     return point_at_time(list(_read_log(state_dir, keys)), time, first=reach(state_dir)[0])
 
 
@@ -105,7 +105,7 @@ def _index_given(state_dir: Path, keys: RaftKeys, at: str) -> int | None:
     before = _BEFORE.fullmatch(at)
     if before:
         if not before[1]:
-            cause = "it names no object; -e cuts a value at the first blank unless it has inner quotes"
+            cause = "it names no object; -e truncates a value at the first space unless it has inner quotes"
             raise Refused(f"go back to {at}", cause, _FORMS)
         wanted, log = parse_object_name(before[1]), history(state_dir, keys)
         return removal_of(log.events, str(resolve(wanted, log.names()))) - 1
@@ -202,7 +202,11 @@ def _require_no_gap(entries: t.Sequence[LogEntry], time: str) -> None:
 
 def _out_of_reach(entries: t.Sequence[LogEntry], time: str, first: int) -> Refused:
     times = [entry.time for entry in entries if entry.time and entry.index >= first]
-    cause = f"the raft log reaches from {times[0]} to {times[-1]}" if times else "nothing in the raft log has a time"
+    cause = (
+        f"the raft log covers the period from {times[0]} to {times[-1]}"
+        if times
+        else "the raft log contains no timestamps"
+    )
     remedy = "Use an older archive. Hourly hot backups leave no gap"
     return Refused(f"go back to {time}", cause, remedy, first=first, last=entries[-1].index if entries else first)
 

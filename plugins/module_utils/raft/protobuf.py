@@ -30,7 +30,7 @@ def varint(data: bytes, offset: int) -> tuple[int, int]:
         shift += 7
         if byte < 0x80 and value < 1 << 64:
             return value, offset
-    raise ProtobufError("a number does not end, or is longer than 64 bits")
+    raise ProtobufError("a varint is unterminated or longer than 64 bits")
 
 
 def message(*fields: tuple[int, int | bytes]) -> bytes:

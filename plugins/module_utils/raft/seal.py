@@ -71,17 +71,15 @@ class RaftKeys:
         require_library()
         algorithm, data, nonce = record.integer(1), record.part(2), record.part(3)
         if algorithm == _FERNET:
-            raise DoesNotOpen(
-                "it is sealed with Fernet, as FIPS builds of the engine do, which this collection does not open"
-            )
+            raise DoesNotOpen("it is encrypted with Fernet (used by FIPS builds of the engine), which is not supported")
         if algorithm != _SECRETBOX or len(data) < _TAG or len(nonce) != _NONCE:
-            raise ProtobufError("it is not a sealed record")
+            raise ProtobufError("it is not an encrypted record")
         open_box = _open_large if len(data) >= _LARGE and _streams() else _open_small
         for key in self._keys:
             plain = open_box(data, nonce.octets(), key)
             if plain is not None:
                 return plain
-        raise DoesNotOpen("it does not open with the key in swarm-node.key: they do not belong together")
+        raise DoesNotOpen("it cannot be decrypted with the key in swarm-node.key: they do not belong together")
 
     def seal(self, plain: bytes) -> bytes:
         """Seal the content of a log entry, as a manager does."""

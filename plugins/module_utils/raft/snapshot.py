@@ -91,7 +91,7 @@ def _newest_name(state_dir: Path) -> str:
 
 
 def _check(path: Path) -> Snapshot:
-    with reading(path, what="it does not parse, or it was cut short"), open(path, "rb") as file:
+    with reading(path, what="it is malformed or truncated"), open(path, "rb") as file:
         whole = Region.in_file(file, 0, path.stat().st_size)
         expected, data = whole.integer(1), whole.part(2)
         crc = 0
@@ -102,5 +102,5 @@ def _check(path: Path) -> Snapshot:
         sealed, metadata = data.part(1), data.part(2)
         index, term = metadata.integer(2), metadata.integer(3)
     if path.name != f"{term:016x}-{index:016x}.snap":
-        raise bad(path, f"it is a snapshot of term {term} and index {index}, not what its name says")
+        raise bad(path, f"it is a snapshot of term {term} and index {index}, which does not match its file name")
     return Snapshot(path, term, index, (sealed.begin, sealed.end))

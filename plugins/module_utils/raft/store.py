@@ -145,12 +145,14 @@ class Log:
         crc, newest = 0, self._segments[0].index - 1
         for segment in self._segments:
             if segment.index != newest + 1:
-                cause = f"it begins at entry {segment.index} by its name, and the segment before it ends at {newest}"
+                cause = (
+                    f"its name says that it begins at entry {segment.index}, but the previous segment ends at {newest}"
+                )
                 raise bad(segment.path, cause)
             with reading(segment.path):
                 for record in records(segment, crc=crc, is_last=segment is self._segments[-1]):
                     crc = record.crc
-                    with reading(segment.path, record.offset, "the record does not parse"):
+                    with reading(segment.path, record.offset, "the record cannot be parsed"):
                         entry = self._take(record)
                     if record.type == SNAPSHOT:
                         newest = max(newest, Region.of(record.data).integer(1))
@@ -167,13 +169,15 @@ class Log:
         if record.type == METADATA:
             member = RaftMember.of(data)
             if self._member not in (None, member):
-                raise bad(record.segment, "it was written by another member than the segment before it", record.offset)
+                raise bad(
+                    record.segment, "it was written by a different member than the previous segment", record.offset
+                )
             self._member = member
         elif record.type == HARD_STATE:
             self.term, self.commit_index = data.integer(1), data.integer(3)
         elif record.type == SNAPSHOT and data.integer(1) == self.snapshot.index:
             if data.integer(2) != self.snapshot.term:
-                cause = f"the snapshot is of term {data.integer(2)} here, and {self.snapshot.term} by its file"
+                cause = f"the snapshot has term {data.integer(2)} here, but {self.snapshot.term} in its file"
                 raise bad(record.segment, cause, record.offset)
             self.knows_snapshot = True
         elif record.type == ENTRY:
@@ -190,12 +194,12 @@ class Log:
         if self._member is None:
             raise bad(last, "the WAL has no member ID")
         if not self.knows_snapshot:
-            raise bad(last, f"the WAL does not know the snapshot at {snapshot}: it is older than the snapshot")
+            raise bad(last, f"the WAL has no record of the snapshot at {snapshot}: it is older than the snapshot")
         if not snapshot <= self.commit_index <= self.last_index:
             raise bad(
                 last,
                 f"commit index {self.commit_index} is not between the snapshot ({snapshot}) and the last entry "
-                f"({self.last_index}): the WAL was cut short",
+                f"({self.last_index}): the WAL is truncated",
             )
         return RaftPosition(
             term=self.term,
@@ -211,7 +215,7 @@ class Log:
         size = last.stat().st_size
         if size < wal.SEGMENT_SIZE:
             yield (
-                f"{last} has {size} bytes, and an engine preallocates {wal.SEGMENT_SIZE}: the copy was cut short between "
+                f"{last} has {size} bytes, but an engine preallocates {wal.SEGMENT_SIZE}: the copy was truncated between "
                 "two frames, or an engine repaired the log before"
             )
         for directory in (self._state_dir / WAL, self._state_dir / SNAPSHOTS):
@@ -264,7 +268,7 @@ def contents(state_dir: Path, keys: RaftKeys) -> RaftContents:
     found = log.position()
     swarm.commit(found.commit_index)
     if not any(kind == "clusters" for kind, dummy in swarm.objects):
-        raise bad(state_dir / WAL, "there is no cluster object in it: the swarm is empty")
+        raise bad(state_dir / WAL, "it contains no cluster object: the swarm is empty")
     return RaftContents(
         position=found,
         members=tuple(sorted(swarm.members.values(), key=lambda member: member.node_id)),
@@ -298,7 +302,7 @@ class _Swarm:
         """Take the next entry, or one that replaces an entry that waits."""
         place = index - self._applied_index - 1
         if place < 0:
-            raise ProtobufError("it replaces one that was committed")
+            raise ProtobufError("it overwrites a committed entry")
         self.waiting[place:] = [changes]
 
     def commit(self, index: int) -> None:
@@ -321,7 +325,7 @@ def _changes(kind: int, plain: Region) -> t.Iterator[Change | _MemberChange]:
     if kind == CHANGES:
         yield from changes_of(plain)
     elif kind != MEMBERS:
-        raise ProtobufError(f"it is of the unknown type {kind}")
+        raise ProtobufError(f"it has the unknown type {kind}")
     elif plain.integer(2) == 1:  # the others add and update
         yield _MemberChange(plain.integer(3), None)
     else:

@@ -65,7 +65,7 @@ def segments_from(state_dir: Path, index: int | None) -> list[Segment]:
     if first is None:
         raise bad(
             found[0].path,
-            f"it is the oldest segment and begins at entry {found[0].index}, behind the newest snapshot ({index}): "
+            f"it is the oldest segment and begins at entry {found[0].index}, after the newest snapshot ({index}): "
             "the segments or the snapshot before it are missing",
         )
     for before, after in zip(found[first:], found[first + 1 :]):
@@ -85,7 +85,7 @@ def newest_entry(state_dir: Path) -> tuple[int, int]:
     """
     segment = _segments(state_dir)[-1]
     offset, newest = 0, None
-    with reading(segment.path, what="its last entry does not parse"), open(segment.path, "rb") as file:
+    with reading(segment.path, what="its last entry cannot be parsed"), open(segment.path, "rb") as file:
         size = segment.path.stat().st_size
         while True:
             length, padding = _frame(file, offset, size)
@@ -143,7 +143,7 @@ def records(segment: Segment, *, crc: int, is_last: bool) -> t.Iterator[Record]:
                 raise bad(segment.path, f"the frame of {length} bytes is padded with {padding}", offset)
             end = offset + 8 + length + padding
             if end > size:
-                raise bad(segment.path, f"the frame ends at {end}, behind the end of the file ({size})", offset)
+                raise bad(segment.path, f"the frame ends at {end}, beyond the end of the file ({size})", offset)
             with reading(segment.path, offset, "the frame holds no record"):
                 kind, expected, data = _record(Region.in_file(file, offset + 8, offset + 8 + length))
             if kind != CRC:
@@ -151,13 +151,13 @@ def records(segment: Segment, *, crc: int, is_last: bool) -> t.Iterator[Record]:
             elif crc == 0:
                 crc = expected
             if crc != expected:
-                raise bad(segment.path, f"the checksum is {crc:08x}, and {expected:08x} by the record", offset)
+                raise bad(segment.path, f"the checksum is {crc:08x}, but the record specifies {expected:08x}", offset)
             yield Record(type=kind, data=data, crc=crc, segment=segment.path, offset=offset, end=end)
             offset = end
     if stray is not None:
-        raise bad(segment.path, f"the log ends at {offset}, but data is behind it: a part was overwritten", stray)
+        raise bad(segment.path, f"the log ends at {offset}, but more data follows: a part was overwritten", stray)
     if is_last and offset >= SEGMENT_SIZE:
-        raise bad(segment.path, "the segment is full, but the one that must follow it is missing", offset)
+        raise bad(segment.path, "the segment is full, but the next segment is missing", offset)
     if not is_last and offset != size:
         raise bad(segment.path, "the segment has no frame here, though another segment follows it", offset)
 
@@ -178,7 +178,7 @@ def bad(path: Path, cause: str, offset: int | None = None) -> BadArchive:
 
 
 @contextlib.contextmanager
-def reading(path: Path, offset: int | None = None, what: str = "it does not parse") -> t.Iterator[None]:
+def reading(path: Path, offset: int | None = None, what: str = "it cannot be parsed") -> t.Iterator[None]:
     """Say of what cannot be read, or does not parse, where it is."""
     try:
         yield
@@ -198,7 +198,7 @@ def _frame(file: t.BinaryIO, offset: int, size: int) -> tuple[int, int]:
 def _record(record: Region) -> tuple[int, int, bytes]:
     """Type, checksum and data of walpb.Record{type=1, crc=2, data=3}."""
     if list(record.last) not in ([1, 2], [1, 2, 3]):
-        raise ProtobufError("it is not a type, a checksum and data")
+        raise ProtobufError("it does not consist of a type, a checksum and data")
     kind = record.integer(1)
     if not METADATA <= kind <= SNAPSHOT:
         raise ProtobufError(f"unknown type {kind}")

@@ -68,7 +68,7 @@ def describe(pem: bytes) -> Certificate:
     role = _ROLES.get(subject.get(NameOID.ORGANIZATIONAL_UNIT_NAME, ""))
     node_id, cluster_id = subject.get(NameOID.COMMON_NAME), subject.get(NameOID.ORGANIZATION_NAME)
     if role is None or not node_id or not cluster_id:
-        raise BadArchive(_READ, "it is not the certificate of a swarm node", "Give a swarm node's state directory")
+        raise BadArchive(_READ, "it is not the certificate of a swarm node", "Specify a swarm node's state directory")
     return Certificate(
         node_id=node_id,
         role=role,
@@ -120,7 +120,7 @@ def reissue(pem: bytes, *, ca_certificate: bytes, ca_key: bytes, now: float) -> 
     except (ValueError, TypeError, UnsupportedAlgorithm):
         raise BadArchive(attempted, "the CA key of the swarm cannot be read", _DAMAGED) from None
     if key.public_key().public_numbers() != authority.public_key().public_numbers():
-        raise BadArchive(attempted, "the CA key is not the key of the CA certificate", _DAMAGED)
+        raise BadArchive(attempted, "the CA key does not match the CA certificate", _DAMAGED)
     begin = datetime.datetime.fromtimestamp(int(now), tz=datetime.timezone.utc) - _BACKDATE
     builder = (
         x509.CertificateBuilder()

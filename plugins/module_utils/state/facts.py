@@ -232,7 +232,7 @@ class _Reader:
             if not certificates.is_issued_by(node, root):
                 self._add(NODE_CERTIFICATE, f"it was not issued by {ROOT_CA}")
         if moment < certificate.not_before:
-            cause = f"it is valid from {certificate.not_before} on, and it is {moment} here"
+            cause = f"it is not valid before {certificate.not_before}, and this host's time is {moment}"
             self._add(NODE_CERTIFICATE, cause, "Set the clock of this host")
         for name, end in ((NODE_CERTIFICATE, certificate.not_after), (ROOT_CA, root_ca_expires or moment)):
             if end < moment:
@@ -252,8 +252,8 @@ class _Reader:
             self._add(NODE_KEY, "it has no raft-dek, so the raft store cannot be decrypted")
         elif node_key.sealed and unlock_key is None:
             if needed:
-                remedy = "Give the unlock key that was current on this manager when the backup was made"
-                self._add(NODE_KEY, "it is sealed by autolock, and no unlock key was given", remedy, WrongKey)
+                remedy = "Use the unlock key that was current on this manager when the backup was made"
+                self._add(NODE_KEY, "it is encrypted by autolock, and no unlock key was given", remedy, WrongKey)
         else:
             try:
                 public_key = node_keys.public_key(node_key, unlock_key)
@@ -261,7 +261,7 @@ class _Reader:
                 self._add(NODE_KEY, error.cause, error.remedy, type(error), **error.details)
             else:
                 if certificate is not None and public_key != certificate.public_key:
-                    self._add(NODE_KEY, f"it is not the key of {NODE_CERTIFICATE}")
+                    self._add(NODE_KEY, f"it does not match {NODE_CERTIFICATE}")
 
     def check_raft(
         self,
@@ -274,7 +274,7 @@ class _Reader:
         if contents is not None:
             cluster = contents.cluster_object.id
             if cluster != certificate.cluster_id:
-                self._add(RAFT, f"it holds swarm {cluster}, the certificate is of {certificate.cluster_id}")
+                self._add(RAFT, f"it belongs to swarm {cluster}, the certificate to {certificate.cluster_id}")
             if node_id not in {member.node_id for member in contents.members}:
                 self._add(RAFT, f"node {node_id} is not a manager of the swarm in it")
         if position is not None and position.node_id != node_id:

@@ -81,11 +81,11 @@ def problems_of(contents: RaftContents, before: Told, after: Told | None) -> lis
             name = " ".join(filter(None, (kind[:-1], entry.get("name") or entry.get("hostname"), f"({entry['id']})")))
             version, least, most = copied.get(entry["id"]), entry.get("version", 0), later.get(entry["id"])
             if entry["id"] in later and version is None:
-                problems.append(f"the {name} is not in it")
+                problems.append(f"the {name} is missing")
             elif entry["id"] in later and (
                 version < least or (after is not None and most is not None and version > most)
             ):
-                problems.append(f"the {name} is in it in version {version}, and not in {most or least}")
+                problems.append(f"the {name} has version {version} instead of {most or least}")
     return problems
 
 
@@ -96,13 +96,13 @@ def manifest_problems(manifest: t.Mapping[str, t.Any], contents: RaftContents) -
     """
     position, recorded, inventory = position_facts(contents.position), manifest["raft"], manifest["inventory"]
     problems = [
-        f"{text} is {position[name]}, and {recorded[name]} by the manifest"
+        f"{text} is {position[name]}, but the manifest records {recorded[name]}"
         for name, text in _POSITION.items()
         if position[name] != recorded[name]
     ]
     stored_volumes = {volume.id for volume in contents.of_kind("volumes")}
     problems += [
-        f"the cluster volume {entry.get('name')} ({entry['id']}) is not in it"
+        f"the cluster volume {entry.get('name')} ({entry['id']}) is missing"
         for entry in inventory.get("volumes", ())
         if entry["id"] not in stored_volumes
     ]
@@ -113,5 +113,5 @@ def require_manifest(manifest: t.Mapping[str, t.Any], contents: RaftContents, *,
     """Raise BadArchive, listing every difference, unless a raft store matches its manifest."""
     problems = manifest_problems(manifest, contents)
     if problems:
-        cause = f"its raft store is not what its manifest says: {'; '.join(problems)}"
+        cause = f"its raft store does not match its manifest: {'; '.join(problems)}"
         raise BadArchive(attempted, cause, "A part of it was lost or replaced; use another archive", problems=problems)

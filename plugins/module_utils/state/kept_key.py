@@ -32,7 +32,9 @@ def read_key_file(path: Path) -> bytes:
     try:
         return path.read_bytes()
     except PermissionError:
-        raise PermissionDenied(f"read {path}", "this user may not read it", "Run the task with become") from None
+        raise PermissionDenied(
+            f"read {path}", "this user has no permission to read it", "Run the task with become"
+        ) from None
     except OSError as error:
         raise Refused(
             f"read {path}", error.strerror or str(error), "Set state_directory to this engine's state directory"

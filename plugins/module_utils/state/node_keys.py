@@ -110,7 +110,7 @@ def parse_node_key(pem: bytes) -> NodeKey:
         node_key = NodeKey(sealed, int(headers.get("kek-version", "0")), headers, base64.b64decode(match["body"]))
         records = [base64.b64decode(headers[name]) for name in _DEKS if name in headers]
     except (ValueError, binascii.Error):
-        raise BadArchive(attempted, "its headers or its base64 do not parse", _DAMAGED) from None
+        raise BadArchive(attempted, "its headers or its base64 data are malformed", _DAMAGED) from None
     if any(record.startswith(b"\x08\x02") for record in records):  # sealed with Fernet
         cause = "it was written by a FIPS build of the engine, whose encryption this collection does not support"
         raise BadArchive(attempted, cause, "Use the engine that wrote it")
@@ -147,7 +147,7 @@ def fitting_key(
         if opens(node_key, key):
             return key
     tried = [fingerprint(key) for key in keys]
-    offered = f"none of these keys fits: {', '.join(tried)}" if tried else "no unlock key was given"
+    offered = f"none of these keys matches: {', '.join(tried)}" if tried else "no unlock key was given"
     raise WrongKey(
         attempted,
         f"the swarm is autolocked, and {offered}; this manager needs the key of kek-version {node_key.kek_version}",
@@ -206,13 +206,13 @@ def _open_deks(node_key: NodeKey, key: bytes) -> dict[str, bytes]:
     if not node_key.sealed:
         return {name: record[2:] for name, record in records.items()}
     if not records:
-        raise BadArchive(_OPEN, "it is sealed, but has no raft-dek header", _DAMAGED)
+        raise BadArchive(_OPEN, "it is encrypted, but has no raft-dek header", _DAMAGED)
     try:
         return {name: RaftKeys([key]).open(Region.of(record)).octets() for name, record in records.items()}
     except (DoesNotOpen, ValueError):  # which another length of the key is
         name = fingerprint(key)
         remedy = "Use the unlock key that was current on this manager when the backup was made"
-        raise WrongKey(_OPEN, f"the unlock key {name} does not fit", remedy, fingerprint=name) from None
+        raise WrongKey(_OPEN, f"the unlock key {name} does not match", remedy, fingerprint=name) from None
 
 
 def _private_key(node_key: NodeKey, key: bytes | None) -> t.Any:

@@ -43,7 +43,7 @@ def require_work(options: MaintainOptions) -> None:
         cause = (
             f"maintain_packages=all installs the newest engine, but maintain_engine_version is {options.engine_version}"
         )
-        raise Refused("maintain nodes", cause, "Leave out maintain_packages or maintain_engine_version")
+        raise Refused("maintain nodes", cause, "Unset maintain_packages or maintain_engine_version")
 
 
 def needs_tasks_or_reboot(node: Node, options: MaintainOptions, now: float) -> bool:

@@ -206,7 +206,7 @@ def _option_problems(options: ScheduleOptions, host: _ControlHost, *, by_cron: b
             yield f"schedule_{name} is negative", "Set it to a number of seconds"
     if by_cron:
         if not CRONTAB.fullmatch(options.cron):
-            yield f"{options.cron!r} is not five fields of a crontab", "Set schedule_cron, such as 0 2 * * *"
+            yield f"{options.cron!r} is not a five-field cron expression", "Set schedule_cron, such as 0 2 * * *"
     elif not host.has_systemd:
         yield f"systemd does not run on {host.name}", "Set schedule_method to cron"
     elif host.calendar.rc != 0:

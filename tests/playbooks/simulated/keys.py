@@ -37,7 +37,9 @@ def swarm_unlock(call: Call) -> Json:
     key, keys = world.seal(call.name), call.options["unlock_keys"]
     recovered = key not in keys and host.get("copy") in keys
     if locked and key not in keys and not recovered:
-        raise Failed("Could not unlock: none of these keys fits.", "wrong_key", **with_steps(unlock_facts(call, None)))
+        raise Failed(
+            "Could not unlock: none of these keys matches.", "wrong_key", **with_steps(unlock_facts(call, None))
+        )
     if locked and not call.check:
         host["locked"] = False
         world.return_to_quorum(call.name)

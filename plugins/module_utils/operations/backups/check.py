@@ -36,8 +36,8 @@ _ENGINE_SIZE = 400 << 20
 _UNKNOWN = (
     "when it was made",
     "whether the engine was stopped while it was made",
-    "whether its files are those that were copied, because there are no checksums of them",
-    "whether the end of the raft log was lost at the border of a record",
+    "whether its files are unchanged, because it has no checksums",
+    "whether the end of the raft log was lost at a record boundary",
 )
 
 

@@ -27,20 +27,20 @@ def require_private_directory(directory: Path) -> None:
     except FileNotFoundError:
         return
     except OSError as error:
-        raise Refused(attempted, str(error.strerror), "Give a directory") from None
+        raise Refused(attempted, str(error.strerror), "Specify a directory") from None
     if not stat.S_ISDIR(facts.st_mode):
-        raise Refused(attempted, "it is not a directory", "Give a directory")
+        raise Refused(attempted, "it is not a directory", "Specify a directory")
     if facts.st_uid != os.geteuid():
         raise Refused(
             attempted,
             f"it belongs to user {facts.st_uid}, who could remove or replace the archives",
-            f"chown {os.geteuid()} {directory}, or give another directory",
+            f"chown {os.geteuid()} {directory}, or use another directory",
         )
     if facts.st_mode & 0o077:
         raise Refused(
             attempted,
             f"its mode is {stat.S_IMODE(facts.st_mode):04o}, and an archive holds the keys of the swarm",
-            f"chmod 0700 {directory}, or give another directory",
+            f"chmod 0700 {directory}, or use another directory",
         )
 
 

@@ -26,11 +26,11 @@ def checksum_of(host: Host, archive: Path) -> str:
     attempted = f"copy {archive}"
     if not archive_copies([archive.name]):
         remedy = "Restore the file name that swarm_backup gave the archive"
-        raise Refused(attempted, "its name is not that of an archive", remedy)
+        raise Refused(attempted, "its name is not a valid archive name", remedy)
     found: str | None = host.module.sha256(str(archive))
     wanted = (host.params["checksum"] or "").lower()
     if found is None and not host.check:
-        raise CopyFailed(attempted, "there is no such file on this host", "Give the path of an archive")
+        raise CopyFailed(attempted, "there is no such file on this host", "Specify the path of an archive")
     if found and wanted and found != wanted:
         raise CopyFailed(attempted, f"its SHA-256 is {found}, not {wanted}", "Make a new backup")
     return found or ""

@@ -354,7 +354,7 @@ def wait_until_drained(engine: Engine, load: drain.Load, *, undo_to: str | None,
         except SwarmError as error:
             outcome = f"; it is still drained, because making it {undo_to} again failed: {error.cause}"
             remedy = f"docker node update --availability {undo_to} {node.id}"
-    cause = f"not within {timeout:g} s: {'; '.join(reasons)}{outcome}"
+    cause = f"timed out after {timeout:g} s: {'; '.join(reasons)}{outcome}"
     raise TimedOut(f"drain {node.name}", cause, remedy, node_id=node.id, reasons=reasons)
 
 

@@ -358,7 +358,7 @@ def _wait_until_member(host: Host) -> Survey:
     if seen in ("error", "inactive"):
         cause = f"the engine gave up: {words or 'it is in no swarm'}"
         raise EngineError(attempted, cause, f"Check the addresses, and {_BOTH_WAYS}")
-    cause = f"not within {timeout:g} s; its state is {seen}" + (f" ({words})" if words else "")
+    cause = f"timed out after {timeout:g} s; its state is {seen}" + (f" ({words})" if words else "")
     raise TimedOut(
         attempted, cause, "The engine may still be trying. Run again, or leave with state=absent and force=true"
     )

@@ -144,7 +144,7 @@ class BringBack:
         if not self.is_same_swarm and not self.params["allow_other_swarm"]:
             raise Refused(
                 self.attempted,
-                f"the archive {self.params['archive']} is of swarm {cluster_id}, and this is swarm {self.live['swarm'][0]['ID']}",
+                f"the archive {self.params['archive']} belongs to swarm {cluster_id}, but this is swarm {self.live['swarm'][0]['ID']}",
                 "Use an archive of this swarm, or set allow_other_swarm to true to copy from the other one",
             )
 

@@ -214,7 +214,7 @@ class LoneManager:
                 timeout=15,
             )
         except TimedOut:
-            return ["the engine did not seal its key again"]
+            return ["the engine did not re-encrypt its key"]
         if self.key is not None and not node_keys.opens(node_key, self.key):
             return ["the unlock key does not open this manager any more"]
         return []

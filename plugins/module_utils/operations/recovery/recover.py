@@ -67,7 +67,7 @@ def require_own_state(facts: StateFacts, *, node_id: str, addresses: t.Container
     if facts.node_id != node_id:
         raise Refused(
             _ATTEMPTED,
-            f"the state directory is that of node {facts.node_id}, and the engine is node {node_id}",
+            f"the state directory belongs to node {facts.node_id}, but the engine is node {node_id}",
             "Set state_directory to this engine's state directory",
         )
     address = host_of(facts.address or "")
@@ -208,7 +208,7 @@ class Recover(ForceNewCluster):
         self.state.copy_to(self.copy)
         facts = check_state(self.copy, unlock_key=self._key, decode=True)
         if facts.contents is None:
-            raise BadArchive(_ATTEMPTED, "its state directory is that of a worker")
+            raise BadArchive(_ATTEMPTED, "its state directory belongs to a worker")
         self.findings.dropped = [UncommittedChange(**change) for change in uncommitted_facts(facts.contents)]
         self.host.report(self.findings)
         self.plan_workloads(self.copy, facts)  # the commit index may have advanced

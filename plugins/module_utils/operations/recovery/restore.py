@@ -61,7 +61,7 @@ def host_decision(
     if host.cluster_id and host.cluster_id != cluster_id and not allowed["allow_other_cluster"]:
         raise Refused(
             attempted,
-            f"the archive is of swarm {cluster_id}, and this host has the state of another one, {host.cluster_id}",
+            f"the archive belongs to swarm {cluster_id}, but this host has the state of another one, {host.cluster_id}",
             "Use an archive of that swarm, or set allow_other_cluster (and replace_state) to change the swarm of this host",
             cluster_id=host.cluster_id,
             archived_cluster_id=cluster_id,

@@ -59,7 +59,7 @@ def hold(engine: Engine, impact: Impact, *, timeout: float = 120) -> None:
     for node_id in sorted({effect.node_id for effect in fragile}):
         noted = tuple(task for effect in fragile if effect.node_id == node_id for task in task_ids(effect))
         change = functools.partial(_noted, Hold(node_id, since, noted))
-        engine.update_node(node_id, change, attempted=f"note the tasks of node {node_id}")
+        engine.update_node(node_id, change, attempted=f"record the tasks of node {node_id}")
 
 
 def _wait_for_updates(engine: Engine, service_ids: t.Collection[str], *, timeout: float) -> set[str]:

@@ -42,7 +42,7 @@ def test_probes_once_when_there_is_no_time(clock: Clock) -> None:
 
 
 def test_says_the_last_thing_seen_when_the_time_is_up(clock: Clock) -> None:
-    with pytest.raises(TimedOut, match=r"Could not see 3: not within 2 s; the last thing seen was 1\. Try\.$"):
+    with pytest.raises(TimedOut, match=r"Could not see 3: timed out after 2 s; last observed state: 1\. Try\.$"):
         wait_for(probe(1), lambda seen: seen == 3, attempted="see 3", timeout=2, remedy="Try")
     assert clock.now == 1002
 
@@ -60,7 +60,7 @@ def test_tolerated_errors_mean_not_yet(clock: Clock) -> None:
 
 def test_a_tolerated_error_is_the_cause_when_the_time_is_up(clock: Clock) -> None:
     look = probe(Unsettled("read", "it hangs"))
-    with pytest.raises(TimedOut, match="not within 1 s; Could not read: it hangs"):
+    with pytest.raises(TimedOut, match="timed out after 1 s; Could not read: it hangs"):
         wait_for(look, lambda seen: seen == 3, attempted="see 3", timeout=1, tolerate=(Unsettled,))
 
 

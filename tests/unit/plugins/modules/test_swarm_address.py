@@ -108,7 +108,7 @@ def test_address_of_another_host(host: Host, run_module: RunModule) -> None:
 def test_address_that_a_quorum_needs(host: Host, run_module: RunModule) -> None:
     run_module(swarm_address.main)
     result = run_module(swarm_address.main, state="absent")
-    assert result["error"] == "refused" and "still has the manager id-m2 at it" in result["msg"]
+    assert result["error"] == "refused" and "still has the manager id-m2 at that address" in result["msg"]
     assert len(host.addresses) == 2
 
 

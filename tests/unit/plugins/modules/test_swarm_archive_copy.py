@@ -108,7 +108,7 @@ def test_a_lock_is_waited_for(scene: Scene, clock: Clock) -> None:
     assert clock.pauses == [5]
     (scene.restic.repository / "locked").write_text("for good")
     late = scene.run(scene.archive(3), keep_last=1)
-    assert late["failed"] and "not within 300 s" in late["msg"] and "restic unlock" in late["msg"], late
+    assert late["failed"] and "timed out after 300 s" in late["msg"] and "restic unlock" in late["msg"], late
 
 
 def test_an_archive_that_comes_back_as_another_one_is_a_failure_and_nothing_is_removed(scene: Scene) -> None:
@@ -163,7 +163,7 @@ def test_a_file_in_the_place_of_the_directory_is_named(scene: Scene) -> None:
 
 def test_only_archives_that_are_there_are_taken(scene: Scene, tmp_path: Path) -> None:
     (tmp_path / "notes.txt").touch()
-    assert "its name is not that of an archive" in scene.run(tmp_path / "notes.txt")["msg"]
+    assert "its name is not a valid archive name" in scene.run(tmp_path / "notes.txt")["msg"]
     missing = scene.archive(1)
     missing.unlink()
     assert "there is no such file on this host" in scene.run(missing)["msg"]

@@ -130,7 +130,7 @@ def test_an_engine_that_is_down_is_told_by_that_name(host: FakeHost, run_module:
 def test_the_new_archive_is_kept(host: FakeHost, run_module: RunModule, directory: str) -> None:
     result = run_module(module.main, directory=directory, keep=0)
     assert result["failed"]
-    assert "keep is 0, and at least the new archive is kept. Give 1 or more" in result["msg"]
+    assert "keep is 0, but the new archive must be kept. Give 1 or more" in result["msg"]
     assert host.effects == []
 
 

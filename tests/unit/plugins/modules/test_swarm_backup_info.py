@@ -130,7 +130,7 @@ def test_directory_that_cannot_be_read_is_an_error(run_module: RunModule, tmp_pa
     (tmp_path / "file").touch()
     result = run_module(module.main, directory=str(tmp_path / "file"))
     assert (result["failed"], result["error"]) == (True, "swarm_error")
-    assert "Give a readable directory" in result["msg"]
+    assert "Specify a readable directory" in result["msg"]
 
 
 def test_check_mode_is_the_same(archives: list[Path], run_module: RunModule) -> None:
@@ -246,7 +246,7 @@ def test_host_that_cannot_drill_makes_no_archive_bad(
     archives: list[Path], run_module: RunModule, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def refuse() -> None:
-        raise Refused("run a private engine on this host", "it takes root")
+        raise Refused("run a private engine on this host", "root privileges are required")
 
     monkeypatch.setattr(module, "require_programs", refuse)
     result = run_module(module.main, archive=str(archives[0]), level="boot")

@@ -201,7 +201,7 @@ def test_the_engine_hangs(api: FakeApi, run_module: RunModule) -> None:
     api.answers["/info"] = HANG
     result = info(run_module)
     assert result["state"] == "unsettled"
-    assert "not within 30 s" in result["node"]["error"]
+    assert "timed out after 30 s" in result["node"]["error"]
 
 
 def test_an_election_is_waited_out_for_as_long_as_told(api: FakeApi, run_module: RunModule, clock: Clock) -> None:
@@ -336,7 +336,7 @@ def test_addresses(api: FakeApi, run_module: RunModule, monkeypatch: pytest.Monk
     ]
     assert info(run_module, gather=["addresses"])["addresses"] is None
     assert warnings == [
-        "Could not read the addresses of this host: ip -json address ended with 1: ip: broken. Install iproute2."
+        "Could not read the addresses of this host: ip -json address exited with status 1: ip: broken. Install iproute2."
     ]
 
 

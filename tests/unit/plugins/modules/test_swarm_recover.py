@@ -141,7 +141,7 @@ def test_a_key_that_was_not_sealed_again_is_a_warning(
     monkeypatch.setattr(AnsibleModule, "warn", lambda self, text: said.append(text))
     result = run_module(module.main, **OPTIONS)
     assert result["outcome"] == "quorum_returned"
-    assert said == ["the engine did not seal its key again"]
+    assert said == ["the engine did not re-encrypt its key"]
 
 
 def test_a_refusal_returns_the_identity_and_the_peers(host, run_module):

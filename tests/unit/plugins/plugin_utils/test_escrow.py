@@ -95,7 +95,7 @@ def test_what_another_run_has_written_meanwhile_is_kept(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("text", "cause"),
     [
-        ("#!/bin/sh\n", "it does not read back what was written"),
+        ("#!/bin/sh\n", "the data read back differs from what was written"),
         ("#!/bin/sh\necho no SWMKEY-1-secret, sorry >&2; exit 3\n", r"exit status 3: no \(an unlock key\), sorry"),
         ("#!/bin/sh\necho SWMKEY-1-secret\n", "its content is not JSON"),
         ("#!/no/such/shell\n", "No such file"),

@@ -54,13 +54,13 @@ def test_types_of_a_template_engine_are_understood() -> None:
     [
         (
             "nodes[?state='down']",
-            "it is not valid JMESPath: it cannot be read before \"='down']\". Put strings in single quotes",
+            "it is not valid JMESPath: syntax error before \"='down']\". Put strings in single quotes",
         ),
-        ("nodes[?state=='down'", "it is not valid JMESPath: it ends too early"),
-        ("nodes[", "it ends too early"),
-        ("nodes]", "it cannot be read before ']'"),
-        ("nodes[?state == `x].a", "it cannot be read before '`x\\].a'"),
-        ("nodes[?state ? 1]", "it cannot be read before"),
+        ("nodes[?state=='down'", "it is not valid JMESPath: the expression is incomplete"),
+        ("nodes[", "the expression is incomplete"),
+        ("nodes]", "syntax error before ']'"),
+        ("nodes[?state == `x].a", "syntax error before '`x\\].a'"),
+        ("nodes[?state ? 1]", "syntax error before"),
         ("len(nodes)", "there is no function len. JMESPath has abs, .*length"),
         ("nodes[?lower(hostname) == 'a' && upper(state) == 'B']", "there is no function lower, upper"),
         (
@@ -152,7 +152,7 @@ def test_a_long_answer_is_cut() -> None:
         ({"query": "state", "at_least": "many"}, 'at_least is not a number but "many"'),
         ({"query": "state", "at_least": True}, "at_least is not a number but true"),
         ({"query": "state", "at_least": None}, "at_least is not a number but null"),
-        ({"query": "nodes[", "is": 1}, "it ends too early"),
+        ({"query": "nodes[", "is": 1}, "the expression is incomplete"),
         ({"query": "len(nodes)", "is": 1}, "there is no function len"),
         ({"query": "", "is": 1}, "expected a non-empty string"),
         ("state", "it is not a dictionary"),

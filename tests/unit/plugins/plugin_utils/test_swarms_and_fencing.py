@@ -174,7 +174,9 @@ def test_a_host_whose_engine_runs_as_a_member_is_a_reason_whoever_calls_it_lost(
 )
 def test_a_host_that_cannot_be_asked_has_to_be_named(info: dict[str, Any], why: str) -> None:
     plan = fence({**HERE, "m2": info, "m3": ill("inactive")})
-    assert plan["reasons"] == [f"m2: {why}; if it is switched off for good or wiped, name it in restore_lost_managers"]
+    assert plan["reasons"] == [
+        f"m2: {why}; if it is permanently powered off or wiped, name it in restore_lost_managers"
+    ]
 
 
 @pytest.mark.parametrize("word", ["second", "management.example", "192.0.2.2", "m2", "id-m2"])
@@ -208,7 +210,7 @@ def test_a_silent_manager_that_is_no_host_of_the_inventory_has_to_be_named() -> 
     plan = fence({**HERE, "m3": ill("inactive")})
     assert plan["reasons"] == [
         "manager m2 (192.0.2.2) of the swarm does not answer and is not a host of this inventory, so it may still "
-        "be running; if it is switched off for good or wiped, name its address in restore_lost_managers"
+        "be running; if it is permanently powered off or wiped, name its address in restore_lost_managers"
     ]
 
 

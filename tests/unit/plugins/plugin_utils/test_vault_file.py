@@ -98,7 +98,7 @@ def test_without_the_secret_nothing_is_written(
 
 @pytest.mark.parametrize(
     ("secrets", "cause"),
-    [([], "no vault secret"), ([PROD], r"no vault secret of this run opens it \(vault IDs: prod\)")],
+    [([], "no vault secret"), ([PROD], r"no vault secret of this run decrypts it \(vault IDs: prod\)")],
 )
 def test_without_the_secret_nothing_is_read(path: Path, secrets: Any, cause: str) -> None:
     made(path)
@@ -145,7 +145,7 @@ def test_what_does_not_decrypt_is_not_put_in_place(path: Path, monkeypatch: pyte
 def test_what_is_not_there_afterwards_is_told(path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     file = made(path)
     monkeypatch.setattr(os, "replace", lambda source, target: None)
-    with pytest.raises(BadEscrow, match="it does not hold what was written"):
+    with pytest.raises(BadEscrow, match="its content differs from what was written"):
         file.replace(NEW)
 
 
@@ -170,7 +170,7 @@ def test_a_symbolic_link_stays_one(path: Path) -> None:
 
 def test_two_cannot_change_it_at_once(path: Path) -> None:
     file = made(path)
-    with file.locked(timeout=0), pytest.raises(BadEscrow, match="another run holds it"), file.locked(timeout=0):
+    with file.locked(timeout=0), pytest.raises(BadEscrow, match="another run holds the lock"), file.locked(timeout=0):
         pass
     with file.locked(timeout=0):
         pass

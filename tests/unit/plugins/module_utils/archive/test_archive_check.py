@@ -118,7 +118,7 @@ def test_it_is_told_as_it_was_at_a_moment(folder: Path, tmp_path: Path, monkeypa
     assert sorted([*secrets(str(last.index - 1)), last.name]) == sorted(whole)
     assert secrets(last.time) == secrets(str(last.index))
     for at, words in (
-        ("2020-01-01 00:00 UTC", "the raft log reaches from 2026-"),
+        ("2020-01-01 00:00 UTC", "the raft log covers the period from 2026-"),
         ("1000000", "can be cut after the entries"),
         ("yesterday", "no time of day and no time zone"),
         ("before secret/never", "the raft log has no such removal"),
@@ -126,7 +126,7 @@ def test_it_is_told_as_it_was_at_a_moment(folder: Path, tmp_path: Path, monkeypa
     ):
         with pytest.raises(Refused, match=words):
             secrets(at)
-    with pytest.raises(Refused, match="the archive was made before, at 2026-01-01T00:00:00Z"):
+    with pytest.raises(Refused, match="the archive was made earlier, at 2026-01-01T00:00:00Z"):
         made = archive(state, tmp_path / "archives")
         module.contents_of(made, level="raft", unlock_keys=keys(state), folder=folder, at=last.time)
 
@@ -134,8 +134,8 @@ def test_it_is_told_as_it_was_at_a_moment(folder: Path, tmp_path: Path, monkeypa
 def test_manifest_of_a_longer_log(state: RealState, folder: Path, tmp_path: Path) -> None:
     path = archive(state, tmp_path / "archives", last_index=1000, commit_index=1000)
     error = refused(path, folder, keys(state))
-    assert "its raft store is not what its manifest says" in str(error)
-    assert ", and 1000 by the manifest" in str(error)
+    assert "its raft store does not match its manifest" in str(error)
+    assert ", but the manifest records 1000" in str(error)
     assert module.contents_of(path, level="files", unlock_keys=[], folder=folder).manifest
 
 
@@ -143,7 +143,7 @@ def test_sealed_archive_and_its_keys(state: RealState, folder: Path, tmp_path: P
     path = archive(state, tmp_path / "archives")
     assert "no unlock key was given" in str(refused(path, folder, []))
     error = refused(path, folder, [bytes(32)])
-    assert "none of these keys fits" in str(error)
+    assert "none of these keys matches" in str(error)
     assert fingerprint(state.unlock_key or b"") in str(error)
 
 
@@ -201,4 +201,4 @@ def test_expired_certificate_is_a_warning(folder: Path, tmp_path: Path, monkeypa
 def test_no_room(state: RealState, folder: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     path = tar(state, tmp_path / "backup.tar", "w", "swarm")
     monkeypatch.setattr(module.shutil, "disk_usage", lambda dummy: SimpleNamespace(free=1000))
-    assert "there is room for 1000" in str(refused(path, folder, keys(state)))
+    assert "there is only room for 1000" in str(refused(path, folder, keys(state)))

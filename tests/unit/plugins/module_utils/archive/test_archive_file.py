@@ -322,8 +322,8 @@ def edit_manifest(edit: Callable[[Any], None]) -> Tamper:
         (append(entry("swarm/x", type=tarfile.LNKTYPE, linkname="swarm/state.json")), "hard link"),
         (append(entry("swarm/x", type=tarfile.CHRTYPE)), "character device"),
         (append(entry("swarm/x", type=tarfile.FIFOTYPE)), "FIFO"),
-        (replace("swarm/state.json", b"{}"), "swarm/state.json does not have the SHA-256 of its manifest"),
-        (replace("swarm/state.json", b"[ ]"), "swarm/state.json has 3 bytes, and 2 by its manifest"),
+        (replace("swarm/state.json", b"{}"), "swarm/state.json does not match the SHA-256 in its manifest"),
+        (replace("swarm/state.json", b"[ ]"), "swarm/state.json has 3 bytes, but its manifest records 2"),
         (replace("manifest.json", b"{"), "manifest.json is not JSON"),
         (edit_manifest(lambda manifest: manifest.pop("node")), "manifest.json has no node.id"),
         (edit_manifest(lambda manifest: manifest.update(schema=2)), "it has schema 2"),
@@ -367,7 +367,7 @@ def test_truncated_and_flipped_archives_are_refused(archive: Path) -> None:
 def test_room_is_known_before_anything_is_read(archive: Path) -> None:
     needed = sum(map(len, STATE.values()))
     verification.verify(archive, room=needed)
-    with pytest.raises(BadArchive, match=f"takes {needed} bytes, and there is room for {needed - 1}"):
+    with pytest.raises(BadArchive, match=f"needs {needed} bytes, but there is only room for {needed - 1}"):
         verification.verify(archive, room=needed - 1)
 
 
@@ -465,7 +465,7 @@ def test_tar_file_with_more_than_the_state_directory(tmp_path: Path) -> None:
 
 
 def test_room_for_a_tar_file_made_by_hand(tmp_path: Path) -> None:
-    with pytest.raises(BadArchive, match="there is room for 1000"):
+    with pytest.raises(BadArchive, match="there is only room for 1000"):
         verification.verify(by_hand(tmp_path), allow_missing_manifest=True, room=1000)
 
 

@@ -145,7 +145,7 @@ def test_new_snapshots_have_the_tags_and_times_of_released_ones(backend, tmp_pat
 
 def test_reading_has_a_time_limit(backend, expire):
     restic, backend.on_data = backend.open(), expire
-    with pytest.raises(CopyFailed, match=f"restic dump: it did not end within {LIMIT} s"):
+    with pytest.raises(CopyFailed, match=f"restic dump: it did not finish within {LIMIT} s"):
         restic.read(BLUE)
 
 
@@ -153,7 +153,7 @@ def test_a_prune_that_times_out_leaves_no_lock_and_its_lock_blocks_no_restore(ba
     restic, held = backend.open(), {}
     restic.archives()
     backend.on_data = lambda: (held.update(backend.locks()), expire())
-    with pytest.raises(CopyFailed, match="restic forget: it did not end within"):
+    with pytest.raises(CopyFailed, match="restic forget: it did not finish within"):
         restic.remove([BLUE])
     assert held
     assert not backend.locks()

@@ -100,7 +100,7 @@ def test_a_backup_takes_a_number_or_rules() -> None:
     ("keep", "cause"),
     [
         ({"hourly": 1}, "there is no rule hourly. Use keep_last, keep_hourly"),
-        ({}, "keep is {}, and at least the new archive is kept"),
+        ({}, "keep is {}, but the new archive must be kept"),
         (-1, "keep_last is -1"),
     ],
 )

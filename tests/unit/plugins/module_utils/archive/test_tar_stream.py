@@ -180,7 +180,7 @@ def test_directory_with_content(tmp_path: Path) -> None:
 )
 def test_damaged_and_cut_short(damaged: bytes, tmp_path: Path) -> None:
     cause = refused(damaged, tmp_path)
-    assert "damaged" in cause or "cut short" in cause
+    assert "damaged" in cause or "truncated" in cause
 
 
 def test_a_flipped_bit_of_the_compressed_data_is_seen_or_changes_nothing(tmp_path: Path) -> None:
@@ -209,7 +209,7 @@ def test_data_after_the_end_mark(tmp_path: Path) -> None:
 
 
 def test_end_mark_is_missing(tmp_path: Path) -> None:
-    assert "cut short" in refused(PLAIN[: len(PLAIN.rstrip(b"\0"))], tmp_path)
+    assert "truncated" in refused(PLAIN[: len(PLAIN.rstrip(b"\0"))], tmp_path)
 
 
 @pytest.mark.parametrize("record", [b"8 path=x\n", b"x path=x\n", b"8 path x\n", b"99 path=x\n", b"0 path=x\n"])
@@ -248,7 +248,7 @@ def test_no_tar_file(tmp_path: Path) -> None:
     assert "not a tar file" in refused(b"", tmp_path)
     assert "not a tar file" in refused(b"hello" * 1000, tmp_path)
     assert "empty" in refused(gzip.compress(bytes(10240)), tmp_path)
-    assert "cut short" in refused(gzip.compress(b""), tmp_path)
+    assert "truncated" in refused(gzip.compress(b""), tmp_path)
 
 
 # zstd
@@ -272,7 +272,7 @@ def test_zstd_is_decompressed_by_the_program(tmp_path: Path) -> None:
 @pytest.mark.parametrize("damage", [lambda data: data[:-50], lambda data: data[:5000] + b"?" + data[5001:]])
 def test_damaged_zstd_is_seen(damage: Callable[[bytes], bytes], tmp_path: Path) -> None:
     data = damage(zstd(tar_of(plain("a", os.urandom(300_000)))))
-    assert "damaged or cut short" in refused(data, tmp_path)
+    assert "damaged or truncated" in refused(data, tmp_path)
 
 
 @needs_zstd

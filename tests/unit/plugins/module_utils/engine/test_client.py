@@ -164,7 +164,7 @@ def test_the_real_sdk_finds_no_engine_at_a_missing_socket(tmp_path, monkeypatch,
 
 def test_a_certificate_that_is_refused_is_no_engine_that_is_down(api: FakeApi) -> None:
     api.answers["/info"] = requests.exceptions.SSLError("SSLError(SSLCertVerificationError(1, 'unable to get issuer'))")
-    with pytest.raises(Unreachable, match="there is no TLS connection to .*unable to get issuer.*ca_path"):
+    with pytest.raises(Unreachable, match="the TLS connection to .*unable to get issuer.*ca_path"):
         Engine().info()
 
 

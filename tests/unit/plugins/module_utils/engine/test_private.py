@@ -76,7 +76,7 @@ def eventually(condition: Callable[[], bool]) -> None:
     end = time.monotonic() + 20
     while not condition():
         if time.monotonic() > end:
-            raise AssertionError("not within 20 s")
+            raise AssertionError("timed out after 20 s")
         time.sleep(0.02)
 
 
@@ -140,7 +140,7 @@ def test_nothing_is_left_when_its_holder_is_killed(path: str, folder: Path) -> N
 def test_folder_that_stays_is_told(path: str, folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(module, "_OUTSIDE", "cat >/dev/null")
     monkeypatch.setattr(module.shutil, "rmtree", lambda *args, **more: None)
-    with pytest.raises(DaemonFailed, match=f"{folder} is still there.* it holds keys"), engine_in(folder):
+    with pytest.raises(DaemonFailed, match=f"{folder} still exists.* it contains keys"), engine_in(folder):
         pass
 
 
@@ -148,7 +148,7 @@ def test_it_takes_root(path: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(module.os, "geteuid", lambda: 0)
     module.require_programs()
     monkeypatch.setattr(module.os, "geteuid", lambda: 1000)
-    with pytest.raises(Refused, match="it takes root"):
+    with pytest.raises(Refused, match="root privileges are required"):
         module.require_programs()
 
 

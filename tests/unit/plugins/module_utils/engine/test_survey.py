@@ -132,7 +132,7 @@ def test_an_engine_that_only_hangs_is_unsettled(api: FakeApi, clock: Clock) -> N
     api.answers = {"/info": HANG}
     found = survey(Engine())
     assert found.state == "unsettled"
-    with pytest.raises(Unsettled, match="not within 30 s"):
+    with pytest.raises(Unsettled, match="timed out after 30 s"):
         found.require_manager()
 
 
@@ -193,7 +193,7 @@ def test_unknown_nodes_and_elections_are_waited_out(api: FakeApi, clock: Clock) 
 
 def test_nodes_that_stay_unknown_are_named(api: FakeApi, clock: Clock) -> None:
     api.answers = {"/info": [200, MANAGER], "/nodes": [200, [*managers(3), api_node("w1", state="unknown")]]}
-    with pytest.raises(Unsettled, match=r"not within 10 s: 1 node\(s\) are in state unknown: w1 \(id-w1\)"):
+    with pytest.raises(Unsettled, match=r"timed out after 10 s: 1 node\(s\) are in state unknown: w1 \(id-w1\)"):
         wait_until_settled(Engine(), timeout=10)
 
 

@@ -38,7 +38,7 @@ LINKS: list[dict[str, Any]] = [
 @pytest.mark.parametrize(
     ("answer", "words"),
     [
-        ((1, "", "ip: cannot open netlink"), "ended with 1: ip: cannot open netlink. Install iproute2"),
+        ((1, "", "ip: cannot open netlink"), "exited with status 1: ip: cannot open netlink. Install iproute2"),
         ((0, "1: lo: <LOOPBACK>", ""), "printed no JSON"),
     ],
 )

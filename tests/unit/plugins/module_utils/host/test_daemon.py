@@ -109,7 +109,9 @@ def test_stop_fails_when_the_engine_came_back(state: str) -> None:
 
 def test_a_failed_stop_quotes_the_command_and_its_words() -> None:
     script = Script(PRESENT, LIMIT, (STOP[0], (1, "", "Job failed.\n")))
-    with pytest.raises(DaemonFailed, match="systemctl stop docker.socket docker.service ended with 1: Job failed"):
+    with pytest.raises(
+        DaemonFailed, match="systemctl stop docker.socket docker.service exited with status 1: Job failed"
+    ):
         Daemon(script, systemd=True).stop()
 
 
@@ -157,7 +159,7 @@ LIVE_RESTORE = "failed to start cluster component: --live-restore daemon configu
 @pytest.mark.parametrize(
     "journal, cause",
     [
-        (STARTING, "systemctl start docker.service ended with 1: Job for docker.service failed"),
+        (STARTING, "systemctl start docker.service exited with status 1: Job for docker.service failed"),
         (f"{STARTING}{LIVE_RESTORE}\n{STARTING}", f"the engine logged: {LIVE_RESTORE}"),
         ("panic: invalid freelist page\n" + "\tdb.go:1\n" * 50, "the engine logged: panic: invalid freelist page"),
         (f"{STARTING}unknown flag: --graph\n", "the engine logged: unknown flag: --graph"),
@@ -254,7 +256,7 @@ def test_arm_and_release(lock: Path) -> None:
 
 
 def test_a_switch_that_cannot_be_armed_is_told() -> None:
-    with pytest.raises(DaemonFailed, match="ended with 1: Access denied"):
+    with pytest.raises(DaemonFailed, match="exited with status 1: Access denied"):
         Daemon(Systemd(answer=(1, "", "Access denied\n")), systemd=True).arm(seconds=300)
 
 
@@ -301,7 +303,7 @@ def test_an_operation_that_is_still_at_work_is_waited_for(monkeypatch: pytest.Mo
     monkeypatch.setattr(daemon_module, "warn", told.append)
     threading.Timer(0.1, another.close).start()
     Daemon(Systemd(), systemd=True).claim()
-    assert told == ["Waited for the end of another operation of quorate.swarm on this host."]
+    assert told == ["Waited for another quorate.swarm operation on this host to finish."]
 
 
 def test_an_engine_that_does_not_start_is_given_up() -> None:

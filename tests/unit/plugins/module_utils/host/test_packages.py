@@ -189,7 +189,7 @@ def test_the_package_manager_of_this_host(monkeypatch: pytest.MonkeyPatch) -> No
 
 
 def test_a_source_that_does_not_answer() -> None:
-    with pytest.raises(DaemonFailed, match="apt-get --quiet update ended with 1"):
+    with pytest.raises(DaemonFailed, match="apt-get --quiet update exited with status 1"):
         packages.Apt(answering({**APT, "apt-get --quiet update": None})).facts()  # type: ignore[dict-item]
 
 

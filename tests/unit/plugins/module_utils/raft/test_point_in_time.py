@@ -57,7 +57,7 @@ def test_the_summary_names_the_point_and_the_way_past_a_removal():
 
 @pytest.mark.parametrize(("seconds", "first"), [(9, 0), (15, 2), (25, 3)])
 def test_a_time_before_the_oldest_snapshot_is_refused(seconds, first):
-    with pytest.raises(Refused, match="the raft log reaches from"):
+    with pytest.raises(Refused, match="the raft log covers the period from"):
         point_at_time(LOG, at(seconds), first=first)
 
 
@@ -175,7 +175,7 @@ def test_forms_of_a_time(index_at, given):
         ("2026-12-25", "no time of day"),
         ("2026-12-25 02:33", "no time zone"),
         ("yesterday", "names a day"),
-        ("2000w", "the raft log reaches from"),
+        ("2000w", "the raft log covers the period from"),
         ("1403", "A number is the index of a log entry"),
         ("20261225", "A number is the index of a log entry"),
     ],

@@ -241,7 +241,7 @@ def test_newest_index_without_a_log(tmp_path: Path) -> None:
 def test_segment_that_is_not_preallocated_gives_a_warning(tmp_path: Path) -> None:
     first_segment().entries(1, 2).state(2).write(tmp_path, preallocate=False)
     (warning,) = module.position(tmp_path).warnings
-    assert "cut short between two frames" in warning
+    assert "truncated between two frames" in warning
 
 
 def test_traces_of_earlier_damage_give_a_warning(tmp_path: Path) -> None:
@@ -290,7 +290,7 @@ def test_segment_in_the_middle_is_missing(tmp_path: Path) -> None:
 
 def test_last_segment_is_missing(tmp_path: Path) -> None:
     first_segment().entries(1, size=SEGMENT_SIZE).state(1).write(tmp_path)
-    assert "the one that must follow it is missing" in str(refused(tmp_path))
+    assert "the next segment is missing" in str(refused(tmp_path))
 
 
 def test_snapshot_is_missing_though_the_log_begins_behind_it(tmp_path: Path) -> None:
@@ -320,12 +320,12 @@ def damaged(state_dir: Path, change: dict[int, bytes]) -> tuple[BadArchive, Segm
         ({30: b"\xff"}, "the checksum is"),
         ({11: b"\x00"}, "the frame holds no record"),
         ({24: bytes(40)}, "the checksum is"),
-        ({8: b"\x10"}, "it is not a type, a checksum and data"),
+        ({8: b"\x10"}, "it does not consist of a type, a checksum and data"),
         ({9: b"\x06"}, "unknown type 6"),
         ({9: b"\x00"}, "unknown type 0"),
         ({0: b"\x08"}, "is padded with"),
         ({0: b"\x40", 7: b"\x00"}, "holds no record"),
-        ({2: b"\x7f"}, "behind the end of the file"),
+        ({2: b"\x7f"}, "beyond the end of the file"),
     ],
 )
 def test_damaged_frame_is_named_by_file_and_offset(change: dict[int, bytes], cause: str, tmp_path: Path) -> None:
@@ -357,7 +357,7 @@ def test_every_flipped_byte_but_padding_is_seen(tmp_path: Path) -> None:
 
 def test_zeroed_frame_length_ends_the_log_but_data_follows(tmp_path: Path) -> None:
     error, segment = damaged(tmp_path, {0: bytes(8)})
-    assert "data is behind it" in error.cause
+    assert "more data follows" in error.cause
     assert error.details["offset"] == segment.offsets[DAMAGED_FRAME] + 8
 
 
@@ -396,7 +396,7 @@ def test_first_segment_with_a_zeroed_tail(tmp_path: Path) -> None:
 def test_first_segment_cut_between_frames(tmp_path: Path) -> None:
     segment = first_segment().entries(1, 2, 3).state(3)
     two_segments(tmp_path)[0].write_bytes(segment.content[: segment.offsets[-2]])
-    assert "begins at entry 4 by its name, and the segment before it ends at 2" in str(refused(tmp_path))
+    assert "begins at entry 4, but the previous segment ends at 2" in str(refused(tmp_path))
 
 
 def test_second_segment_of_another_chain(tmp_path: Path) -> None:
@@ -412,7 +412,7 @@ def test_second_segment_of_another_member(tmp_path: Path) -> None:
     first = first_segment().entries(1, 2, 3).state(3)
     first.write(tmp_path, preallocate=False)
     Segment(1, 4, crc=first.crc, member=bytes_field(2, b"other")).state(3).write(tmp_path)
-    assert "another member" in str(refused(tmp_path))
+    assert "a different member" in str(refused(tmp_path))
 
 
 def test_gap_between_entries(tmp_path: Path) -> None:
@@ -429,7 +429,7 @@ def test_log_older_than_the_snapshot(tmp_path: Path) -> None:
 def test_snapshot_of_another_term(tmp_path: Path) -> None:
     write_snapshot(tmp_path, term=3, index=3)
     first_segment().entries(1, 2, 3).state(3).snapshot(3, 2).write(tmp_path)
-    assert "of term 2 here, and 3 by its file" in str(refused(tmp_path))
+    assert "has term 2 here, but 3 in its file" in str(refused(tmp_path))
 
 
 @pytest.mark.parametrize("content", [b"", b"x" * 100])
@@ -440,11 +440,11 @@ def test_empty_or_foreign_wal_file(content: bytes, tmp_path: Path) -> None:
 
 def test_member_or_state_that_does_not_parse(tmp_path: Path) -> None:
     first_segment().entries(1).record(3, b"\x0a\x01x\x18\x01").write(tmp_path)
-    assert "does not parse" in str(refused(tmp_path))
+    assert "malformed or truncated" in str(refused(tmp_path))
     first_segment().entries(1).record(2, b"\x08").write(tmp_path)
-    assert "the record does not parse" in str(refused(tmp_path))
+    assert "the record cannot be parsed" in str(refused(tmp_path))
     Segment(member=bytes_field(2, b"\xff")).snapshot(0, 0).write(tmp_path)
-    assert "does not parse" in str(refused(tmp_path))
+    assert "malformed or truncated" in str(refused(tmp_path))
 
 
 def snapshot_store(state_dir: Path) -> Path:
@@ -471,7 +471,7 @@ def test_truncated_snapshot(length: int, tmp_path: Path) -> None:
 def test_snapshot_of_another_name(tmp_path: Path) -> None:
     first_segment().entries(1, 2, 3).state(3).snapshot(3, 2).write(tmp_path)
     write_snapshot(tmp_path, term=2, index=3, name=f"{2:016x}-{4:016x}.snap")
-    assert "not what its name says" in str(refused(tmp_path))
+    assert "which does not match its file name" in str(refused(tmp_path))
 
 
 @pytest.mark.parametrize(

@@ -117,14 +117,14 @@ def test_a_new_leader_replaces_what_was_not_committed(segment: Segment, tmp_path
 
 def test_what_was_committed_is_not_replaced(segment: Segment, tmp_path: Path) -> None:
     add(segment, 3, action(CREATE, SECRET, thing("other")), term=3, commit=3)
-    with pytest.raises(BadArchive, match="entry 3: it replaces one that was committed"):
+    with pytest.raises(BadArchive, match="entry 3: it overwrites a committed entry"):
         read(segment, tmp_path)
 
 
 def test_records_under_either_key_while_it_is_exchanged(segment: Segment, tmp_path: Path) -> None:
     add(segment, 4, action(CREATE, SECRET, thing("b")), key=OTHER_KEY, commit=4)
     assert secrets(read(segment, tmp_path, OTHER_KEY, KEY)) == {"a": 1, "b": 1}
-    with pytest.raises(BadArchive, match="entry 4: it does not open") as caught:
+    with pytest.raises(BadArchive, match="entry 4: it cannot be decrypted") as caught:
         read(segment, tmp_path, KEY)
     assert caught.value.details["offset"] == segment.offsets[-2]
 
@@ -137,7 +137,7 @@ def test_entries_of_an_unknown_type(segment: Segment, tmp_path: Path) -> None:
 
 def test_content_that_does_not_parse(segment: Segment, tmp_path: Path) -> None:
     add(segment, 4, action(CREATE, SECRET, b"\x0a\xff"), commit=4)
-    with pytest.raises(BadArchive, match="entry 4: a number does not end"):
+    with pytest.raises(BadArchive, match="entry 4: a varint is unterminated"):
         read(segment, tmp_path)
 
 

@@ -175,16 +175,16 @@ def remove_the_raft_store(log: Log) -> None:
         (flip_in_the_first_entry, "the checksum is "),
         (flip_in_the_last_entry, "the checksum is "),
         (flip_in_a_hard_state, "the checksum is "),
-        (flip_in_a_frame_length, "padded with|holds no record|behind the end of the file"),
-        (zero_a_sector, "the checksum is |data is behind it|holds no record"),
-        (zero_a_frame_length, "data is behind it: a part was overwritten"),
-        (cut_inside_a_record, "behind the end of the file"),
-        (cut_four_bytes_short, "behind the end of the file"),
-        (cut_inside_a_frame_length, "the WAL was cut short|data is behind it"),
+        (flip_in_a_frame_length, "padded with|holds no record|beyond the end of the file"),
+        (zero_a_sector, "the checksum is |more data follows|holds no record"),
+        (zero_a_frame_length, "more data follows: a part was overwritten"),
+        (cut_inside_a_record, "beyond the end of the file"),
+        (cut_four_bytes_short, "beyond the end of the file"),
+        (cut_inside_a_frame_length, "the WAL is truncated|more data follows"),
         (cut_below_the_snapshot, "it is older than the snapshot"),
         (empty_the_log, "has no member ID"),
         (remove_the_log, "there is no .wal file: an engine would come up active with an empty swarm"),
-        (remove_the_raft_store, "there is no .wal file|does not know the snapshot"),
+        (remove_the_raft_store, "there is no .wal file|has no record of the snapshot"),
     ],
 )
 def test_damage_of_the_log_is_found_without_a_key(
@@ -206,7 +206,7 @@ def test_log_of_an_earlier_copy_beside_a_later_snapshot(state: RealState, tmp_pa
     engine = "20.10" if "20.10" in state.contents().of_kind("nodes")[0].facts["engine"] else "28.5"
     young = real_states.lay_out(f"{engine}-young", tmp_path / "young")
     shutil.copyfile(young.segment, state.segment)
-    with pytest.raises(BadArchive, match="does not know the snapshot at 31: it is older than the snapshot"):
+    with pytest.raises(BadArchive, match="has no record of the snapshot at 31: it is older than the snapshot"):
         raft_store.position(state.path)
 
 
@@ -235,7 +235,10 @@ def test_a_tail_that_is_lost_at_the_border_of_a_record_is_found_by_the_manifest(
     assert found.position.last_index < whole.position.last_index
     assert bool(found.position.warnings) is (damage is cut_between_records)
     problems = manifest_problems(manifest_of(whole), found)
-    assert f"the last entry is {found.position.last_index}, and {whole.position.last_index} by the manifest" in problems
+    assert (
+        f"the last entry is {found.position.last_index}, but the manifest records {whole.position.last_index}"
+        in problems
+    )
     lost = {each.name for each in whole.of_kind("secrets")} - {each.name for each in found.of_kind("secrets")}
     assert lost
     for name in lost:
@@ -316,7 +319,7 @@ def test_first_of_two_segments_is_missing(state: RealState, two_segments: tuple[
 def test_last_of_two_segments_is_missing(state: RealState, two_segments: tuple[Path, Path]) -> None:
     """Engines: active, 161 of 301 configs."""
     two_segments[1].unlink()
-    with pytest.raises(BadArchive, match="the one that must follow it is missing"):
+    with pytest.raises(BadArchive, match="the next segment is missing"):
         raft_store.position(state.path)
 
 
@@ -353,10 +356,10 @@ def test_snapshot_is_missing_and_the_first_segment_was_collected(
     ("damage", "cause"),
     [
         (lambda path: flip(path, path.stat().st_size // 2), "the checksum is "),
-        (lambda path: flip(path, 2), "the checksum is |does not parse"),
-        (lambda path: cut(path, path.stat().st_size - 1), "it was cut short"),
-        (lambda path: cut(path, 0), "not what its name says"),
-        (lambda path: path.rename(path.with_name(f"{3:016x}-{32:016x}.snap")), "not what its name says"),
+        (lambda path: flip(path, 2), "the checksum is |malformed or truncated"),
+        (lambda path: cut(path, path.stat().st_size - 1), "malformed or truncated"),
+        (lambda path: cut(path, 0), "which does not match its file name"),
+        (lambda path: path.rename(path.with_name(f"{3:016x}-{32:016x}.snap")), "which does not match its file name"),
     ],
 )
 def test_damage_of_the_snapshot(state: RealState, damage: Callable[[Path], object], cause: str) -> None:
@@ -381,11 +384,11 @@ def test_key_of_another_store(state: RealState, tmp_path: Path) -> None:
     headers = node_keys.parse_node_key((other.path / NODE_KEY).read_bytes()).headers
     replace_in_key(state, "raft-dek", headers["raft-dek"])
     raft_store.position(state.path)
-    with pytest.raises(BadArchive, match="does not open with the key in swarm-node.key") as caught:
+    with pytest.raises(BadArchive, match="cannot be decrypted with the key in swarm-node.key") as caught:
         state.contents()
     assert ".snap" in caught.value.details["path"]
     snapshot_of(state).unlink()
-    with pytest.raises(BadArchive, match="entry 1: it does not open with the key in swarm-node.key") as caught:
+    with pytest.raises(BadArchive, match="entry 1: it cannot be decrypted with the key in swarm-node.key") as caught:
         state.contents()
     assert caught.value.details["offset"] > 0
 
@@ -396,7 +399,7 @@ def test_body_of_the_key_is_damaged(state: RealState) -> None:
     lines = path.read_text().split("\n")
     lines[6] = lines[6][:20] + ("A" if lines[6][20] != "A" else "B") + lines[6][21:]
     path.write_text("\n".join(lines))
-    with pytest.raises(BadArchive, match="it is not the key of|its PKCS#8 body is damaged"):
+    with pytest.raises(BadArchive, match="it does not match|its PKCS#8 body is damaged"):
         state_facts.check_state(state.path, now=state.recorded, decode=True)
 
 
@@ -405,7 +408,7 @@ def test_wrong_and_missing_unlock_key(engine: str, tmp_path: Path) -> None:
     state = real_states.lay_out(f"{engine}-locked", tmp_path)
     facts = state_facts.check_state(state.path, unlock_key=state.unlock_key, now=state.recorded, decode=True)
     assert facts.key_is_current is True
-    with pytest.raises(WrongKey, match="does not fit"):
+    with pytest.raises(WrongKey, match="does not match"):
         state_facts.check_state(state.path, unlock_key=bytes(32), now=state.recorded, decode=True)
     with pytest.raises(WrongKey, match="no unlock key was given"):
         state_facts.check_state(state.path, now=state.recorded, decode=True)

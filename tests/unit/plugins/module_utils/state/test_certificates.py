@@ -203,8 +203,8 @@ def test_reissued_certificate_keeps_what_follows_it() -> None:
     [
         (b"", "cannot be read"),
         (b"SECRET", "cannot be read"),
-        (key_pem(OTHER_ROOT.key), "not the key of the CA certificate"),
-        (key_pem(rsa.generate_private_key(public_exponent=65537, key_size=2048)), "not the key of the CA certificate"),
+        (key_pem(OTHER_ROOT.key), "does not match the CA certificate"),
+        (key_pem(rsa.generate_private_key(public_exponent=65537, key_size=2048)), "does not match the CA certificate"),
     ],
 )
 def test_certificate_is_not_reissued_with_a_wrong_key(key: bytes, why: str) -> None:

@@ -78,7 +78,7 @@ def test_what_the_swarm_had_and_the_copy_has_not_is_a_problem(engine: str, tmp_p
     state = real_states.lay_out(f"{engine}-cut", tmp_path)
     (problem,) = module.problems_of(state.contents(), state.live, state.live)
     assert problem.startswith("the secret last (")
-    assert problem.endswith(") is not in it")
+    assert problem.endswith(") is missing")
     gone = {**state.live, "secrets": []}  # it was removed after the copy had been made
     assert module.problems_of(state.contents(), state.live, gone) == []
 
@@ -92,7 +92,7 @@ def test_versions_have_to_be_between_those_before_and_after(tmp_path: Path) -> N
     contents = state.contents()
     assert module.problems_of(contents, older, newer) == []
     assert module.problems_of(contents, older, None) == []
-    name = f"the node m1 ({node['id']}) is in it in version {node['version']}"
+    name = f"the node m1 ({node['id']}) has version {node['version']}"
     assert module.problems_of(contents, newer, newer) == [f"{name}, and not in {node['version'] + 1}"]
     assert module.problems_of(contents, older, older) == [f"{name}, and not in {node['version'] - 1}"]
 
@@ -107,9 +107,9 @@ def test_a_manifest_of_other_versions_is_a_problem(tmp_path: Path) -> None:
     manifest["inventory"]["configs"].append({"id": "other", "name": "more"})
     manifest["raft"]["commit_index"] += 1
     assert module.manifest_problems(manifest, facts.contents) == [
-        "the commit index is 42, and 43 by the manifest",
-        f"the service web ({service['id']}) is in it in version {service['version'] - 1}, and not in {service['version']}",
-        "the config more (other) is not in it",
+        "the commit index is 42, but the manifest records 43",
+        f"the service web ({service['id']}) has version {service['version'] - 1} instead of {service['version']}",
+        "the config more (other) is missing",
     ]
 
 

@@ -211,7 +211,7 @@ def test_room_for_an_archive_on_another_file_system(monkeypatch: pytest.MonkeyPa
     state.require_room(archives)
     assert asked == [Path("/dev/shm"), state.path.parent]
     disk_with(monkeypatch, 256 * MIB + needed - 1)
-    with pytest.raises(Refused, match=f"Could not write an archive to {archives}: there is room for "):
+    with pytest.raises(Refused, match=f"Could not write an archive to {archives}: .* MiB are available"):
         state.require_room(archives)
 
 

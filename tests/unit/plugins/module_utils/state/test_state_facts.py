@@ -155,7 +155,7 @@ def test_sealed_key(state: State) -> None:
     directory = state(changed("certificates/swarm-node.key", node_key(sealed=True)))
     assert module.check_state(directory, now=NOW).sealed
     assert module.check_state(directory, unlock_key=UNLOCK_KEY, now=NOW).sealed
-    with pytest.raises(WrongKey, match="does not fit"):
+    with pytest.raises(WrongKey, match="does not match"):
         module.check_state(directory, unlock_key=bytes(32), now=NOW)
 
 
@@ -180,7 +180,7 @@ def test_sealed_key(state: State) -> None:
         ("certificates/swarm-node.key", None, "could not open the raft store"),
         ("certificates/swarm-node.key", b"x", "not a private key in Docker's format"),
         ("certificates/swarm-node.key", node_key(raft_dek=False), "has no raft-dek"),
-        ("certificates/swarm-node.key", node_key(key=CA_KEY), "not the key of certificates/swarm-node.crt"),
+        ("certificates/swarm-node.key", node_key(key=CA_KEY), "does not match certificates/swarm-node.crt"),
         ("certificates/swarm-root-ca.crt", None, "would crash at its start"),
         ("certificates/swarm-root-ca.crt", b"x", "no PEM certificate"),
         (

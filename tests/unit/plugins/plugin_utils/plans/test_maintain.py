@@ -191,7 +191,7 @@ def test_without_a_swarm_it_refuses() -> None:
     [
         ({"tasks": ""}, "no work was requested"),
         ({"tasks": "", "reboot": "always"}, ""),
-        ({"engine_version": "28.5", "packages": "all"}, "Leave out maintain_packages or maintain_engine_version"),
+        ({"engine_version": "28.5", "packages": "all"}, "Unset maintain_packages or maintain_engine_version"),
         ({"engine_version": "newest", "packages": "all"}, ""),
     ],
 )

@@ -137,7 +137,7 @@ def test_former_node_that_was_left_behind_is_removed() -> None:
 
 
 def test_host_that_has_left_joins() -> None:
-    """Its former node is known by its host name, as long as it is not ready."""
+    """Its former node advertises its host name, as long as it is not ready."""
     gone = {**NODES[0], "manager": None, "role": "worker", "state": "down", "id": "id-old"}
     nodes = [gone, *NODES[1:]]
     infos = {host: member(host, nodes=nodes) for host in ("n2", "n3")}

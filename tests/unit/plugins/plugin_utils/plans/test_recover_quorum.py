@@ -103,7 +103,7 @@ def test_what_was_started_before_the_question_is_said() -> None:
 @pytest.mark.parametrize("lost", [[], ["m2"], ["m2", "m33"]])
 def test_a_manager_that_cannot_be_reached_has_to_be_named(lost: list[str]) -> None:
     assert (
-        "m3: the host cannot be reached; if it is switched off for good or wiped, name it in recover_quorum_lost_managers"
+        "m3: the host cannot be reached; if it is permanently powered off or wiped, name it in recover_quorum_lost_managers"
         in refused({"m1": manager(1), "m2": UNREACHABLE, "m3": UNREACHABLE}, *lost)
     )
 
@@ -111,7 +111,7 @@ def test_a_manager_that_cannot_be_reached_has_to_be_named(lost: list[str]) -> No
 def test_a_manager_that_the_run_leaves_out_has_to_be_named() -> None:
     found = play({"m1": manager(1), "m2": FRESH})
     found = dataclasses.replace(found, groups={"swarm_managers": ["m1", "m2", "m3"]})
-    with pytest.raises(Refused, match="m3: its state could not be read .this run leaves it out"):
+    with pytest.raises(Refused, match="m3: its state could not be read .it is excluded from this run"):
         module.plan(found)
 
 

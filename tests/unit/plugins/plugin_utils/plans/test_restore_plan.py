@@ -148,7 +148,7 @@ def test_it_is_restored_when_all_others_are_proven_stopped() -> None:
     [
         (
             {"m2": UNREACHABLE},
-            "m2: the host cannot be reached; if it is switched off for good or wiped, name it in restore_lost",
+            "m2: the host cannot be reached; if it is permanently powered off or wiped, name it in restore_lost",
         ),
         ({"m2": info("m2", "quorum_lost")}, "m2: its engine runs as a member of swarm blue"),
         ({"m2": FRESH["m2"], "w1": info("w1", "locked")}, "w1: its engine runs as a member of swarm blue"),

@@ -14,7 +14,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import unlock
 from ansible_collections.quorate.swarm.tests.unit.hosts import UNREACHABLE, info, play
 
 KEY = "uk1:5f"
-NO_KEY = "Could not unlock this manager: none of these keys fits"
+NO_KEY = "Could not unlock this manager: none of these keys matches"
 
 
 def numbers(reachable: int | None = None) -> dict[str, int | None]:

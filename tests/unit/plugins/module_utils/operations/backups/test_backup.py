@@ -327,7 +327,7 @@ def test_a_copy_without_an_object_of_the_swarm_is_refused(
     monkeypatch.setattr(raft_store, "contents", contents)
     with pytest.raises(BadArchive) as caught:
         world.make(method=method)
-    assert "the secret password (id-password) is not in it" in str(caught.value)
+    assert "the secret password (id-password) is missing" in str(caught.value)
     assert (world.archives(), world.leftovers(), world.host.condition) == ([], [], "manager")
 
 
@@ -535,7 +535,7 @@ def test_a_manager_that_the_quorum_needs_is_not_stopped(world: World) -> None:
 def test_a_swarm_that_does_not_settle_is_not_touched(world: World, clock: Clock, method: str) -> None:
     world.host.change(lambda store: store["nodes"][3]["Status"].update(State="unknown"))
     error = refused(world, Unsettled, method=method)
-    assert "not within 20 s: 1 node(s) are in state unknown: w1 (id-w1)" in str(error)
+    assert "timed out after 20 s: 1 node(s) are in state unknown: w1 (id-w1)" in str(error)
     assert "wait_timeout" in str(error)
     assert sum(clock.pauses) >= 20
 
@@ -915,7 +915,7 @@ def test_both_are_told_when_neither_the_manager_comes_back_nor_an_archive_is_mad
     error = str(caught.value)
     assert f"confirm that {M2} is ready and reachable after its start" in error
     assert "There is no archive either: Could not check the copy" in error
-    assert error.count("not within") == 1
+    assert error.count("timed out after") == 1
     assert (world.archives(), world.leftovers()) == ([], [])
 
 
@@ -1050,4 +1050,4 @@ def test_standalone_containers_are_started_when_the_manager_does_not_come_back(w
 def test_settle_timeout_limits_the_wait_before_the_backup(world):
     world.host.change(lambda store: store["nodes"][3]["Status"].update(State="unknown"))
     error = str(refused(world, Unsettled, settle_timeout=7))
-    assert "not within 7 s" in error and "increase settle_timeout" in error
+    assert "timed out after 7 s" in error and "increase settle_timeout" in error

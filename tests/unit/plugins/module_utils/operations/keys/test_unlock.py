@@ -209,7 +209,7 @@ def test_a_lost_quorum_is_not_stuck_by_itself(host: FakeHost) -> None:
 def test_a_wrong_key_never_reaches_the_engine(host: FakeHost, check: bool) -> None:
     before = host.tree()
     seen = seen_of(host, OTHER_UNLOCK_KEY, check=check)
-    with pytest.raises(WrongKey, match=f"none of these keys fits: {OTHER}"):
+    with pytest.raises(WrongKey, match=f"none of these keys matches: {OTHER}"):
         module.unlock(seen)
     assert (asked(host), host.effects, host.tree()) == ([], [], before)
     numbers = {"managers": 3, "majority": 2, "reachable": None}
@@ -279,7 +279,7 @@ def test_an_engine_that_is_being_started_is_waited_for(host: FakeHost) -> None:
 
 def test_an_engine_that_hangs_for_ever_is_told(host: FakeHost) -> None:
     host.api.answers["/info"] = HANGS
-    with pytest.raises(TimedOut, match="check whether this manager is locked: not within 30 s"):
+    with pytest.raises(TimedOut, match="check whether this manager is locked: timed out after 30 s"):
         run(host, UNLOCK_KEY)
     assert asked(host) == []
 

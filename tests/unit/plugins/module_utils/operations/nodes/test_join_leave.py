@@ -236,7 +236,8 @@ def test_a_join_that_ends_in_an_error_is_undone(api: FakeApi, clock: Clock) -> N
 def test_a_join_that_takes_too_long_may_go_on(api: FakeApi, clock: Clock) -> None:
     states(api, [200, api_info(state="pending", error="connection refused")], joining=TIMEOUT)
     with pytest.raises(
-        TimedOut, match=r"not within 60 s; its state is pending \(connection refused\)\. The engine may still be trying"
+        TimedOut,
+        match=r"timed out after 60 s; its state is pending \(connection refused\)\. The engine may still be trying",
     ):
         join("worker")
 
@@ -281,7 +282,7 @@ def test_leave(api: FakeApi, clock: Clock, answer: Answer, force: bool) -> None:
 def test_a_host_that_does_not_get_out(api: FakeApi, clock: Clock) -> None:
     api.answers.update({"/info": WORKER, "POST /swarm/leave": [200, None]})
     with pytest.raises(
-        TimedOut, match="confirm that this host has left its swarm: not within 60 s; the last thing seen was 'worker'"
+        TimedOut, match="confirm that this host has left its swarm: timed out after 60 s; last observed state: 'worker'"
     ):
         module.leave(host(), Survey("worker"), force=False)
 

@@ -206,7 +206,7 @@ def test_without_systemd_it_stays(network: Network) -> None:
 def test_service_that_cannot_be_set(network: Network) -> None:
     loan = network.loan("10.0.0.11")
     network.answers["systemd-run"] = (1, "", "Access denied")
-    with pytest.raises(DaemonFailed, match="ended with 1: Access denied"):
+    with pytest.raises(DaemonFailed, match="exited with status 1: Access denied"):
         loan.give()
     assert "ip address replace" not in network.done()
 

@@ -548,8 +548,8 @@ def test_a_manager_that_is_in_another_swarm_by_now_needs_no_name(world: World) -
     ("keys", "cause"),
     [
         ((), "and no unlock key was given; this manager needs the key of kek-version 18"),
-        ((OTHER_UNLOCK_KEY,), "none of these keys fits: uk1:"),
-        ((OTHER_UNLOCK_KEY, THIRD_UNLOCK_KEY), "none of these keys fits: uk1:"),
+        ((OTHER_UNLOCK_KEY,), "none of these keys matches: uk1:"),
+        ((OTHER_UNLOCK_KEY, THIRD_UNLOCK_KEY), "none of these keys matches: uk1:"),
         ((UNLOCK_KEY, "a slip"), "read unlock key 2 of 2"),
     ],
 )
@@ -580,7 +580,7 @@ def test_a_state_directory_of_another_node_is_refused(world: World) -> None:
         return [status, body]
 
     world.host.api.answers["/info"] = answer
-    assert "is that of node id-m2, and the engine is node id-other" in str(refused(world, Refused))
+    assert "belongs to node id-m2, but the engine is node id-other" in str(refused(world, Refused))
 
 
 def test_a_damaged_state_directory_is_refused(world: World, monkeypatch: pytest.MonkeyPatch) -> None:

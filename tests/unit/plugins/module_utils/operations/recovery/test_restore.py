@@ -172,7 +172,7 @@ def test_a_manager_that_serves_is_not_taken_for_an_interrupted_restore() -> None
 def test_host_of_another_swarm_needs_a_second_word() -> None:
     with pytest.raises(Refused) as caught:
         decide("manager", has_state=True, cluster_id="green", replace_state=True)
-    assert "the archive is of swarm blue, and this host has the state of another one, green" in str(caught.value)
+    assert "the archive belongs to swarm blue, but this host has the state of another one, green" in str(caught.value)
     assert "set allow_other_cluster" in str(caught.value)
     assert caught.value.details == {"cluster_id": "green", "archived_cluster_id": "blue"}
     with pytest.raises(Refused, match="Set replace_state"):
@@ -557,7 +557,7 @@ def refused(world: World, error: type[SwarmError], **more: Any) -> SwarmError:
     ("key", "cause"),
     [
         ("", "the swarm is autolocked, and no unlock key was given"),
-        (OTHER_UNLOCK_KEY, "none of these keys fits: uk1:"),
+        (OTHER_UNLOCK_KEY, "none of these keys matches: uk1:"),
         ("a slip", "Could not read unlock key 1 of 1: it is not"),
     ],
 )
@@ -616,7 +616,7 @@ def test_an_archive_put_together_from_two_is_refused(world: World, part: str, wh
         (contents / "manifest.json").write_text(json.dumps(manifest))
 
     repack(world, change)
-    assert f"its manifest is of {what}, its certificate of" in str(refused(world, BadArchive))
+    assert f"its manifest belongs to {what}, but its certificate to" in str(refused(world, BadArchive))
 
 
 def test_an_archive_of_a_worker_is_refused(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -645,8 +645,8 @@ def test_a_raft_store_that_is_not_that_of_the_manifest_is_refused(
 
     monkeypatch.setattr(raft_store, "contents", contents)
     error = refused(world, BadArchive)
-    assert "the last entry is 3, and 41 by the manifest" in str(error)
-    assert "the service web (id-web) is not in it" in str(error)
+    assert "the last entry is 3, but the manifest records 41" in str(error)
+    assert "the service web (id-web) is missing" in str(error)
 
 
 def test_an_archive_without_manifest_knows_its_managers_by_its_raft_store(world: World) -> None:
@@ -926,7 +926,7 @@ def test_a_failed_rename_is_told_like_every_other_failure(world: World) -> None:
     ("break_it", "cause"),
     [
         (lambda world: setattr(world.host, "on_force", lambda store: store.update(unlock_key="")), "autolock is off"),
-        (lambda world: seal_with(world, b""), "the engine did not seal its key again"),
+        (lambda world: seal_with(world, b""), "the engine did not re-encrypt its key"),
         (
             lambda world: seal_with(world, node_key_pem(OTHER_UNLOCK_KEY)),
             "the unlock key does not open this manager any more",

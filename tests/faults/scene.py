@@ -231,7 +231,7 @@ class Scene:
         def is_there() -> bool:
             return run.done() or any(map(os.path.exists, places.values()))
 
-        wait_until(is_there, timeout=240, what=str(point), interval=0.02)
+        wait_until(is_there, timeout=240, what=str(point), interval=0.1)
         found = [name for name, place in places.items() if place.exists()]
         if not found:
             raise NeverReached(f"{point} was never reached:\nsee {self.log}")

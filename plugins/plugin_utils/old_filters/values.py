@@ -40,9 +40,7 @@ def time_spent(steps: t.Iterable[Json], seconds: float | str) -> str:
 def cron_fields(text: str) -> dict[str, str]:
     """The five fields of a cron schedule, by the names of ansible.builtin.cron."""
     if not schedule.CRONTAB.fullmatch(text):
-        raise Refused(
-            "write the schedule", f"{text!r} is not five fields of a crontab", "Use a form such as 0 2 * * *"
-        )
+        raise Refused("write the schedule", f"{text!r} is not five fields of a crontab", "Use a form such as 0 2 * * *")
     return dict(zip(("minute", "hour", "day", "month", "weekday"), text.split()))
 
 

@@ -11,6 +11,7 @@ group whose children have controllers.
 
 from __future__ import annotations
 
+import functools
 import os
 import signal
 from pathlib import Path
@@ -27,6 +28,7 @@ def hierarchies() -> list[Path]:
     return [Path(point) for point, dummy in mounts.of_type("cgroup", "cgroup2")]
 
 
+@functools.cache
 def _freezer() -> tuple[Path, bool]:
     """Return the hierarchy that can stop processes, and whether it is cgroup v2."""
     for point, options in mounts.of_type("cgroup"):

@@ -61,6 +61,7 @@ class Machine:
         self.disk = directory / "disk"
         self.own_disk = own_disk
         self.log = directory / "console.log"
+        self._last_pid: int | None = None
 
     def prepare(self, authorized_key: str) -> None:
         """Make the disk and mount it, as far as that is not done yet; *authorized_key* may log in as root."""
@@ -125,16 +126,22 @@ class Machine:
 
     def pid(self) -> int | None:
         """Return the process ID of the host's PID 1 as this machine sees it, None when the host is down."""
-        for pid in cgroup.processes(self.name, cgroup.MACHINE):
-            try:
-                status = Path(f"/proc/{pid}/status").read_text()
-            except OSError:
-                continue
-            fields = dict(line.split(":\t", 1) for line in status.splitlines() if ":\t" in line)
-            # exactly one PID namespace below ours, in which it is number one, and past systemd-nspawn's own child
-            if fields["Name"] == "systemd" and fields["NSpid"].split()[1:] == ["1"]:
-                return pid
-        return None
+        pid = self._last_pid
+        if pid is None or not self._is_init(pid):
+            pid = self._last_pid = next(filter(self._is_init, cgroup.processes(self.name, cgroup.MACHINE)), None)
+        return pid
+
+    def _is_init(self, pid: int) -> bool:
+        try:
+            status = Path(f"/proc/{pid}/status").read_text()
+            groups = Path(f"/proc/{pid}/cgroup").read_text()
+        except OSError:
+            return False
+        fields = dict(line.split(":\t", 1) for line in status.splitlines() if ":\t" in line)
+        if f"/{self.name}/{cgroup.MACHINE}" not in groups or "VmSize" not in fields:  # reused ID, or exiting
+            return False
+        # exactly one PID namespace below ours, in which it is number one, and past systemd-nspawn's own child
+        return fields["Name"] == "systemd" and fields["NSpid"].split()[1:] == ["1"]
 
     def power_off(self, timeout: float = 100) -> None:
         """Shut the host down in order; returns when it is down. Raises LabError after *timeout* seconds."""

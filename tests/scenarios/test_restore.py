@@ -268,7 +268,7 @@ def test_second_run_changes_nothing(restored: Loss, playbook: RunPlaybook) -> No
 @pytest.mark.parametrize("loss", VARIANTS[:1], indirect=True, ids=str)
 def test_what_is_not_as_expected_is_told(restored: Loss, playbook: RunPlaybook) -> None:
     nonsense = restored.variables(restore_confirmed=True, swarm_expect=[{"query": "length(nodes", "is": 5}])
-    assert "evaluate the query length(nodes: it is not valid JMESPath: it ends" in refuse(
+    assert "evaluate the query length(nodes: it is not valid JMESPath: the expression is incomplete" in refuse(
         restored, playbook, nonsense, restored.inventory
     )
     expect = [{"query": "length(services)", "at_least": 9, "message": "services are missing"}]

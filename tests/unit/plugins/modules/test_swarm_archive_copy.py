@@ -141,7 +141,7 @@ def test_check_mode_keeps_nothing(scene: Scene, kind: str, exists: bool) -> None
     [
         (
             {"password": "amiss"},
-            "Could not run restic cat: it exited with status 1: Fatal: wrong password or no key found. Give",
+            "Could not run restic cat: it exited with status 1: Fatal: wrong password or no key found. Use",
         ),
         ({"initialize": False}, "set initialize to true"),
         ({"checksum": "0" * 64}, f"not {'0' * 64}. Make a new backup"),

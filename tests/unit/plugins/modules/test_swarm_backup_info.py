@@ -17,9 +17,9 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Engine
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchiveInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.state import facts as state_facts
 from ansible_collections.quorate.swarm.plugins.modules import swarm_backup_info as module
-from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
 from ansible_collections.quorate.swarm.tests.unit import real_states
 from ansible_collections.quorate.swarm.tests.unit.conftest import RunModule
+from ansible_collections.quorate.swarm.tests.unit.controller import decode
 from ansible_collections.quorate.swarm.tests.unit.fake_host import KEY, UNLOCK_KEY
 
 FACTS: dict[str, Any] = {

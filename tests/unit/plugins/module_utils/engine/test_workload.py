@@ -11,7 +11,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine import worklo
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.client import Engine
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import unpinned
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import WorkloadInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
+from ansible_collections.quorate.swarm.tests.unit.controller import decode
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_service
 from ansible_collections.quorate.swarm.tests.unit.workloads import database, running, volume, workloads
 

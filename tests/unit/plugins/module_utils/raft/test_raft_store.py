@@ -440,11 +440,11 @@ def test_empty_or_foreign_wal_file(content: bytes, tmp_path: Path) -> None:
 
 def test_member_or_state_that_does_not_parse(tmp_path: Path) -> None:
     first_segment().entries(1).record(3, b"\x0a\x01x\x18\x01").write(tmp_path)
-    assert "malformed or truncated" in str(refused(tmp_path))
+    assert "cannot be parsed" in str(refused(tmp_path))
     first_segment().entries(1).record(2, b"\x08").write(tmp_path)
     assert "the record cannot be parsed" in str(refused(tmp_path))
     Segment(member=bytes_field(2, b"\xff")).snapshot(0, 0).write(tmp_path)
-    assert "malformed or truncated" in str(refused(tmp_path))
+    assert "cannot be parsed" in str(refused(tmp_path))
 
 
 def snapshot_store(state_dir: Path) -> Path:

@@ -93,8 +93,8 @@ def test_versions_have_to_be_between_those_before_and_after(tmp_path: Path) -> N
     assert module.problems_of(contents, older, newer) == []
     assert module.problems_of(contents, older, None) == []
     name = f"the node m1 ({node['id']}) has version {node['version']}"
-    assert module.problems_of(contents, newer, newer) == [f"{name}, and not in {node['version'] + 1}"]
-    assert module.problems_of(contents, older, older) == [f"{name}, and not in {node['version'] - 1}"]
+    assert module.problems_of(contents, newer, newer) == [f"{name} instead of {node['version'] + 1}"]
+    assert module.problems_of(contents, older, older) == [f"{name} instead of {node['version'] - 1}"]
 
 
 def test_a_manifest_of_other_versions_is_a_problem(tmp_path: Path) -> None:

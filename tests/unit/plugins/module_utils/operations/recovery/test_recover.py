@@ -12,7 +12,6 @@ from unittest.mock import Mock
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.client import Engine
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import (
     BadArchive,
@@ -37,7 +36,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.raft.snapshot import
 from ansible_collections.quorate.swarm.plugins.module_utils.results.forced_cluster import Peer
 from ansible_collections.quorate.swarm.plugins.module_utils.results.recover import CompletedRecovery
 from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
-from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
+from ansible_collections.quorate.swarm.tests.unit.controller import as_json
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import NO_DECISION, FakeApi, in_turn
 from ansible_collections.quorate.swarm.tests.unit.fake_host import (
     KEY,
@@ -106,7 +105,7 @@ class World:
         recovery = self.recovery(**more)
         killed = False
         try:
-            result = encode(decode(CompletedRecovery, encode(recovery.run()))) if recovery.prepare() else None
+            result = as_json(CompletedRecovery, recovery.run()) if recovery.prepare() else None
             self.came_back = recovery.came_back
             return result
         except Killed:

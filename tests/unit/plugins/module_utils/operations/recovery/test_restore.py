@@ -39,7 +39,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.raft import wal
 from ansible_collections.quorate.swarm.plugins.module_utils.results.forced_cluster import Peer
 from ansible_collections.quorate.swarm.plugins.module_utils.results.restore import CompletedRestore
 from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
-from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
+from ansible_collections.quorate.swarm.tests.unit.controller import as_json
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import NO_DECISION, FakeApi, api_info, in_turn
 from ansible_collections.quorate.swarm.tests.unit.fake_host import (
     KEY,
@@ -237,7 +237,7 @@ class World:
         killed = False
         try:
             restore.prepare()
-            return encode(decode(CompletedRestore, encode(restore.run())))
+            return as_json(CompletedRestore, restore.run())
         except Killed:
             killed = True
             raise

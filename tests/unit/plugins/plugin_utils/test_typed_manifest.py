@@ -15,7 +15,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import enco
 from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest import InventoryItem, Manifest
 from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
 
-ARCHIVES = sorted((Path(__file__).parents[3] / "fixtures").glob("**/archives/swarm_*.tar.gz"))
+ARCHIVES = sorted((Path(__file__).parents[2] / "fixtures").glob("**/archives/swarm_*.tar.gz"))
 
 
 def stored(archive):

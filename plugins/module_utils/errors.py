@@ -134,6 +134,8 @@ _PATTERNS: dict[type[SwarmError], str] = {
     OutOfSequence: "out of sequence",
     WrongKey: "invalid key",
 }
+#: What a manager answers while the swarm elects a leader. Waits tolerate these.
+ELECTION_ERRORS = (Unsettled, QuorumLost)
 
 
 def error_from_answer(*, attempted: str, status: int, message: str) -> SwarmError:

@@ -25,15 +25,15 @@ from .wait import wait_for
 
 
 class Host:
-    """This host, as a module works on it. Its parts are made when they are first asked for.
+    """This host, as a module works on it. Its parts are created on first use.
 
     Attributes:
         params: The options of the module.
         run: Runs a command and returns (rc, stdout, stderr). Never through a shell.
         check: Whether nothing may be changed.
-        hide: Told every secret that is found, so that no output shows it.
-        warn: Told what the operator should know, although it is no failure.
-        known: What is known so far. The result has it, also that of a failure.
+        hide: Masks a secret in all output.
+        warn: Shows a warning to the operator.
+        known: The facts gathered so far. They are returned on failure too.
         module: The AnsibleModule.
     """
 

@@ -22,9 +22,6 @@ class Reason:
     message: str
     remedy: str
 
-    def as_dict(self) -> dict[str, str]:
-        return dataclasses.asdict(self)
-
 
 Reasons = t.Iterator[Reason]
 

@@ -14,7 +14,7 @@ from ..raft.store import RaftContents, RaftPosition
 #: The kinds of objects in an inventory.
 KINDS = ("nodes", "services", "networks", "secrets", "configs")
 
-Told = t.Mapping[str, t.Sequence[t.Mapping[str, t.Any]]]
+ObjectsByKind = t.Mapping[str, t.Sequence[t.Mapping[str, t.Any]]]
 
 _POSITION = {
     "term": "the raft term",
@@ -66,7 +66,7 @@ def uncommitted_facts(contents: RaftContents) -> list[dict[str, t.Any]]:
     ]
 
 
-def problems_of(contents: RaftContents, before: Told, after: Told | None) -> list[str]:
+def problems_of(contents: RaftContents, before: ObjectsByKind, after: ObjectsByKind | None) -> list[str]:
     """Compare a copied raft store with the swarm's inventories from before and after the copy.
 
     What was there before and after has to be in the copy, in a version between the two. What came or went meanwhile may

@@ -29,7 +29,7 @@ from ...results.backup import BackupResult
 from ...results.manifest import Manifest
 from ...results.steps import steps_taken
 from ...state.facts import StateFacts, manifest_of
-from ...state.inventory import Told, problems_of
+from ...state.inventory import ObjectsByKind, problems_of
 from ...version import COLLECTION_VERSION
 from ...wait import wait_for
 from ..hosts.startable import require_startable
@@ -175,7 +175,7 @@ class Backup:
             steps=steps_taken(self.steps),
         )
 
-    def _inventory(self) -> Told:
+    def _inventory(self) -> ObjectsByKind:
         """List the swarm's objects. An engine whose configs take hundreds of megabytes may need more than one request."""
         return wait_for(
             self.engine.inventory,
@@ -186,7 +186,7 @@ class Backup:
         )
 
     def _archive(
-        self, copy: Path, facts: StateFacts | None, before: Told, *, marker: int, downtime: float
+        self, copy: Path, facts: StateFacts | None, before: ObjectsByKind, *, marker: int, downtime: float
     ) -> verification.ArchiveFacts:
         """Check the copy, and write the archive while the manager comes back: that takes a second or more after a start.
 

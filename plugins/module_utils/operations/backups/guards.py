@@ -10,6 +10,7 @@ import stat
 import typing as t
 from pathlib import Path
 
+from ...encoding import encode
 from ...engine.model import Cluster, Node
 from ...engine.quorum import quorum_health, stop_reasons
 from ...errors import (
@@ -76,7 +77,7 @@ def require_quorum_without(nodes: t.Sequence[Node], node: Node, *, allow_control
         "host stops, and that the swarm cannot be managed meanwhile"
         if small
         else " ".join(f"{reason.remedy}." for reason in reasons),
-        reasons=[reason.as_dict() for reason in reasons],
+        reasons=encode(reasons),
     )
 
 

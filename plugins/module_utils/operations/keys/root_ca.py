@@ -13,7 +13,7 @@ import typing as t
 
 from ...engine.model import Cluster, Node
 from ...engine.survey import survey
-from ...errors import QuorumLost, Refused, TimedOut, Unsettled
+from ...errors import ELECTION_ERRORS, Refused, TimedOut
 from ...module import Host
 from ...moment import days_since
 from ...results.ca import CaResult, RootCa
@@ -85,7 +85,7 @@ def _wait_for_rotation(host: Host) -> Cluster:
             lambda cluster: not cluster.root_rotation_in_progress,
             attempted=_ATTEMPTED,
             timeout=seconds,
-            tolerate=(Unsettled, QuorumLost),
+            tolerate=ELECTION_ERRORS,
         )
     except TimedOut as error:
         require_all_nodes(host.engine.nodes())

@@ -10,7 +10,7 @@ import typing as t
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ...engine.survey import survey
-from ...errors import QuorumLost, Refused, Unsettled
+from ...errors import ELECTION_ERRORS, Refused
 from ...file_names import NODE_KEY
 from ...host.critical import Steps, uninterrupted
 from ...module import Host
@@ -202,7 +202,7 @@ def _change(host: Host, change: str, key: str) -> str:
         bool,
         attempted="read the new unlock key",
         timeout=_SOON,
-        tolerate=(Unsettled, QuorumLost),
+        tolerate=ELECTION_ERRORS,
         remedy="Once the swarm has a leader, run again with rotate set to false and store the key",
     )
 

@@ -21,7 +21,7 @@ from ...engine.model import Node
 from ...engine.storage import Policy
 from ...engine.survey import survey, wait_until_settled
 from ...engine.workload import Workloads, read_workloads
-from ...errors import QuorumLost, Refused, SwarmError, TimedOut, Unsettled
+from ...errors import ELECTION_ERRORS, Refused, SwarmError, TimedOut, Unsettled
 from ...module import Host
 from ...results.node import NodeDrain, NodeProgress, NodeResult, NodeSummary
 from ...state.directory import StateDir
@@ -41,8 +41,6 @@ _ROLE_CHANGE_DELAY = 3.0
 _SETTLED = 3.0
 #: Seconds for which a running job is waited for although the user has allowed to go on.
 SHORT_JOB = 15
-#: Errors during a leader election, which a demotion can trigger.
-_TRANSIENT = (Unsettled, QuorumLost)
 
 
 class NodeChange:
@@ -187,7 +185,7 @@ class NodeChange:
             lambda seen: seen.state in wanted,
             first=node,
             timeout=self.timeout,
-            tolerate=_TRANSIENT,
+            tolerate=ELECTION_ERRORS,
         )
 
     def _finish_change_of_role(self, node: Node, role: str) -> None:
@@ -291,7 +289,7 @@ def _wait_for_membership(engine: Engine, node: Node, wanted: t.Container[str], *
         lambda seen: seen in wanted,
         attempted=f"confirm the change of {node.name} in the node list",
         timeout=timeout,
-        tolerate=_TRANSIENT,
+        tolerate=ELECTION_ERRORS,
         remedy=f"Check the engine's journal on {node.hostname or 'that node'}; the managers must reach it at port 2377",
     )
 
@@ -310,7 +308,7 @@ def wait_for_jobs(
             lambda names: not names,
             first=jobs,
             timeout=min(timeout, SHORT_JOB) if go_on else timeout,
-            tolerate=_TRANSIENT,
+            tolerate=ELECTION_ERRORS,
         )
     if jobs and not go_on:
         cause = f"the job {', '.join(jobs)} is still running there after {timeout:g} s"

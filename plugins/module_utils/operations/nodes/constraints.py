@@ -20,7 +20,7 @@ from ...engine.hold_label import HOLD, Hold, without_hold
 from ...engine.model import Json, Node, Task, is_job
 from ...engine.parking import PARKED
 from ...engine.placement import is_active
-from ...errors import QuorumLost, Unsettled
+from ...errors import ELECTION_ERRORS
 from ...wait import watch
 
 #: Swarm ignores case, and white space around the key and the value (moby/swarmkit manager/constraint).
@@ -139,7 +139,7 @@ def _wait_until_given_up(
         lambda is_assigned: not is_assigned,
         first=True,
         timeout=timeout,
-        tolerate=(Unsettled, QuorumLost),
+        tolerate=ELECTION_ERRORS,
     )
 
 

@@ -13,10 +13,10 @@ from pathlib import Path
 from ...engine.client import QUICK
 from ...engine.survey import DECISIVE, Survey, survey
 from ...errors import (
+    ELECTION_ERRORS,
     DaemonFailed,
     EngineError,
     PermissionDenied,
-    QuorumLost,
     Refused,
     SwarmError,
     TimedOut,
@@ -345,7 +345,7 @@ def _wait_until_member(host: Host) -> Survey:
         lambda found: role_of(found) in final,
         first=Survey("unsettled"),
         timeout=timeout,
-        tolerate=(Unsettled, QuorumLost),
+        tolerate=ELECTION_ERRORS,
     )
     seen, words = role_of(found), found.local.error if found.local else ""
     if seen == role:

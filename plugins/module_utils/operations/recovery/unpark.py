@@ -22,7 +22,7 @@ from ...engine.placement import REPLACED
 from ...engine.previous_spec import forget_previous_spec
 from ...engine.storage import Policy
 from ...engine.workload import read_workloads
-from ...errors import QuorumLost, Unsettled
+from ...errors import ELECTION_ERRORS
 from ...module import Host
 from ...moment import moment_text
 from ...results.unpark import Replica, UnparkResult
@@ -33,7 +33,6 @@ from .read_storage import read_storage
 
 #: Seconds for a worker to find the managers. It took up to 25.
 _RECONNECT = 40
-_TRANSIENT = (Unsettled, QuorumLost)
 
 
 class Unpark:
@@ -53,7 +52,7 @@ class Unpark:
         """Release what can be released, and return the result of swarm_unpark."""
         first = parked = self._read_with_retries()
         if not self._host.check:
-            watch(self._advance, bool, first=False, timeout=self._timeout, tolerate=_TRANSIENT)
+            watch(self._advance, bool, first=False, timeout=self._timeout, tolerate=ELECTION_ERRORS)
             parked = self._read_with_retries()
         remaining = [service for service in parked if not self._release(service, is_last_chance=True)]
         has_labels = any(name.startswith((GATE, HOLD)) for node in self._engine.nodes() for name in node.labels)
@@ -97,7 +96,9 @@ class Unpark:
 
     def _read_with_retries(self) -> list[ParkedService]:
         attempted = "read the parked services"
-        return wait_for(self._read, lambda dummy: True, attempted=attempted, timeout=self._timeout, tolerate=_TRANSIENT)
+        return wait_for(
+            self._read, lambda dummy: True, attempted=attempted, timeout=self._timeout, tolerate=ELECTION_ERRORS
+        )
 
     def _is_awaited(self, node: Node) -> bool:
         """Whether it is too early to believe what the swarm says of a node that nobody has inspected."""

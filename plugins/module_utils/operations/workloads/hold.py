@@ -22,7 +22,7 @@ from ...engine.model import Json, Task
 from ...engine.parking import PARKED
 from ...engine.placement import REPLACED, is_active
 from ...engine.previous_spec import forget_previous_spec
-from ...errors import QuorumLost, TimedOut, Unsettled
+from ...errors import ELECTION_ERRORS, TimedOut
 from ...moment import moment, moment_text
 from ...wait import watch
 from ..nodes.rules import IN_MAINTENANCE
@@ -37,7 +37,6 @@ _REPLACED_IN = 20
 _GLOBAL_STARTS_IN = 10
 #: Seconds after a write by which the orchestrator has begun the update that it causes.
 _UPDATE_BEGINS_IN = 1.0
-_PASSING = (Unsettled, QuorumLost)
 
 
 def hold(engine: Engine, impact: Impact, *, timeout: float = 120) -> None:
@@ -77,7 +76,7 @@ def _wait_for_updates(engine: Engine, service_ids: t.Collection[str], *, timeout
         lambda names: not names,
         first={each: each for each in service_ids},
         timeout=timeout,
-        tolerate=_PASSING,
+        tolerate=ELECTION_ERRORS,
     )
     if late:
         names = " ".join(sorted(late.values()))
@@ -160,7 +159,7 @@ class Held:
             lambda is_dead: not is_dead,
             first=True,
             timeout=_REPLACED_IN,
-            tolerate=_PASSING,
+            tolerate=ELECTION_ERRORS,
         )
         after = dataclasses.replace(before, reviving=False) if before and before.slots else None
         _write(self.engine, service_id, spec["Name"], after)
@@ -206,7 +205,7 @@ def release(engine: Engine, node_id: str, *, timeout: float, grace: float = REPO
         return []
 
     def wait(done: t.Callable[[Held], bool], seconds: float) -> Held:
-        return watch(lambda: Held(engine, node_id), done, first=held, timeout=seconds, tolerate=_PASSING)
+        return watch(lambda: Held(engine, node_id), done, first=held, timeout=seconds, tolerate=ELECTION_ERRORS)
 
     def late(seen: Held) -> list[Task]:
         stale = seen.unstopped if seen.node is None or seen.node.state != "ready" else []

@@ -15,7 +15,7 @@ from ...engine.client import Engine
 from ...engine.model import Task
 from ...engine.placement import Json, is_active
 from ...engine.previous_spec import forget_previous_spec
-from ...errors import QuorumLost, TimedOut, Unsettled
+from ...errors import ELECTION_ERRORS, TimedOut
 from ...wait import watch
 
 #: Label of a service whose tasks leave nodes: the IDs of these nodes.
@@ -93,7 +93,7 @@ def move_first(engine: Engine, leaving: t.Collection[str], service_ids: t.Collec
             lambda tasks: not tasks,
             first=waiting,
             timeout=timeout,
-            tolerate=(Unsettled, QuorumLost),
+            tolerate=ELECTION_ERRORS,
         )
     late = {task.service_id for task in waiting}
     for service_id in late:
@@ -129,7 +129,7 @@ def _keep_the_old(engine: Engine, service_id: str) -> None:
     nodes = unready()
     if nodes:
         _write(engine, service_id, lambda spec: kept_off(spec, nodes))
-        watch(unready, lambda found: not found, first=nodes, timeout=_GIVEN_UP, tolerate=(Unsettled, QuorumLost))
+        watch(unready, lambda found: not found, first=nodes, timeout=_GIVEN_UP, tolerate=ELECTION_ERRORS)
 
 
 def _write(engine: Engine, service_id: str, change: t.Callable[[Json], dict[str, t.Any]]) -> str:

@@ -10,7 +10,7 @@ import typing as t
 
 from ...engine.client import Engine
 from ...engine.model import Task
-from ...errors import QuorumLost, TimedOut, Unsettled
+from ...errors import ELECTION_ERRORS, TimedOut
 from ...moment import moment
 from ...results.interruption import Interruption
 from ...wait import watch
@@ -77,7 +77,7 @@ def wait_until_running(
         lambda seen: not missing(stopped, seen),
         first=list(stopped),
         timeout=timeout,
-        tolerate=(Unsettled, QuorumLost),
+        tolerate=ELECTION_ERRORS,
     )
     names = {service["ID"]: service["Spec"]["Name"] for service in engine.services()}
     late = sorted({names[task.service_id] for task in missing(stopped, tasks) if task.service_id in names})

@@ -19,7 +19,7 @@ from ...engine.placement import is_active
 from ...engine.storage import Policy
 from ...engine.survey import survey
 from ...engine.workload import read_workloads
-from ...errors import QuorumLost, Refused, SwarmError, Unsettled, UpdateFailed
+from ...errors import ELECTION_ERRORS, Refused, SwarmError, Unsettled, UpdateFailed
 from ...host.critical import uninterrupted
 from ...module import Host
 from ...parsing.object_names import parse_object_name
@@ -296,7 +296,7 @@ class Rebalance:
                 attempted=attempted,
                 timeout=patience(before["Spec"], self._params["wait_timeout"]),
                 sleep=1.0,
-                tolerate=(Unsettled, QuorumLost),  # while the leader changes
+                tolerate=ELECTION_ERRORS,
                 remedy=f"Swarm continues the update; see docker service ps --no-trunc {name}, and run again",
             )
 

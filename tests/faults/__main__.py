@@ -66,7 +66,7 @@ class Queue:
             tempfile.TemporaryDirectory(prefix="quorate-faults-") as directory,
         ):
             (Path(directory) / "runs").mkdir()
-            scene = Scene(lab, Runner(Path(directory) / "runs"), Path(directory))
+            scene = Scene(lab, Runner(Path(directory) / "runs", reuse_modules=True), Path(directory))
             while (case := self.next()) is not None:
                 try:
                     result = run_case(scene, case, self._seed)

@@ -89,7 +89,7 @@ class Scene:
             return
         self.lab.down()
         self.lab.up(3, 0, autolock=True)
-        prepared(self.lab)
+        prepared(self.lab, debug=False)
         wait_until_healthy(self.hosts[0])
         self.lab.write_inventory(self.inventory)
         self.stale = False

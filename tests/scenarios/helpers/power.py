@@ -14,15 +14,16 @@ from quorate_lab.process import in_parallel, wait_until
 from .backup import ask
 
 
-def prepared(lab: Lab) -> Lab:
-    """Let the engines write every request to their log, and be killed soon when they do not stop.
+def prepared(lab: Lab, *, debug: bool = True) -> Lab:
+    """Let the engines be killed soon when they do not stop. With *debug*, they log every request.
 
     The manager that joined last has an empty raft store for a second. If it loses its power in that time, it never finds
     its swarm again.
     """
     for host in lab.hosts.values():
         wait_until(functools.partial(has_raft_log, host), timeout=30, what=f"the raft log on {host.name}")
-        host.run("""mkdir -p /etc/docker && echo '{"debug": true}' > /etc/docker/daemon.json""")
+        if debug:
+            host.run("""mkdir -p /etc/docker && echo '{"debug": true}' > /etc/docker/daemon.json""")
         end_soon(host)
     return lab
 

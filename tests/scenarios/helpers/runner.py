@@ -98,9 +98,10 @@ class RunModule(Protocol):
 
 
 class Runner:
-    """Runs Ansible; each run gets a directory of its own below *directory*."""
+    """Runs Ansible; each run gets a directory of its own below *directory*. For *reuse_modules*, see that callback."""
 
-    def __init__(self, directory: Path) -> None:
+    def __init__(self, directory: Path, *, reuse_modules: bool = False) -> None:
+        self._cache = {"QUORATE_MODULE_CACHE": str(directory / "modules")} if reuse_modules else {}
         self._directory = directory
         self._count = 0
 
@@ -143,6 +144,7 @@ class Runner:
             "ANSIBLE_CALLBACK_PLUGINS": str(Path(__file__).parent / "callback"),
             "ANSIBLE_CALLBACKS_ENABLED": "keep_results",
             "QUORATE_RESULTS": str(directory / "home/results"),
+            **self._cache,
         }
         run, shown = _execute(argv, directory, {**results, **(env or {})}, timeout, project, lab.prefix if lab else "")
         check_no_secret(run.stdout + run.stderr, argv)

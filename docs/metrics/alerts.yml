@@ -9,7 +9,7 @@ groups:
           severity: critical
         annotations:
           summary: Swarm {{ $labels.cluster_id }} has no leader
-          description: No queried manager sees a leader. Start the missing managers, or run quorate.swarm.recover_quorum.
+          description: No manager reports a leader. Start the missing managers, or run quorate.swarm.recover_quorum.
       - alert: SwarmManagerUnreachable
         expr: quorate_swarm_managers_reachable < quorate_swarm_managers
         for: 10m

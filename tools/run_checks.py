@@ -476,6 +476,7 @@ class Report:
     def __init__(self) -> None:
         self.passed = 0
         self.failed = 0
+        self.failed_steps: list[str] = []
         self._lock = threading.Lock()
 
     def step(self, name: str, action: Callable[[], Outcome]) -> None:
@@ -498,6 +499,8 @@ class Report:
             self.passed += outcome.passed
             self.failed += outcome.failed
             print(line, flush=True)
+            if outcome.failed:
+                self.failed_steps.append(name)
             if outcome.failed and outcome.output:
                 print(outcome.output.rstrip("\n"), flush=True)
 
@@ -534,6 +537,8 @@ def main() -> int:
         for lane in LANES:
             pool.submit(report.lane, {name: action for name, action in lane.items() if name in wanted})
     report.lane({name: action for name, action in AFTERWARDS.items() if name in wanted})
+    if report.failed_steps:
+        print(f"Failed steps: {', '.join(report.failed_steps)}")
     print(f"{report.passed} passed, {report.failed} failed")
     return 1 if report.failed else 0
 

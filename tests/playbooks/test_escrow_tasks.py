@@ -66,6 +66,17 @@ def test_a_new_key_that_the_store_refuses_is_not_lost(site, store):
 
 
 @thorough
+def test_backup_uses_a_store_that_only_a_later_swarm_has(site, store):
+    site.world.add_swarm(BLUE, ["m1"])
+    site.world.add_swarm(RED, ["m2"], key=KEY)
+    (site.world.folder / "host_vars").mkdir()
+    (site.world.folder / "host_vars/m2.json").write_text(json.dumps(store))
+    run = site.play("backup")
+    assert run.status == 0, run.output
+    assert stored(site) == {KEY: False}
+
+
+@thorough
 def test_bootstrap_stores_the_first_key(site, store):
     site.world.add_host("m1")
     run = site.play("bootstrap", bootstrap_autolock=True, **store)

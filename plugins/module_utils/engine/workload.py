@@ -12,7 +12,6 @@ import re
 import typing as t
 from pathlib import Path
 
-from .client import Engine
 from .hold_label import Hold, without_hold
 from .model import Json, Node, Task
 from .placement import Place, is_active
@@ -26,6 +25,9 @@ from .storage import (
     local_data,
     mounts_of,
 )
+
+if t.TYPE_CHECKING:  # planners import this file, and need not load the Docker SDK
+    from .client import Engine
 
 MOUNTS = Path("/proc/mounts")
 

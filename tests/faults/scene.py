@@ -121,11 +121,11 @@ class Scene:
         self.nodes = self.node_specs()
 
     def node_specs(self) -> NodeSpecs:
-        """Labels and availability of each node, by host name."""
+        """Labels and availability of each node, by host name. That is empty until a joining node has registered."""
         found: NodeSpecs = {}
         for node in ask(self.manager(), "GET", "/nodes"):
             entry = (node["Spec"]["Labels"], node["Spec"]["Availability"])
-            found.setdefault(node["Description"]["Hostname"], []).append(entry)
+            found.setdefault(node["Description"].get("Hostname", ""), []).append(entry)
         return found
 
     def replace(self, names: Sequence[str]) -> None:

@@ -4,7 +4,8 @@
 
 """Saves CPU time in a long series of runs: modules are packed and compiled once, and kept in $QUORATE_MODULE_CACHE.
 
-It does nothing without that variable. The collection must not change while the cache exists.
+Neither they nor the controller collect garbage. It does nothing without that variable.
+The collection must not change while the cache exists.
 """
 
 from __future__ import annotations
@@ -28,8 +29,10 @@ UNCHECKED = importlib.util.MAGIC_NUMBER + (1).to_bytes(4, "little") + bytes(8)
 
 class ZipWithBytecode(zipfile.ZipFile):
     def writestr(self, member, data, *args, **options):
-        super().writestr(member, data, *args, **options)
         name = getattr(member, "filename", member)
+        if name == "ansible/__init__.py":  # the first import of every module
+            data += b"\nimport gc\ngc.disable()\n"
+        super().writestr(member, data, *args, **options)
         if name.endswith(".py") and "/module_utils/" in name:
             super().writestr(f"{name}c", UNCHECKED + marshal.dumps(compile(data, name, "exec", dont_inherit=True)))
 
@@ -42,7 +45,8 @@ class CallbackModule(CallbackBase):
     def v2_playbook_on_start(self, playbook):
         if "QUORATE_MODULE_CACHE" not in os.environ:
             return
-        collection = hashlib.sha256(os.environ["ANSIBLE_COLLECTIONS_PATH"].encode()).hexdigest()
+        gc.disable()
+        collection = hashlib.sha256(os.environ["ANSIBLE_COLLECTIONS_PATH"].encode()).hexdigest()[:16]
         cache = Path(os.environ["QUORATE_MODULE_CACHE"], collection)
         cache.mkdir(parents=True, exist_ok=True)
         Path(constants.DEFAULT_LOCAL_TMP, "ansiballz_cache").symlink_to(cache)

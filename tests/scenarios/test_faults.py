@@ -32,6 +32,7 @@ from quorate_lab.slots import borrowed_lab
 SELECTION = [
     ("backup", "copy", "kill_ansible", [ALONE]),
     ("backup", "stop", "kill_module", [RERUN]),
+    ("backup", "copy", "fill_state_disk", [ALONE, RERUN]),
     ("backup", "write and verify the archive", "fill_archive_disk", [RERUN]),
     (
         "rotate_unlock_key",

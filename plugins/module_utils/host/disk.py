@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import errno
 import os
 import shutil
 import typing as t
@@ -33,6 +34,16 @@ def require_room(place: Path, needed: int, *, attempted: str) -> None:
             room=free,
             needed=needed,
         )
+
+
+def reserve_space(path: Path, size: int) -> None:
+    """Create a file that occupies so many bytes until it is removed. Raises OSError if they are not free."""
+    with open(path, "xb") as file:
+        try:
+            os.posix_fallocate(file.fileno(), 0, size)
+        except OSError as error:
+            if error.errno not in (errno.EOPNOTSUPP, errno.EINVAL):  # some file systems cannot reserve space
+                raise
 
 
 def replace_file(path: Path, content: bytes) -> None:

@@ -131,10 +131,10 @@ class Backup:
             self.workloads.hold()
             return self._back_up()
         except SwarmError as error:
-            if not self.workloads.is_empty and self.engine.answers():
+            if self.workloads.needs_resuming and self.engine.answers():
                 resume_error = self._resume()
-                if resume_error not in (None, error.__cause__):
-                    self.host.warn(str(resume_error))
+                if resume_error is not None and resume_error is not error.__cause__:
+                    raise _with_outcome(resume_error, f"There is no archive either: {error}") from resume_error
             raise
 
     def _step_down(self) -> None:

@@ -35,8 +35,9 @@ class OwnWorkloads:
         self._stopped_at: float | None = None
 
     @property
-    def is_empty(self) -> bool:
-        return not self.impact.effects and not self.impact.containers
+    def needs_resuming(self) -> bool:
+        """Whether the engine was stopped, or there are workloads that hold() may have marked."""
+        return self._stopped_at is not None or bool(self.impact.effects or self.impact.containers)
 
     def hold(self) -> None:
         """Keep the tasks with local data on this node, and record the standalone containers."""

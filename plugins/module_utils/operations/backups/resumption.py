@@ -55,7 +55,11 @@ class Resumption:
 
     def _wait_until_ready(self) -> None:
         def waiting() -> list[str]:
-            if not self.source.unlock_key and self.host.engine.local_state().state == "locked":
+            local = self.host.engine.local_state()
+            if local.state == "error":  # the engine retries after some errors
+                remedy = "Fix the cause, then restart the engine"
+                raise Unsettled("start the manager", f"its engine reports: {local.error}", remedy)
+            if not self.source.unlock_key and local.state == "locked":
                 raise Locked("unlock this manager", "autolock was switched on meanwhile", "Unlock it by hand")
             with contextlib.suppress(Unsettled):
                 self.host.unlock(self.source.unlock_key)

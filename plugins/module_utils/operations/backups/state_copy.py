@@ -18,6 +18,7 @@ from ...errors import (
     WrongKey,
 )
 from ...host.critical import uninterrupted
+from ...host.disk import reserve_space
 from ...module import Host
 from ...raft import wal
 from ...state.facts import StateFacts, check_state
@@ -26,6 +27,8 @@ from .source import Source
 
 #: A hot copy can catch the raft store between two files, so it is retried.
 _HOT_ATTEMPTS = 3
+#: Bytes that a starting engine allocates: the active WAL segment again, the next one, and some small files.
+_ROOM_TO_START = 2 * wal.SEGMENT_SIZE + (8 << 20)
 
 
 def write_settling_entry(host: Host, source: Source, *, timeout: float) -> int:
@@ -64,14 +67,16 @@ def copy_hot(host: Host, source: Source, copy: Path, marker: int) -> StateFacts:
 def copy_cold(host: Host, source: Source, copy: Path, workloads: OwnWorkloads) -> float:
     """Stop, copy, start, unlock. Returns the seconds of downtime.
 
-    If the engine fails to start, the dead man's switch stays armed to try again.
+    If the engine fails to start, the dead man's switch stays armed to try again. The space that the start needs is reserved
+    until then, because a manager that starts on a full disk stays in state error even after space is freed.
     """
-    attempted = f"copy {host.state.path}"
+    attempted, reserved = f"copy {host.state.path}", copy.with_name("reserved")
     with uninterrupted():
         with host.steps.step("copy the snapshots"):
             try:
                 copy.mkdir(mode=0o700)
                 host.state.copy_ahead(copy)
+                reserve_space(reserved, _ROOM_TO_START)
             except OSError as error:
                 remedy = "Nothing was stopped. Fix this, then run again"
                 raise SwarmError(attempted, str(error), remedy) from error
@@ -88,6 +93,7 @@ def copy_cold(host: Host, source: Source, copy: Path, workloads: OwnWorkloads) -
                 if active:
                     cause = f"{active} was started before the copy was complete"
                     raise DaemonFailed(attempted, cause, "See journalctl for who started it, and run again")
+            reserved.unlink()
         except BaseException as error:
             # An engine does not start on a full disk, and it may be the copy that has filled it.
             shutil.rmtree(copy.parent, ignore_errors=True)

@@ -747,6 +747,40 @@ def test_a_copy_that_has_filled_the_disk_is_gone_before_the_start(
     assert seen == [[]]
 
 
+def test_space_for_the_start_is_held_while_the_engine_is_stopped(world, monkeypatch):
+    """Something else may fill the disk meanwhile, and an engine allocates two WAL segments of 64 MB when it starts."""
+
+    def allocated():
+        return sum(path.stat().st_blocks * 512 for path in world.host.state.path.parent.rglob("*"))
+
+    def start_and_measure(daemon):
+        seen.append(allocated())
+        start(daemon)
+
+    seen, start = [], Daemon.start
+    monkeypatch.setattr(Daemon, "start", start_and_measure)
+    world.host.state.before["copy"] = lambda: seen.append(allocated())
+    world.make()
+    stopped, starting = seen
+    assert stopped - starting >= 128_000_000
+
+
+def test_a_manager_that_fails_after_a_failed_copy_is_reported_with_the_engines_error(world):
+    message = "can't initialize raft node: irreparable WAL error: no space left on device"
+    info = world.host.as_seen().engine.info()
+
+    def fail():
+        swarm = {**info["Swarm"], "LocalNodeState": "error", "ControlAvailable": False, "Error": message}
+        world.host.api.answers["/info"] = lambda dummy: [200, {**info, "Swarm": swarm}]
+        raise OSError(errno.ENOSPC, "No space left on device")
+
+    world.host.state.before["copy"] = fail
+    with pytest.raises(SwarmError) as caught:
+        world.make()
+    assert message in str(caught.value)
+    assert "There is no archive either: Could not copy" in str(caught.value)
+
+
 def test_the_engine_is_started_when_it_did_not_stop(world: World) -> None:
     world.host.refuse["stop"] = 1
     with pytest.raises(DaemonFailed, match="Could not stop docker and its socket"):

@@ -29,6 +29,7 @@ from ...wait import wait_for, watch
 from ..workloads.hold import Held, hold, release
 from ..workloads.move_first import move_first
 from . import drain, rules
+from .abandoned_joins import remove_abandoned_joins
 from .constraints import carry_over
 
 #: The options that modify an existing node.
@@ -170,9 +171,9 @@ class NodeChange:
                 change_node(self.engine, node, **change, timeout=self.timeout)
             for entry in former:
                 remove_node(self.engine, entry, demote=False, force=True, timeout=self.timeout)
-        return self._result(
-            bool(given or former or carried), _summary(node, before), _summary(node, {**before, **given})
-        )
+        abandoned = remove_abandoned_joins(self.engine, self.nodes, role=node.role, check=self.host.check)
+        changed = bool(given or former or carried or abandoned)
+        return self._result(changed, _summary(node, before), _summary(node, {**before, **given}))
 
     def _settled(self, node: Node, *wanted: str) -> Node:
         """Wait until a node is in one of these states, and return it as it was seen last, also if it is not.

@@ -449,6 +449,33 @@ def test_labels_of_its_own_stay(api: FakeApi, run_module: RunModule) -> None:
     assert writes(api) == ["DELETE /nodes/id-old"]
 
 
+def unregistered(name, role="worker"):
+    """What a join leaves that ends between the certificate and the first session."""
+    return {**api_node(name, role=role, reachability="none"), "Description": {}, "Status": {"State": "unknown"}}
+
+
+def test_the_entry_of_an_interrupted_join_is_removed(api, run_module):
+    nodes = [*managers(3), api_node("w1"), unregistered("abandoned"), unregistered("other-role", "manager")]
+    swarm = FakeSwarm(nodes).install(api)
+    cycle(run_module, api, node="w1", replaces=[])
+    assert sorted(swarm.nodes) == ["id-m1", "id-m2", "id-m3", "id-other-role", "id-w1"]
+
+
+def test_a_node_that_is_still_joining_is_kept(api, run_module, clock):
+    FakeSwarm([*managers(3), api_node("w1")]).install(api)
+    registers_at = clock.time() + 15
+
+    def nodes(request):
+        return [
+            200,
+            [*managers(3), api_node("w1"), api_node("w2") if clock.time() > registers_at else unregistered("w2")],
+        ]
+
+    api.answers["/nodes"] = nodes
+    assert run_module(swarm_node.main, node="w1", replaces=[])["changed"] is False
+    assert writes(api) == []
+
+
 def test_a_member_of_the_quorum_is_not_replaced(api: FakeApi, run_module: RunModule) -> None:
     FakeSwarm([*managers(3), api_node("w1")]).install(api)
     answer = run_module(swarm_node.main, node="w1", replaces=["id-m3"])

@@ -117,7 +117,7 @@ def test_report_options_health_results_and_the_role_metrics(lab, module, playboo
     run = playbook(lab, [{"hosts": "m1", "gather_facts": False, "tasks": tasks}], variables, ["-e", typed])
     page = (tmp_path / "quorate-swarm.html").read_text()
     assert "<h1>R&amp;D</h1>" in page
-    assert "and 1 older ones" in page
+    assert "and 1 older archive" in page
     state, archives, lines = json.loads((tmp_path / "results").read_text())
     assert (state, [archive["good"] for archive in archives]) == ("manager", [True, True])
     assert "root_ca" in " ".join(lines)

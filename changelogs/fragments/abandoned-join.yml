@@ -1,3 +1,3 @@
 ---
 bugfixes:
-  - every join - remove the nameless node entry that an interrupted join has left. It stayed in state unknown and blocked backups.
+  - every join - remove the nameless node entry that an interrupted join has left, which blocked backups.

@@ -25,7 +25,7 @@ def remove_abandoned_joins(engine: Engine, nodes: t.Iterable[Node], *, role: str
     suspects = _unregistered(node for node in nodes if node.role == role)
     if not suspects:
         return False
-    abandoned = watch(
+    abandoned: set[str] = watch(
         lambda: suspects & _unregistered(engine.nodes()),
         lambda left: not left,
         first=set(),

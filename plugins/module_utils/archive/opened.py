@@ -18,7 +18,7 @@ from pathlib import Path
 
 from ..errors import BadArchive, Refused, SwarmError
 from ..file_names import NODE_CERTIFICATE, NODE_KEY
-from ..raft.cut import cut
+from ..raft.editor.cut import cut
 from ..raft.point_in_time import Point, find_point
 from ..raft.store import RaftContents
 from ..state import certificates, node_keys

@@ -24,7 +24,7 @@ from ...engine.private import PrivateEngine
 from ...errors import EngineError, Unreachable, Unsettled, WrongKey
 from ...file_names import DOCKER_STATE, NODE_KEY
 from ...host.critical import Steps
-from ...raft.cut import forget_others
+from ...raft.editor.cut import forget_others
 from ...raft.store import RaftContents
 from ...results.backup_info import DrillResult
 from ...results.forced_cluster import TakenOver

@@ -31,7 +31,7 @@ from ...file_names import NODE_KEY
 from ...host.critical import uninterrupted
 from ...host.data_root import require_of_engine
 from ...module import Host
-from ...raft.cut import append
+from ...raft.editor.cut import append
 from ...raft.seal import RaftKeys
 from ...raft.snapshot import newest_snapshot_index
 from ...raft.workloads import api_service, stored_workloads

@@ -11,7 +11,7 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import wal
-from ansible_collections.quorate.swarm.plugins.module_utils.raft.cut import cut, forget_others, reach
+from ansible_collections.quorate.swarm.plugins.module_utils.raft.editor.cut import cut, forget_others, reach
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.history import history
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.protobuf import Region
 from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.raft.cut import cut
+from ansible_collections.quorate.swarm.plugins.module_utils.raft.editor.cut import cut
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.past import PastObject, past_objects, put_back
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.protobuf import message
 from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys

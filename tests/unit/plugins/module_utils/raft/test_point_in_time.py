@@ -10,7 +10,7 @@ from random import Random
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.raft.cut import cut
+from ansible_collections.quorate.swarm.plugins.module_utils.raft.editor.cut import cut
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.history import STACK, Event
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.objects import Change, StoreObject
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.past import past_objects

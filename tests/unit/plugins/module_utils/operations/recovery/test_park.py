@@ -14,7 +14,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.parking import Parking
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import Policy
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery.park import ParkingPlan
-from ansible_collections.quorate.swarm.plugins.module_utils.raft.cut import append
+from ansible_collections.quorate.swarm.plugins.module_utils.raft.editor.cut import append
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.objects import creation
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.protobuf import message
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.workloads import (

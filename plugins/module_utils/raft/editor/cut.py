@@ -13,16 +13,15 @@ import os
 import typing as t
 from pathlib import Path
 
-from ..errors import Refused
-from ..file_names import WAL
-from ..host.disk import sync_directory, sync_tree
-from . import wal
-from .crc32c import crc32c
-from .protobuf import Region, message
-from .seal import RaftKeys
-from .snapshot import keep_one_member, snapshots
-from .store import CHANGES, MEMBERS, Log, RaftMember, position
-from .wal import CRC, ENTRY, HARD_STATE, METADATA, SNAPSHOT, records, segments_from
+from ...errors import Refused
+from ...file_names import WAL
+from ...host.disk import sync_directory, sync_tree
+from ..protobuf import Region, message
+from ..seal import RaftKeys
+from ..snapshot import keep_one_member, snapshots
+from ..store import CHANGES, MEMBERS, Log, RaftMember, position
+from ..wal import ENTRY, HARD_STATE, METADATA, SNAPSHOT, records, segments_from
+from .segments import metadata_of, segment_name, write_segment
 
 
 def reach(state_dir: Path) -> tuple[int, int]:
@@ -61,7 +60,7 @@ def cut(state_dir: Path, index: int | None, *, added: t.Sequence[bytes] = ()) ->
         raise Refused(f"go back to entry {index} of the raft log", "it is not in the log", "Use another entry")
     segments = segments_from(state_dir, None)
     (segment,) = (segment for segment in segments if segment.path == place.segment)
-    content = [(METADATA, _metadata(segment))]
+    content = [(METADATA, metadata_of(segment))]
     for later in segments[segments.index(segment) + 1 :]:
         later.path.unlink()
     os.truncate(segment.path, place.end)
@@ -71,7 +70,7 @@ def cut(state_dir: Path, index: int | None, *, added: t.Sequence[bytes] = ()) ->
         content.append((ENTRY, message((1, CHANGES), (2, term), (3, number), (4, data))))
     content.append((HARD_STATE, message((1, term), (2, 0), (3, index + len(added)))))
     # Each file but the last one ends with its last record, so what is new begins another one, whatever room there is.
-    _write(segment.path.with_name(f"{segment.sequence + 1:016x}-{index + 1:016x}.wal"), content, place.crc)
+    write_segment(segment.path.with_name(segment_name(segment.sequence + 1, index + 1)), content, place.crc)
 
 
 def append(state_dir: Path, added: t.Sequence[bytes]) -> None:
@@ -85,16 +84,16 @@ def append(state_dir: Path, added: t.Sequence[bytes]) -> None:
     end = crc = 0
     for record in records(last, crc=0, is_last=True):
         end, crc = record.end, record.crc
-    content = [(METADATA, _metadata(last))]
+    content = [(METADATA, metadata_of(last))]
     for index, data in enumerate(added, found.commit_index + 1):
         content.append((ENTRY, message((1, CHANGES), (2, found.term), (3, index), (4, data))))
     content.append((HARD_STATE, message((1, found.term), (2, 0), (3, found.commit_index + len(added)))))
     written = last.path.with_name("appended.tmp")
     written.touch(mode=0o600)
-    _write(written, content, crc)
+    write_segment(written, content, crc)
     os.truncate(last.path, end)
     sync_tree(last.path.parent)
-    written.rename(last.path.with_name(f"{last.sequence + 1:016x}-{found.last_index + 1:016x}.wal"))
+    written.rename(last.path.with_name(segment_name(last.sequence + 1, found.last_index + 1)))
     sync_directory(last.path.parent)
 
 
@@ -108,7 +107,7 @@ def forget_others(state_dir: Path, keys: RaftKeys) -> None:
     """
     log = Log(state_dir)
     segments = segments_from(state_dir, log.snapshot.index)
-    metadata = _metadata(segments[0])
+    metadata = metadata_of(segments[0])
     own = RaftMember.of(Region.of(metadata)).raft_id
 
     def content() -> t.Iterator[tuple[int, bytes]]:
@@ -122,30 +121,9 @@ def forget_others(state_dir: Path, keys: RaftKeys) -> None:
         yield HARD_STATE, message((1, log.term), (2, 0), (3, log.commit_index))
 
     written = state_dir / WAL / "written"
-    _write(written, content())
+    write_segment(written, content())
     for segment in segments_from(state_dir, None):
         segment.path.unlink()
-    written.rename(state_dir / WAL / f"{0:016x}-{log.snapshot.index:016x}.wal")
+    written.rename(state_dir / WAL / segment_name(0, log.snapshot.index))
     if log.snapshot.index:
         keep_one_member(log.snapshot, own)
-
-
-def _metadata(segment: wal.Segment) -> bytes:
-    """Whose log it is, as each segment says it at its beginning."""
-    return next(record.data for record in records(segment, crc=0, is_last=False) if record.type == METADATA)
-
-
-def _write(path: Path, content: t.Iterable[tuple[int, bytes]], crc: int = 0) -> None:
-    """Write the last segment of a log: records, by type and data, behind others of that checksum."""
-    with open(path, "wb") as file:
-        file.write(_frame(message((1, CRC), (2, crc))))
-        for kind, data in content:
-            crc = crc32c(data, crc)
-            file.write(_frame(message((1, kind), (2, crc), (3, data))))
-        file.truncate(max(wal.SEGMENT_SIZE, file.tell()))
-
-
-def _frame(record: bytes) -> bytes:
-    """A record as it lies in the log: behind its length, which also tells how many zeros fill up the last 8 bytes."""
-    padding = -len(record) % 8
-    return (len(record) | (0x80 | padding if padding else 0) << 56).to_bytes(8, "little") + record + bytes(padding)

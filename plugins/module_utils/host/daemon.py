@@ -31,6 +31,7 @@ from ansible.module_utils.common.warnings import warn
 
 from ..errors import DaemonFailed, Refused, TimedOut
 from ..wait import wait_for
+from .journal import logged_failure
 
 #: Runs a command: argv -> (return code, stdout, stderr). Never through a shell.
 Runner = t.Callable[[t.List[str]], t.Tuple[int, str, str]]
@@ -48,9 +49,6 @@ INIT_SETTINGS = (Path("/etc/conf.d"), Path("/etc/default"), Path("/etc/sysconfig
 SWITCH = "quorate-swarm-dead-man"
 #: Name of the transient timer that starts an engine which a controller has stopped.
 STARTER = "quorate-swarm-start"
-
-_ROUTINE = re.compile(r'level(=|":")(trace|debug|info|warn)')
-_FATAL = re.compile(r'^(panic:|fatal error:|failed to |unable to )|level(=|":")(fatal|panic)')
 
 
 def command(run: Runner, argv: list[str], *, attempted: str, remedy: str = "") -> str:
@@ -217,20 +215,10 @@ class Daemon:
         try:
             self._control("start", self._units[1])
         except DaemonFailed as error:
-            logged = self._logged_failure(since=began)
+            logged = logged_failure(self._run, self._units[1], since=began) if self.systemd else ""
             if not logged:
                 raise
             raise DaemonFailed(error.attempted, f"the engine logged: {logged}", error.remedy) from error
-
-    def _logged_failure(self, *, since: float) -> str:
-        """The line of the journal that says why the engine has exited; empty if there is none."""
-        if not self.systemd:
-            return ""
-        self._run(["journalctl", "--sync"])
-        argv = ["journalctl", f"_SYSTEMD_UNIT={self._units[1]}", f"--since=@{since:.3f}", "--output=cat", "--quiet"]
-        lines = [line for line in self._run(argv)[1].splitlines() if line.strip() and not _ROUTINE.search(line)]
-        fatal = [line for line in lines if _FATAL.search(line)]
-        return " ".join(fatal[:1] or lines[-3:])[:1000]
 
     def _clear_start_limit(self) -> None:
         """Let the next start not be one too many. Before a stop where there is one, for then the engine is not down yet."""

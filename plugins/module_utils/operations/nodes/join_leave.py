@@ -58,7 +58,7 @@ def ensure_membership(host: Host) -> MemberResult:
     found = survey(host.engine, timeout=QUICK if is_lost_worker else DECISIVE)
     before = after = _read_membership(found, directory)
     if cluster_id and before.state != "absent" and before.cluster_id is None:
-        host.warn(f"Cannot verify that this host is in swarm {cluster_id}: install cryptography.")
+        _warn_of_unknown_swarm(host, found)
     quarantine: Path | None = None
     is_same_swarm = before.cluster_id in (None, cluster_id)
     rejoins = params["rejoin"] and found.state != "inactive" and not _is_member(found) and is_same_swarm
@@ -136,6 +136,19 @@ def _read_membership(found: Survey, directory: Path) -> Membership:
         cluster_id=cluster_id or None,
         address=(local.node_address if local else "") or None,
     )
+
+
+def _warn_of_unknown_swarm(host: Host, found: Survey) -> None:
+    """Say why the node certificate does not identify the swarm. A stopped engine without one is in no swarm."""
+    path = host.state.path / NODE_CERTIFICATE
+    unverified = f"Cannot verify that this host is in swarm {host.params['cluster_id']}"
+    try:
+        certificates.describe(path.read_bytes())
+    except SwarmError as error:
+        host.warn(f"{unverified}: {path}: {error.cause}.")
+    except OSError as error:
+        if found.state != "daemon_down" or not isinstance(error, FileNotFoundError):
+            host.warn(f"{unverified}: {path}: {error.strerror}.")
 
 
 def _is_member(found: Survey) -> bool:

@@ -170,7 +170,9 @@ def test_a_swarm_that_cannot_be_told_is_a_warning(
     monkeypatch.setattr(AnsibleModule, "warn", lambda dummy, text: warnings.append(text))
     host.info = WORKER
     assert run_module(swarm_member.main, state="worker", cluster_id="c", **JOIN)["changed"] is False
-    assert warnings == ["Cannot verify that this host is in swarm c: install cryptography."]
+    (warning,) = warnings
+    assert warning.startswith("Cannot verify that this host is in swarm c: ")
+    assert warning.endswith("certificates/swarm-node.crt: No such file or directory.")
 
 
 def test_the_wrong_swarm_is_told_after_joining(run_module: RunModule, host: Host) -> None:

@@ -13,6 +13,7 @@ import typing as t
 from .ansible_internals import ParsingModule
 from .argspec import checked_arguments, register_secret
 from .encoding import encode
+from .engine.activation_guard import ActivationGuard
 from .engine.client import Engine
 from .engine.survey import DECISIVE
 from .errors import SwarmError, Unreachable, Unsettled, failure
@@ -57,7 +58,7 @@ class Host:
 
     @functools.cached_property
     def engine(self) -> Engine:
-        return Engine.from_params(self.params)
+        return Engine.from_params(self.params, guard=ActivationGuard(self.run, self.params))
 
     @functools.cached_property
     def daemon(self) -> Daemon:

@@ -54,6 +54,7 @@ _DATA = b'"Data":"'
 
 Json = t.Dict[str, t.Any]
 Change = t.Callable[[Json], Json]
+Guard = t.Callable[[str], None]
 
 
 def without_data(chunks: t.Iterable[bytes]) -> bytes:
@@ -104,6 +105,7 @@ class Engine:
         tls: Options for the SDK's TLSConfig, or None for a plain connection.
         api_version: API version, or C(auto).
         timeout: Seconds for requests that have no limit of their own.
+        guard: Called before each new connection with what is attempted. It prevents the connection by raising.
     """
 
     def __init__(
@@ -113,13 +115,14 @@ class Engine:
         tls: t.Mapping[str, t.Any] | None = None,
         api_version: str = "auto",
         timeout: float = PATIENT,
+        guard: Guard | None = None,
     ) -> None:
         self.base_url, self._tls, self._api_version = base_url, tls, api_version
-        self._timeout = timeout
+        self._timeout, self._guard = timeout, guard
         self._client: t.Any = None
 
     @classmethod
-    def from_params(cls, params: t.Mapping[str, t.Any]) -> Engine:
+    def from_params(cls, params: t.Mapping[str, t.Any], *, guard: Guard | None = None) -> Engine:
         """Make an engine from the connection options of a module (argspec.DOCKER)."""
         tls: dict[str, t.Any] | None = None
         if params.get("tls") or params.get("validate_certs"):
@@ -129,7 +132,7 @@ class Engine:
             if params.get("ca_path"):
                 tls["ca_cert"] = params["ca_path"]
         timeout = params.get("timeout") or PATIENT
-        return cls(params["docker_host"], tls=tls, api_version=params["api_version"], timeout=timeout)
+        return cls(params["docker_host"], tls=tls, api_version=params["api_version"], timeout=timeout, guard=guard)
 
     def close(self) -> None:
         """Drop the connection. The next call makes a new one; needed after the engine was restarted."""
@@ -142,6 +145,8 @@ class Engine:
         if not HAS_DOCKER:
             raise missing_requirement(attempted, "docker")
         if self._client is None:
+            if self._guard is not None:
+                self._guard(attempted)
             try:
                 if self._tls is not None and self._tls["verify"] is not True:
                     # requests would take the authorities of these before ours, and would verify where we do not

@@ -13,7 +13,7 @@ import dataclasses
 import typing as t
 from pathlib import Path
 
-from .cut import cut
+from .editor.cut import cut
 from .history import STACK, committed_entries
 from .objects import actions_of, creation, messages_of, time_of
 from .protobuf import Region

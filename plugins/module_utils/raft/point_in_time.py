@@ -19,7 +19,7 @@ from ..moment import moment
 from ..parsing.object_names import names_of, nearest_names, parse_object_name, resolve, suggestion
 from ..parsing.text import unquoted
 from ..parsing.times import parse_time
-from .cut import reach
+from .editor.cut import reach
 from .history import KINDS, Event, committed_log, history
 from .objects import Change, changes_of, written_at
 from .seal import DoesNotOpen, RaftKeys

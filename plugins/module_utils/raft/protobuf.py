@@ -13,6 +13,7 @@ import typing as t
 
 _VARINT, _FIXED64, _BYTES, _FIXED32 = 0, 1, 2, 5
 _LONGEST_VARINT = 10
+_PIECE = 1 << 20
 
 Read = t.Callable[[int, int], bytes]
 
@@ -95,6 +96,10 @@ class Region:
     def octets(self) -> bytes:
         """All of its bytes. Ask only where they are known to be few."""
         return self.read(self.begin, self.end)
+
+    def pieces(self) -> t.Iterator[bytes]:
+        """All of its bytes, a megabyte at a time."""
+        return (self.read(place, min(place + _PIECE, self.end)) for place in range(self.begin, self.end, _PIECE))
 
     def text(self) -> str:
         """Its bytes as text."""

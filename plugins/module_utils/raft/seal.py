@@ -12,10 +12,12 @@ from __future__ import annotations
 
 import ctypes
 import functools
+import itertools
+import os
 import typing as t
 
 from ..host.requirements import missing_requirement
-from .protobuf import ProtobufError, Region, message
+from .protobuf import ProtobufError, Region, head, message
 
 try:
     from nacl import _sodium
@@ -68,6 +70,10 @@ class RaftKeys:
             ProtobufError: It is not a sealed record.
             MissingLibrary: PyNaCl is not installed.
         """
+        return self.open_with_key(record)[0]
+
+    def open_with_key(self, record: Region) -> tuple[Region, RaftKeys]:
+        """Open a record as open() does, and also return the one key that opened it, to seal a replacement with."""
         require_library()
         algorithm, data, nonce = record.integer(1), record.part(2), record.part(3)
         if algorithm == _FERNET:
@@ -78,7 +84,7 @@ class RaftKeys:
         for key in self._keys:
             plain = open_box(data, nonce.octets(), key)
             if plain is not None:
-                return plain
+                return plain, RaftKeys([key])
         raise DoesNotOpen("it cannot be decrypted with the key in swarm-node.key: they do not belong together")
 
     def seal(self, plain: bytes) -> bytes:
@@ -86,6 +92,26 @@ class RaftKeys:
         require_library()
         box = SecretBox(self._keys[-1]).encrypt(plain)
         return message((1, _SECRETBOX), (2, box.ciphertext), (3, box.nonce))
+
+    def seal_parts(self, parts: t.Sequence[Region]) -> tuple[int, t.Iterator[bytes]]:
+        """Seal a message that may be larger than memory. Returns the size of the record, and its pieces."""
+        size = sum(map(len, parts))
+        if size < _LARGE or not _streams():
+            record = self.seal(b"".join(part.octets() for part in parts))
+            return len(record), iter([record])
+        nonce, key = os.urandom(_NONCE), self._keys[-1]
+        before, after = message((1, _SECRETBOX)) + head(2, _TAG + size), message((3, nonce))
+
+        def ciphertext() -> t.Iterator[bytes]:
+            place = _ONE_TIME_KEY
+            for piece in itertools.chain.from_iterable(part.pieces() for part in parts):
+                yield _xor(piece, place, nonce, key)
+                place += len(piece)
+
+        mac = Poly1305(_xor(bytes(_ONE_TIME_KEY), 0, nonce, key))
+        for piece in ciphertext():  # the tag precedes the ciphertext, so that is computed twice
+            mac.update(piece)
+        return len(before) + _TAG + size + len(after), itertools.chain([before, mac.finalize()], ciphertext(), [after])
 
 
 def require_library() -> None:
@@ -118,7 +144,7 @@ class _Sealed:
         self._begin = 0
 
     def is_authentic(self) -> bool:
-        mac = Poly1305(self._decrypt(bytes(_ONE_TIME_KEY), 0))
+        mac = Poly1305(_xor(bytes(_ONE_TIME_KEY), 0, self._nonce, self._key))
         begin = self._data.begin + _TAG
         for place in range(begin, self._data.end, _CHUNK):
             mac.update(self._data.read(place, min(place + _CHUNK, self._data.end)))
@@ -130,22 +156,18 @@ class _Sealed:
 
     def read(self, begin: int, end: int) -> bytes:
         if begin < self._begin or end > self._begin + len(self._window):
-            # The key stream can be entered at each of its blocks.
-            skipped = (begin + _ONE_TIME_KEY) % _SALSA20_BLOCK
-            start = max(begin - skipped, 0)
-            place = self._data.begin + _TAG + start
-            sealed = self._data.read(place, min(place + max(end - start, _WINDOW), self._data.end))
-            offset = (start + _ONE_TIME_KEY) % _SALSA20_BLOCK
-            block = (start + _ONE_TIME_KEY) // _SALSA20_BLOCK
-            self._window = self._decrypt(bytes(offset) + sealed, block)[offset:]
-            self._begin = start
+            place = self._data.begin + _TAG + begin
+            sealed = self._data.read(place, min(place + max(end - begin, _WINDOW), self._data.end))
+            self._window, self._begin = _xor(sealed, _ONE_TIME_KEY + begin, self._nonce, self._key), begin
         return self._window[begin - self._begin : end - self._begin]
 
-    def _decrypt(self, data: bytes, block: int) -> bytes:
-        """XOR with the key stream from that block on."""
-        result = ctypes.create_string_buffer(len(data))
-        _xsalsa20()(result, data, len(data), self._nonce, block, self._key)
-        return result.raw
+
+def _xor(data: bytes, place: int, nonce: bytes, key: bytes) -> bytes:
+    """Encrypt or decrypt with the key stream from that byte on. The stream can be entered at each of its blocks."""
+    block, offset = divmod(place, _SALSA20_BLOCK)
+    result = ctypes.create_string_buffer(offset + len(data))
+    _xsalsa20()(result, bytes(offset) + data, offset + len(data), nonce, block, key)
+    return result.raw[offset:]
 
 
 def _streams() -> bool:

@@ -19,9 +19,9 @@ from pathlib import Path
 from ..file_names import SNAPSHOTS
 from .crc32c import crc32c
 from .protobuf import Region, head, message
+from .seal import RaftKeys
 from .wal import bad, names, reading
 
-_CHUNK = 1 << 20
 _NAME = re.compile(r"([0-9a-f]{16})-([0-9a-f]{16})\.snap")
 
 
@@ -45,13 +45,13 @@ def newest_snapshot(state_dir: Path) -> Snapshot:
         BadArchive: It is damaged. An engine would take an older one, if there is one.
     """
     name = _newest_name(state_dir)
-    return _check(state_dir / SNAPSHOTS / name) if name else Snapshot()
+    return checked_snapshot(state_dir / SNAPSHOTS / name) if name else Snapshot()
 
 
 def oldest_snapshot(state_dir: Path) -> Snapshot:
     """The oldest one that an engine has kept. Raises BadArchive when it is damaged."""
     name = min(filter(_NAME.fullmatch, names(state_dir / SNAPSHOTS)), default="")
-    return _check(state_dir / SNAPSHOTS / name) if name else Snapshot()
+    return checked_snapshot(state_dir / SNAPSHOTS / name) if name else Snapshot()
 
 
 def snapshots(state_dir: Path) -> dict[int, Path]:
@@ -67,35 +67,47 @@ def newest_snapshot_index(state_dir: Path) -> int:
 
 def keep_one_member(snapshot: Snapshot, raft_id: int) -> None:
     """Write a snapshot anew that names one member of the raft group alone. What is sealed stays as it is."""
-    begin, end = snapshot.sealed
     members = message((1, raft_id))
-    metadata = message((2, message((1, members), (2, snapshot.index), (3, snapshot.term))))
-    before = head(1, end - begin)
-    written, crc = snapshot.path.with_suffix(".new"), 0
-    with open(snapshot.path, "rb") as file, open(written, "wb") as target:
-        sealed = Region.in_file(file, begin, end)
-        target.write(head(2, len(before) + len(sealed) + len(metadata)))
-        for piece in itertools.chain([before], _pieces(sealed), [metadata]):
+    metadata = message((1, members), (2, snapshot.index), (3, snapshot.term))
+    with open(snapshot.path, "rb") as file:
+        sealed = Region.in_file(file, *snapshot.sealed)
+        _replace(snapshot.path, len(sealed), sealed.pieces(), metadata)
+
+
+def reseal(snapshot: Snapshot, keys: RaftKeys, change: t.Callable[[Region], t.Iterable[Region]]) -> None:
+    """Replace the content of a snapshot by the parts that C(change) makes of it, under the same key."""
+    with open(snapshot.path, "rb") as file:
+        metadata = Region.in_file(file, 0, snapshot.path.stat().st_size).part(2).part(2).octets()
+        plain, key = keys.open_with_key(Region.in_file(file, *snapshot.sealed))
+        size, sealed = key.seal_parts(list(change(plain)))
+        _replace(snapshot.path, size, sealed, metadata)
+
+
+def _replace(path: Path, size: int, sealed: t.Iterable[bytes], metadata: bytes) -> None:
+    """Write a snapshot file from the pieces of its sealed store. The checksum comes last, which protobuf allows."""
+    before, after = head(1, size), message((2, metadata))
+    written, crc = path.with_suffix(".new"), 0
+    written.touch(mode=0o600)
+    with open(written, "wb") as target:
+        target.write(head(2, len(before) + size + len(after)))
+        for piece in itertools.chain([before], sealed, [after]):
             crc = crc32c(piece, crc)
             target.write(piece)
         target.write(message((1, crc)))
-    written.replace(snapshot.path)
-
-
-def _pieces(region: Region) -> t.Iterator[bytes]:
-    return (region.read(place, min(place + _CHUNK, region.end)) for place in range(region.begin, region.end, _CHUNK))
+    written.replace(path)
 
 
 def _newest_name(state_dir: Path) -> str:
     return max(filter(_NAME.fullmatch, names(state_dir / SNAPSHOTS)), default="")
 
 
-def _check(path: Path) -> Snapshot:
+def checked_snapshot(path: Path) -> Snapshot:
+    """The snapshot in a file. Raises BadArchive when it is damaged."""
     with reading(path, what="it is malformed or truncated"), open(path, "rb") as file:
         whole = Region.in_file(file, 0, path.stat().st_size)
         expected, data = whole.integer(1), whole.part(2)
         crc = 0
-        for piece in _pieces(data):
+        for piece in data.pieces():
             crc = crc32c(piece, crc)
         if crc != expected:
             raise bad(path, f"the checksum is {crc:08x}, and {expected:08x} in its header", data.begin)

@@ -11,6 +11,7 @@ from __future__ import annotations
 import contextlib
 import fcntl
 import os
+import re
 import shlex
 import shutil
 import stat
@@ -25,6 +26,7 @@ from ..host.files import chunks_of
 
 #: Folders of ours beside the state directory. Whatever has this prefix and is not in use was left by a killed run.
 _WORK_PREFIX = ".quorate-swarm-"
+MOUNTS = Path("/proc/self/mountinfo")
 
 
 def utc_stamp(now: float | None = None) -> str:
@@ -120,7 +122,7 @@ class StateDir:
 
     def require_renamable(self) -> None:
         """Refuse when the directory cannot be renamed because it is a mount point or a symbolic link."""
-        if self.path.is_symlink() or os.path.ismount(self.path):
+        if self.path.is_symlink() or _is_mount_point(self.path):
             kind = "a symbolic link" if self.path.is_symlink() else "a mount point"
             raise Refused(
                 f"replace the swarm state in {self.path}",
@@ -224,6 +226,16 @@ class StateDir:
         work, parent = shlex.quote(str(new.parent)), shlex.quote(str(self.path.parent))
         away = f"if [ -e {here} ]; then rm -rf {gone}; mkdir -p {work}; mv -T {here} {gone}; fi"
         return [f"if [ -d {old} ]; then {away}; mv -T {old} {here}; sync {parent}; fi", f"rm -rf {work}"]
+
+
+def _is_mount_point(path: Path) -> bool:
+    """os.path.ismount() compares devices, and so misses a bind mount of the same file system."""
+    try:
+        points = [line.split(b" ")[4] for line in MOUNTS.read_bytes().splitlines()]  # proc(5)
+    except OSError:
+        points = []
+    unescaped = (re.sub(rb"\\([0-7]{3})", lambda octal: bytes([int(octal[1], 8)]), point) for point in points)
+    return os.path.ismount(path) or os.fsencode(path.resolve()) in unescaped
 
 
 def _lock(folder: Path) -> int:

@@ -614,3 +614,17 @@ def test_commands_need_no_shell_but_sh(tmp_path: Path) -> None:
     """They become one line of a unit: no line breaks, and nothing of the archive in them."""
     commands = StateDir(tmp_path / "a b").put_back_commands(tmp_path / "c", tmp_path / "d")
     assert all("\n" not in command for command in commands)
+
+
+def test_a_bind_mount_of_the_same_file_system_cannot_be_renamed(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    path, mounts = tmp_path / "my swarm", tmp_path / "mountinfo"
+    path.mkdir()
+    mounts.write_text(
+        f"412 29 254:1 /var/lib/docker/disk {tmp_path}/my\\040swarm rw,relatime shared:1 - ext4 /dev/vda1 rw\n"
+    )
+    monkeypatch.setattr(module, "MOUNTS", mounts)
+    with pytest.raises(Refused, match="it is a mount point"):
+        StateDir(path).require_renamable()
+    StateDir(tmp_path).require_renamable()

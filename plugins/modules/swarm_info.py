@@ -295,6 +295,7 @@ state_directory:
     role: {description: "V(manager) or V(worker), according to the certificate.", type: str}
     address: {description: The address under which the swarm knows this node., type: str}
     network: {description: "C(advertise_address), C(listen_address) and C(data_path_address) of this node.", type: dict}
+    managers: {description: C(id) and C(address) of each manager that this node looks for at its start., type: list, elements: dict}
     rejoin:
       description: C(cluster_id), C(node_id) and C(network) of the previous node while a rejoin is unfinished; else null.
       type: dict
@@ -309,6 +310,13 @@ addresses:
     prefix: {description: Prefix length., type: int}
     interface: {description: Network interface., type: str}
     kind: {description: "V(permanent), V(leased) (limited lifetime) or V(temporary) (added by this collection).", type: str}
+forwarded_addresses:
+  description:
+    - With O(gather=addresses), the raft address of this manager if it is on no interface, but a connection to it arrives at
+      this manager, as it does behind NAT. Null when the engine is down.
+  returned: success
+  type: list
+  elements: str
 packages:
   description: This host's engine packages, with O(gather=packages). Null when they cannot be read.
   returned: success

@@ -42,7 +42,9 @@ options:
     type: bool
     default: false
   expected_address:
-    description: The address that this manager should have, as in the inventory. It implies O(require_static_addresses).
+    description:
+      - The address that this manager should have, as in the inventory. It implies O(require_static_addresses).
+      - A public address of a host that has only private ones is taken for its address behind NAT.
     type: str
   report_only:
     description: Return the verdict without failing.
@@ -140,6 +142,7 @@ from ..module_utils.engine.survey import survey
 from ..module_utils.engine.verdict import verdict
 from ..module_utils.errors import Refused
 from ..module_utils.module import Host, run
+from ..module_utils.operations.hosts.forwarding import own_addresses
 from ..module_utils.results.quorum import QuorumResult, Verdict, Zone, ZoneLayout
 
 ARGUMENTS: dict[str, t.Any] = {
@@ -155,9 +158,10 @@ ARGUMENTS: dict[str, t.Any] = {
 
 def check(host: Host) -> QuorumResult:
     params, addresses = host.params, None
-    if params["require_static_addresses"] or params["expected_address"]:
-        addresses = {known.address: known.kind == "permanent" for known in host.addresses}
     found = survey(host.engine, timeout=params["settle_timeout"], settled=True)
+    if params["require_static_addresses"] or params["expected_address"]:
+        manager = found.this_node.manager if found.this_node else None
+        addresses = own_addresses(host, [manager.address] if manager else [], declared=params["expected_address"] or "")
     names = ("stopping", "minimum_fault_tolerance", "require_odd", "zone_label", "expected_address")
     reasons = list(verdict(found, **{name: params[name] for name in names}, host_addresses=addresses))
     result = QuorumResult(

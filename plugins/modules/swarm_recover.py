@@ -25,6 +25,7 @@ extends_documentation_fragment:
   - quorate.swarm.timeouts.settle
   - quorate.swarm.timeouts.wait
   - quorate.swarm.timeouts.dead_man
+  - quorate.swarm.addresses
   - quorate.swarm.volumes
   - quorate.swarm.parking
   - quorate.swarm.parking.keep
@@ -41,6 +42,14 @@ options:
     type: list
     elements: str
     default: []
+  move_address:
+    description:
+      - Allow a host that no longer has the manager's raft address. The address is rewritten in the raft store, and the manager
+        keeps its node ID. See O(advertise_address) for the new address.
+      - The other managers then have to rejoin, and workers need M(quorate.swarm.swarm_reconnect).
+    type: bool
+    default: false
+    version_added: 1.0.0
   preview:
     description:
       - Change nothing, as in check mode, and accept that other managers still run. Use it to get RV(impact) before stopping them.
@@ -155,12 +164,14 @@ import typing as t
 
 from ..module_utils.argspec import DAEMON, DEAD_MAN, DOCKER, ESCROW, UNLOCK_KEYS, WAIT
 from ..module_utils.module import Host, run
-from ..module_utils.operations.recovery.force_new_cluster import WORKLOAD_OPTIONS
+from ..module_utils.operations.recovery.force_new_cluster import ADDRESS_OPTIONS, WORKLOAD_OPTIONS
 from ..module_utils.operations.recovery.recover import Recover
 from ..module_utils.results.recover import RecoverResult
 
 ARGUMENTS: dict[str, t.Any] = {
     "down_managers": {"type": "list", "elements": "str", "default": []},
+    **ADDRESS_OPTIONS,
+    "move_address": {"type": "bool", "default": False},
     "preview": {"type": "bool", "default": False},
     "settle_timeout": {"type": "int", "default": 45},
 }

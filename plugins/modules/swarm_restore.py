@@ -13,6 +13,7 @@ description:
   - Makes this host the only manager of the archived swarm, with its services, networks, secrets and configs, its cluster
     ID, certificate authority, join tokens and unlock key. Other nodes can then join or reconnect.
   - Verifies the archive completely, checks this host, and probes the other archived managers before it changes anything.
+    A refusal lists all obstacles that it found.
   - If anything fails, the module rolls back and restarts the engine (see O(dead_man_timeout)).
   - Autolocked swarms are restored as well, which Docker's own procedure cannot do. They keep their unlock key.
   - An expired node certificate would keep the engine from starting, so it is reissued with the CA key in the archive.
@@ -24,6 +25,7 @@ extends_documentation_fragment:
   - quorate.swarm.escrow.unlock_keys
   - quorate.swarm.timeouts.wait
   - quorate.swarm.timeouts.dead_man
+  - quorate.swarm.addresses
   - quorate.swarm.volumes
   - quorate.swarm.parking
   - quorate.swarm.parking.keep
@@ -80,19 +82,24 @@ options:
     type: str
     choices: [auto, never]
     default: auto
-  lend_address:
+  move_address:
     description:
-      - Allow a host without the archived address. The address is added temporarily, as by M(quorate.swarm.swarm_address), unless
-        another host answers at it.
-      - The restored manager needs the address until it has rejoined, which requires a second manager. The
-        role P(quorate.swarm.restore#role) does that.
+      - Allow a host without the archived manager's address. The address is rewritten in the restored raft store, and the manager
+        keeps its node ID. See O(advertise_address) for the new address.
+      - Surviving workers do not know the new address. M(quorate.swarm.swarm_reconnect) tells them, and the role
+        P(quorate.swarm.restore#role) does that.
+    type: bool
+    default: false
+    version_added: 1.0.0
+  lend_address:
+    description: Deprecated. It has the effect of O(move_address), and no address is added to the host.
     type: bool
     default: false
   interface:
-    description: With O(lend_address), the interface. By default the one in whose subnet the address lies.
+    description: Deprecated and ignored, because no address is added to the host.
     type: str
   prefix:
-    description: With O(lend_address), length of the prefix, by default that of the subnet.
+    description: Deprecated and ignored, because no address is added to the host.
     type: int
 notes:
   - Only the manager addresses in the archive are probed, and an unreachable manager may still be running. The role
@@ -112,6 +119,12 @@ EXAMPLES = r"""
     unlock_keys: ["{{ vault_swarm_unlock_key }}"]
   check_mode: true
 
+- name: Restore on a replacement host that has another address
+  quorate.swarm.swarm_restore:
+    archive: /root/swarm_2jt0p6gmnx0cgpq3gm1vl9vvt_x1n8lbvdvhs6zbzmrs7sbk1gh_20260131T020304Z.tar.gz
+    move_address: true
+    advertise_address: 192.168.1.21
+
 - name: Restore a hand-made tar file of /var/lib/docker/swarm over the existing state
   quorate.swarm.swarm_restore:
     archive: /root/swarm-backup.tar.gz
@@ -123,7 +136,11 @@ RETURN = r"""
 cluster_id: {description: ID of the restored swarm., returned: success, type: str}
 node_id: {description: Node ID of the restored manager., returned: success, type: str}
 address: {description: Raft address of the restored manager., returned: success, type: str}
-lent: {description: "Whether that address was, or would be, added to the host temporarily.", returned: success, type: bool}
+moved_from:
+  description: The archived raft address if O(move_address) changes it, else null.
+  returned: success
+  type: str
+lent: {description: Deprecated. Always V(false)., returned: success, type: bool}
 autolock: {description: Whether the swarm is autolocked., returned: success, type: bool}
 certificate_reissued:
   description: The replacement of an expired node certificate, or null if it had not expired.
@@ -203,7 +220,9 @@ steps:
     seconds: {description: How long it took., type: float}
 error: {description: "Kind of the error, such as V(refused) or V(timed_out).", returned: failure, type: str}
 error_details:
-  description: Details of the error. C(rolled_back) is V(true) if the previous state was restored.
+  description:
+    - Details of the error. C(rolled_back) is V(true) if the previous state was restored.
+    - With several obstacles, C(obstacles) has their messages. RV(error) and the other details are those of the first.
   returned: failure
   type: dict
 """
@@ -212,8 +231,7 @@ import typing as t
 
 from ..module_utils.argspec import DAEMON, DEAD_MAN, DOCKER, ESCROW, UNLOCK_KEYS, WAIT
 from ..module_utils.module import Host, run
-from ..module_utils.operations.nodes.temporary_address import HOLD, Loan
-from ..module_utils.operations.recovery.force_new_cluster import WORKLOAD_OPTIONS
+from ..module_utils.operations.recovery.force_new_cluster import ADDRESS_OPTIONS, WORKLOAD_OPTIONS
 from ..module_utils.operations.recovery.restore import Restore
 from ..module_utils.results.restore import RestoreResult
 
@@ -225,6 +243,8 @@ ARGUMENTS: dict[str, t.Any] = {
     "allow_missing_manifest": {"type": "bool", "default": False},
     "allow_engine_downgrade": {"type": "bool", "default": False},
     "reissue_certificate": {"type": "str", "choices": ["auto", "never"], "default": "auto"},
+    **ADDRESS_OPTIONS,
+    "move_address": {"type": "bool", "default": False},
     "lend_address": {"type": "bool", "default": False},
     "interface": {"type": "str"},
     "prefix": {"type": "int"},
@@ -233,15 +253,7 @@ ARGUMENTS: dict[str, t.Any] = {
 
 def restore(host: Host) -> RestoreResult:
     host.daemon.claim()
-    loan = Loan(
-        host.run,
-        host.addresses,
-        host.state.path,
-        interface=host.params["interface"],
-        prefix=host.params["prefix"],
-        hold=HOLD + host.params["dead_man_timeout"],
-    )
-    operation = Restore(host, loan if host.params["lend_address"] else None)
+    operation = Restore(host)
     try:
         checked = operation.prepare()
         return checked if host.check else operation.run()

@@ -22,6 +22,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settin
     settings_for_rejoin,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_addresses import addresses_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.node_steps import HeldNode, InheritedSettings, JoinStep
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.successor_data import (
@@ -239,5 +240,5 @@ def _network_settings(
     given = inventory_network(play, host, address)
     if info.facts.addresses is None:
         return given
-    own = [entry.address for entry in info.facts.addresses if entry.kind != "temporary"]
+    own = addresses_of(info, address).lasting()
     return settings_for_rejoin(given, previous_network(info, cluster_id), own, attempted=attempted)

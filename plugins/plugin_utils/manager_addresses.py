@@ -5,11 +5,12 @@
 
 from __future__ import annotations
 
-import ipaddress
+import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.address import host_of
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.host.addresses import ENGINE_INTERFACES
+from ansible_collections.quorate.swarm.plugins.module_utils.host.addresses import HostAddress
+from ansible_collections.quorate.swarm.plugins.module_utils.host.own_addresses import OwnAddresses
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
 
 
@@ -23,10 +24,17 @@ def parse_interface(setting: str) -> tuple[str, int]:
     return interface, int(prefix or 0)
 
 
-def kind_of(info: HostInfo, address: str) -> str:
-    """How a host has an address: C(permanent), C(leased), C(temporary), or C(none); empty for no address."""
-    kinds = {known.address: known.kind for known in info.facts.addresses or ()}
-    return kinds.get(address, "none") if address else ""
+def addresses_of(info: HostInfo, declared: str = "") -> OwnAddresses:
+    """The addresses that lead to a host. C(declared) is its swarm_advertise_address."""
+    assigned = [
+        HostAddress(each.address, each.prefix, each.interface, each.kind) for each in info.facts.addresses or ()
+    ]
+    return OwnAddresses(assigned, info.facts.forwarded_addresses or (), declared)
+
+
+def kind_of(info: HostInfo, address: str, declared: str = "") -> str:
+    """How a host has an address: C(permanent), C(leased), C(temporary), C(nat) or C(none); empty for no address."""
+    return addresses_of(info, declared).kind_of(address) if address else ""
 
 
 def recorded_address(info: HostInfo) -> str:
@@ -39,28 +47,35 @@ def temporary_address(info: HostInfo) -> str:
     return next((known.address for known in info.facts.addresses or () if known.kind == "temporary"), "")
 
 
-def lacks_raft_address(info: HostInfo) -> bool:
-    """Whether the recorded address is missing from the host's interfaces."""
-    return kind_of(info, recorded_address(info)) == "none"
+def lacks_raft_address(info: HostInfo, declared: str = "") -> bool:
+    """Whether the recorded address does not lead to the host."""
+    return kind_of(info, recorded_address(info), declared) == "none"
 
 
-def is_at_own_address(info: HostInfo) -> bool:
+def is_at_own_address(info: HostInfo, declared: str = "") -> bool:
     """Whether a host is a manager at an address of its own."""
-    return info.state == "manager" and kind_of(info, recorded_address(info)) in ("permanent", "leased")
+    return info.state == "manager" and kind_of(info, recorded_address(info), declared) in ("permanent", "leased", "nat")
 
 
 def own_address(info: HostInfo, *, wanted: str, near: str) -> str:
-    """Choose the address under which a host joins: the one that the inventory wants, its only one, or the only one in the subnet
-    of another address. Empty when there is none, or no reason to choose one of several."""
-    fixed = {
-        known.address: ipaddress.ip_interface(f"{known.address}/{known.prefix}").network
-        for known in info.facts.addresses or ()
-        if known.kind == "permanent" and known.interface not in ENGINE_INTERFACES and ":" not in known.address
-    }
-    if wanted:
-        return wanted if host_of(wanted) in fixed else ""
-    beside = [address for address, network in fixed.items() if near and ipaddress.ip_address(host_of(near)) in network]
-    return next((found[0] for found in ([*fixed], beside) if len(found) == 1), "")
+    """Choose the static address under which a host joins: the one that the inventory wants, or as OwnAddresses.choose() does.
+
+    Empty when there is none, or no reason to choose one of several.
+    """
+    own = addresses_of(info, wanted)
+    address = wanted or own.choose(near=host_of(near))
+    return address if own.kind_of(host_of(address)) in ("permanent", "nat") else ""
+
+
+def is_cut_off(info: HostInfo, addresses: t.Iterable[str]) -> bool:
+    """Whether a node knows none of these IP addresses of managers, and so cannot reconnect by itself."""
+    known = {host_of(manager.address) for manager in info.state_directory.managers}
+    return bool(known) and known.isdisjoint(addresses)
+
+
+def manager_addresses(view: HostInfo) -> list[str]:
+    """The IP addresses of the quorum's members, by what a manager reports."""
+    return [host_of(node.manager.address) for node in view.nodes if node.manager]
 
 
 def join_address(info: HostInfo, *, wanted: str, near: str) -> str:

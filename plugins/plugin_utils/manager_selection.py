@@ -11,6 +11,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.address import host_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import quorum
+from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_addresses import addresses_of, kind_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
 
 
@@ -35,16 +36,16 @@ def select_managers(play: Play, hosts: t.Sequence[str], count: int) -> ManagerSe
 def _manager_address(play: Play, host: str) -> tuple[str, str]:
     """Return the host's address as a manager (empty if it has no usable one), and any problem with it."""
     info = play.infos[host]
-    kinds = {entry.address: entry.kind for entry in info.facts.addresses or ()}
-    given = play.address_of(host) or min(info.aliases.intersection(kinds), default="")
+    given = play.address_of(host) or min(info.aliases.intersection(addresses_of(info).on_interfaces), default="")
     address, raft = host_of(given), host_of(info.raft_address)
-    if info.is_silent or (given and address not in kinds):
+    kind = kind_of(info, address, given)
+    if info.is_silent or kind == "none":
         return "", ""  # the bootstrap planner reports these for all hosts
     if not given:
         return "", "its manager address is unknown; set swarm_advertise_address"
-    if kinds[address] != "permanent" and "address_dynamic" not in play.site.swarm_accepted_findings:
+    if kind not in ("permanent", "nat") and "address_dynamic" not in play.site.swarm_accepted_findings:
         return "", (
-            f"its address {address} is {kinds[address]}, but a manager's address must never change; make it static, or "
+            f"its address {address} is {kind}, but a manager's address must never change; make it static, or "
             "add address_dynamic to swarm_accepted_findings if the lease is reserved"
         )
     if raft in ("", address):

@@ -151,7 +151,6 @@ class Restore(Operation):
     )
     roles = ("restore/tasks/on_host.yml", "swarm/tasks/join.yml", "swarm/tasks/bring_nodes_back.yml")
     unreached: ClassVar[dict[str, str]] = {
-        "step: see that no other host has the address": "only of a restore to a host with another address",
         "step: give the workers time": "there is no worker",
         "step: park services": "no service has local data",
         "step: start": "it is started outside the swarm, because there is nobody else in it",

@@ -11,6 +11,7 @@ import typing as t
 
 from ..address import host_of
 from ..errors import Refused
+from ..host.own_addresses import OwnAddresses
 from .model import Node, find_nodes
 
 
@@ -216,12 +217,12 @@ def managers_by_zone(nodes: t.Iterable[Node], label: str) -> dict[str, list[Node
     return {zone: zones[zone] for zone in sorted(zones)}
 
 
-def address_reasons(node: Node, *, host_addresses: t.Mapping[str, bool], expected: str | None) -> Reasons:
-    """Check that this manager's address is a static address of its host.
+def address_reasons(node: Node, *, host_addresses: OwnAddresses, expected: str | None) -> Reasons:
+    """Check that this manager's address is static, and leads to its host.
 
     Args:
         node: This manager as the swarm sees it.
-        host_addresses: The addresses of this host, each with whether it is static (not leased).
+        host_addresses: The addresses of this host.
         expected: The address that the inventory gives this host, or None.
     """
     if node.manager is None:
@@ -231,9 +232,10 @@ def address_reasons(node: Node, *, host_addresses: t.Mapping[str, bool], expecte
         yield Reason(
             "address_not_on_host",
             f"{node.name} is known to the managers by {address}, which is not an address of its host",
-            "Give the host that address back, or move the manager to its new address by leaving and joining",
+            "Behind NAT, set it as the host's swarm_advertise_address. Otherwise give the host that address back, or move the "
+            "manager to its new address",
         )
-    elif not host_addresses[address]:
+    elif host_addresses.kind_of(address) not in ("permanent", "nat"):
         yield Reason(
             "address_dynamic",
             f"the address {address} of {node.name} is leased, and managers must not change theirs",
@@ -243,7 +245,7 @@ def address_reasons(node: Node, *, host_addresses: t.Mapping[str, bool], expecte
         yield Reason(
             "address_not_expected",
             f"{node.name} is known to the managers by {address}, the inventory says {host_of(expected)}",
-            "Correct the inventory, or move the manager by leaving and joining with the right advertise address",
+            "Correct the inventory, or move the manager to that address",
         )
 
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ..host.own_addresses import OwnAddresses
 from .quorum import (
     Reason,
     Reasons,
@@ -26,12 +27,12 @@ def verdict(
     minimum_fault_tolerance: int | None = None,
     require_odd: bool = False,
     zone_label: str | None = None,
-    host_addresses: t.Mapping[str, bool] | None = None,
+    host_addresses: OwnAddresses | None = None,
     expected_address: str | None = None,
 ) -> Reasons:
     """Yield every problem that the checks find. The arguments are options of swarm_quorum.
 
-    C(host_addresses) maps each address of this host to whether it is static. Without a node list, the only problem is
+    C(host_addresses) are those of this host, if they are to be checked. Without a node list, the only problem is
     the reason why the engine cannot provide one.
     """
     if found.health is None:

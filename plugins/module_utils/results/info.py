@@ -202,6 +202,7 @@ class StateDirectoryInfo:
     role: str | None = None
     address: str | None = None
     network: NetworkSettings = dataclasses.field(default_factory=NetworkSettings)
+    managers: list[RemoteManager] = dataclasses.field(default_factory=list)
     rejoin: UnfinishedRejoin | None = None
     problems: list[str] = dataclasses.field(default_factory=list)
 
@@ -253,6 +254,7 @@ class SwarmInfo:
     stopped_containers: list[str] | None = None
     state_directory: StateDirectoryInfo | None = None
     addresses: list[AddressInfo] | None = None
+    forwarded_addresses: list[str] | None = None
     packages: PackageInfo | None = None
     reboot_required: bool | None = None
     changed: bool = False

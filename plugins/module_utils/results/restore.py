@@ -21,21 +21,28 @@ class ArchivedManager:
 
 
 @dataclasses.dataclass(frozen=True)
-class RestoreResult:
-    """The fields that check mode returns too."""
+class ArchivedSwarm:
+    """What a refusal returns too, once the archive was extracted."""
 
-    changed: bool
     cluster_id: str
     node_id: str
     address: str
-    lent: bool  #: whether the address is added to the host temporarily
+    moved_from: str | None  #: the archived raft address, if the manager gets another one
+    peers: list[Peer]
+    managers: list[ArchivedManager]
+
+
+@dataclasses.dataclass(frozen=True)
+class RestoreResult(ArchivedSwarm):
+    """The fields that check mode returns too."""
+
+    changed: bool
+    lent: bool  #: deprecated, and always false
     autolock: bool
     certificate_reissued: ReissuedCertificate | None
     point: ReachedPoint | None
     revoked_join_tokens: list[str]
     impact: list[str]
-    peers: list[Peer]
-    managers: list[ArchivedManager]
     manifest: Manifest
     steps: list[Step]
 
@@ -52,8 +59,10 @@ class CompletedRestore(RestoreResult):
 @dataclasses.dataclass(frozen=True)
 class RefusalDetails:
     state: str | None = None  #: of an engine that is already in a swarm
+    obstacles: list[str] = dataclasses.field(default_factory=list)  #: the messages, if there are several
 
 
 @dataclasses.dataclass(frozen=True)
 class RestoreFailure:
-    error_details: RefusalDetails = RefusalDetails()
+    error_details: RefusalDetails = dataclasses.field(default_factory=RefusalDetails)
+    managers: list[ArchivedManager] | None = None  #: set if the result is an ArchivedSwarm too

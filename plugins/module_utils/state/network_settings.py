@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The network settings of a node, and which of them a host uses when it joins again. Pure."""
+"""The network settings of a node, and which of them a host uses when it joins again or moves. Pure."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ import re
 import typing as t
 
 from ..errors import Refused
+from ..host.own_addresses import OwnAddresses, is_ip_address, may_be_nat
 
 
 @dataclasses.dataclass(frozen=True)
@@ -45,7 +46,7 @@ class NetworkSettings:
 
 
 def settings_for_rejoin(
-    given: NetworkSettings, previous: NetworkSettings, own_addresses: t.Collection[str], *, attempted: str
+    given: NetworkSettings, previous: NetworkSettings, own: OwnAddresses, *, attempted: str
 ) -> NetworkSettings:
     """Complete the settings that the operator gave with those of the host's previous node.
 
@@ -61,8 +62,10 @@ def settings_for_rejoin(
     host, port = _split(given.advertise_address)
     listen_host, listen_port = _split(given.listen_address)
 
+    own_addresses = own.on_interfaces
+
     def leads_here(address: str) -> bool:
-        return address in own_addresses or _is_nat_address(address, own_addresses)
+        return address in own or may_be_nat(address, own_addresses)  # its previous node has declared it
 
     def lost(option: str, address: str) -> Refused:
         cause = f"the host no longer has its {option.replace('_', ' ')} {address}"
@@ -86,9 +89,94 @@ def settings_for_rejoin(
     if data_path and not given.data_path_address:
         if data_path == old_host and host:
             data_path = host
-        elif not leads_here(data_path):
+        elif is_ip_address(data_path) and not leads_here(data_path):
             raise lost("data_path_address", data_path)
     return NetworkSettings(_join(host, port), _join(listen_host, listen_port or old_listen_port), data_path)
+
+
+@dataclasses.dataclass(frozen=True)
+class Relocation:
+    """The addresses that a manager's state gets before an engine starts from it."""
+
+    previous: str  #: its raft address so far, IP:port
+    network: NetworkSettings  #: the advertise address is its raft address from now on
+    local_address: str  #: of an interface; the engine binds overlay traffic to it
+
+    @property
+    def address(self) -> str:
+        return self.network.advertise_address
+
+    @property
+    def moves(self) -> bool:
+        """Whether the raft address changes, and not only the addresses that the engine binds to."""
+        return self.address != self.previous
+
+
+def new_raft_address(raft_address: str, given: NetworkSettings, own: OwnAddresses, *, attempted: str) -> str:
+    """The C(IP:port) of a manager that may move: the given one, else its present one if that leads here, else the host's.
+
+    Raises:
+        Refused: The given address does not lead to the host, or the host has several.
+    """
+    old_host, old_port = _split(raft_address)
+    host, port = _split(given.manager_address)
+    host = own.of_interface(host)
+    if host and host not in own:
+        raise Refused(
+            attempted,
+            f"its advertise address {host} does not lead to this host, which has {', '.join(own.on_interfaces)}",
+            "Correct the host variable swarm_advertise_address. Behind NAT, forward port 2377 of that address to this host",
+        )
+    host = host or (old_host if old_host in own else own.choose(near=old_host))
+    if not host:
+        cause = f"its new address cannot be determined: this host has {', '.join(own.on_interfaces) or 'none'}"
+        raise Refused(attempted, cause, "Set the host variable swarm_advertise_address")
+    return _join(host, port or old_port or "2377")
+
+
+def relocation_of(
+    docker_state: t.Mapping[str, t.Any],
+    previous: str,
+    address: str,
+    given: NetworkSettings,
+    own: OwnAddresses,
+    *,
+    attempted: str,
+) -> Relocation | None:
+    """Fit the settings of a manager to a host, where its raft address C(previous) is to be C(address).
+
+    Returns: None if the address stays, and the host has all that the engine binds to.
+
+    Raises:
+        Refused: As settings_for_rejoin() does; or the host is behind NAT and has several addresses.
+    """
+    old, old_local = NetworkSettings.from_docker_state(docker_state), str(docker_state.get("LocalAddr") or "")
+    old_listen_host, old_listen_port = _split(old.listen_address)
+    assigned, host = own.on_interfaces, _split(address)[0]
+    if address == previous and not any(_is_foreign(bound, assigned) for bound in (old_listen_host, old_local)):
+        return None
+    listen_host, listen_port = _split(given.listen_address)
+    listen_host = own.of_interface(listen_host)
+    candidates = (listen_host, old_listen_host, host, old_local, own.choose(near=old_local))
+    local = next((candidate for candidate in candidates if candidate in assigned), "")
+    if not local:
+        cause = f"{host} is behind NAT, and it is not clear to which of this host's addresses it leads"
+        raise Refused(attempted, cause, "Set the host variable swarm_listen_address")
+    if not listen_host and host not in assigned and _is_foreign(old_listen_host, assigned):
+        listen_host = local  # behind NAT, a manager listens on the private address
+    if not listen_port and _split(address)[1] != _split(previous)[1] == old_listen_port:
+        listen_port = _split(address)[1]
+    wanted = NetworkSettings(address, _join(listen_host, listen_port), own.of_interface(given.data_path_address))
+    before = dataclasses.replace(
+        old,
+        advertise_address=previous,
+        listen_address=_join(old_listen_host or "0.0.0.0", listen_port or old_listen_port or "2377"),
+    )
+    network = settings_for_rejoin(wanted, before, own, attempted=attempted)
+    if not is_ip_address(_split(network.listen_address)[0]):
+        cause = f"the listen address {listen_host} is neither an IP address nor an interface with one"
+        raise Refused(attempted, cause, "Correct the host variable swarm_listen_address")
+    return Relocation(previous, network, local)
 
 
 def _is_foreign(listen_host: str, own_addresses: t.Container[str]) -> bool:
@@ -98,18 +186,6 @@ def _is_foreign(listen_host: str, own_addresses: t.Container[str]) -> bool:
     except ValueError:
         return False
     return not address.is_unspecified and str(address) not in own_addresses
-
-
-def _is_nat_address(address: str, own_addresses: t.Iterable[str]) -> bool:
-    """Whether this is a public IPv4 address of a host that has only private ones, as cloud providers set them up."""
-
-    def is_public(text: str) -> bool:
-        try:
-            return ipaddress.IPv4Address(text).is_global
-        except ValueError:
-            return False
-
-    return is_public(address) and not any(map(is_public, own_addresses))
 
 
 def _split(address: str) -> tuple[str, str]:

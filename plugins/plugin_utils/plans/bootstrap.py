@@ -20,6 +20,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settin
 from ansible_collections.quorate.swarm.plugins.plugin_utils import joining, node_changes, swarms
 from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_addresses import addresses_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_selection import select_managers
 from ansible_collections.quorate.swarm.plugins.plugin_utils.node_steps import (
     FinishPlan,
@@ -153,7 +154,7 @@ def _problems(play: Play, hosts: t.Sequence[str]) -> t.Iterator[str]:
             yield f"{host}: {info.why}"
         elif info.state == "inactive" and info.state_directory.exists:
             yield f"{host}: its engine is in no swarm, but its disk contains swarm state; restore it, or move it away"
-        elif address and address not in info.own_addresses:
+        elif address and address not in info.own_addresses and address not in addresses_of(info, address):
             yield f"{host}: its address {address} is not an address of this host"
     if play.options_for(BootstrapOptions).autolock and not play.has_escrow:
         yield "bootstrap_autolock is set, but no escrow is configured for the unlock key; set swarm_escrow_file or swarm_escrow_program"

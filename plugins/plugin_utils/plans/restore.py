@@ -260,8 +260,6 @@ def _was_restored(play: Play, cluster_id: str, state: str | None) -> bool:
 
 def _add_restore(restore: RestorePlan, play: Play, checked: RestoreResult) -> None:
     fence = _require_fenced(play, checked)
-    if checked.lent:
-        _require_second_manager(play, checked)
     restore.cluster_id, restore.trust = checked.cluster_id, _trust_lines(play, checked)
     restore.lines += [
         f"verified as stopped or outside this swarm: {', '.join(fence.stopped) or 'no other host'}",
@@ -282,8 +280,8 @@ def _require_fenced(play: Play, checked: RestoreResult) -> fencing.Fence:
     host, workers = _host(play), play.latest("swarm_workers_group")
     # A worker of the inventory may still run as a manager.
     running = {other: workers[other] for other in running_managers(workers, checked.cluster_id)}
-    # With a temporary address, the archived manager was another host, unless its state is on this disk.
-    is_other = checked.lent and play.everybody()[host].node_id != checked.node_id
+    # At another address, the archived manager was another host, unless its state is on this disk.
+    is_other = checked.moved_from is not None and play.everybody()[host].node_id != checked.node_id
     fence = fencing.fence_plan(
         {**running, **play.latest("swarm_managers_group")},
         target=host,
@@ -300,19 +298,6 @@ def _require_fenced(play: Play, checked: RestoreResult) -> fencing.Fence:
     return fence
 
 
-def _require_second_manager(play: Play, checked: RestoreResult) -> None:
-    """Refuse a change of address if no other host can join as a manager first."""
-    host, infos = _host(play), play.latest("swarm_managers_group")
-    others = infos.keys() - {host, *host_names.matching(_options(play).lost_managers, infos)}
-    if not any(infos[other].state in ("inactive", "daemon_down") for other in others):
-        raise Refused(
-            f"restore swarm {checked.cluster_id} on {host}",
-            f"it does not have the address {checked.address}, and a manager cannot change its address alone",
-            f"Add a second host to the group {play.site.swarm_managers_group}, which has an engine and is in no swarm, "
-            "or restore on a host with that address",
-        )
-
-
 def _intent(play: Play, checked: RestoreResult) -> str:
     options, host = _options(play), _host(play)
     when = checked.manifest.created or "when the archive was made"
@@ -321,8 +306,8 @@ def _intent(play: Play, checked: RestoreResult) -> str:
     steps = [f"The restore will make {host} the first manager of swarm {checked.cluster_id} as it was {when}"]
     if play.everybody()[host].state != "inactive":
         steps.append("quarantine the existing swarm state")
-    if checked.lent:
-        steps.append(f"add the address {checked.address} until the manager has moved to the host's own")
+    if checked.moved_from:
+        steps.append(f"change the manager's address from {checked.moved_from} to {checked.address}")
     others = "bring the managers and workers of the inventory back" if options.join else "join no further host"
     return f"{', '.join(steps)}, and {others}."
 

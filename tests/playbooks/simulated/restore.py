@@ -35,8 +35,8 @@ def swarm_restore(call: Call) -> Json:
         raise Failed("Could not restore: this host is in a swarm. Set replace_state.", error_details=state)
     if swarm["key"] not in ("", *options["unlock_keys"]):
         raise Failed("Could not restore: the unlock key does not fit.", "wrong_key")
-    lent = manifest["node"]["address"] != host["address"]
-    if lent and not options["lend_address"]:
+    moves = manifest["node"]["address"] != host["address"]
+    if moves and not (options["move_address"] or options["lend_address"]):
         raise Failed(f"Could not restore: this host does not have the address {manifest['node']['address']}.")
     members = {member: entry for member, entry in swarm["nodes"].items() if entry["member"]}
     result = RestoreResult(
@@ -44,8 +44,9 @@ def swarm_restore(call: Call) -> Json:
         impact=[],
         cluster_id=cluster,
         node_id=node,
-        address=manifest["node"]["address"],
-        lent=lent,
+        address=host["address"],
+        moved_from=manifest["node"]["address"] if moves else None,
+        lent=False,
         autolock=bool(swarm["key"]),
         certificate_reissued=None,
         point=None,
@@ -63,7 +64,7 @@ def swarm_restore(call: Call) -> Json:
     world.swarms[cluster] = swarm
     for member, entry in swarm["nodes"].items():
         entry["member"] = member == node
-    swarm["nodes"][node]["host"] = call.name
-    host.update(engine=True, cluster=cluster, node=node, locked=False, lent=manifest["node"]["address"] if lent else "")
+    swarm["nodes"][node].update(host=call.name, address=host["address"])
+    host.update(engine=True, cluster=cluster, node=node, locked=False)
     inventory = Inventory.from_json(inventory_of(world, cluster))
     return encode(CompletedRestore(**vars(result), inventory=inventory, difference={}, quarantine=quarantine))

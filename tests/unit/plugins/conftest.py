@@ -12,6 +12,7 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils import wait
 from ansible_collections.quorate.swarm.plugins.module_utils.host import daemon
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts import forwarding
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import FakeApi
 
 
@@ -23,6 +24,14 @@ def lock(monkeypatch: pytest.MonkeyPatch, tmp_path_factory: pytest.TempPathFacto
     monkeypatch.setattr(daemon, "LOCK", path)
     monkeypatch.setattr(daemon.Daemon, "_lock", None)
     return path
+
+
+@pytest.fixture(autouse=True)
+def forwarded(monkeypatch: pytest.MonkeyPatch) -> set[str]:
+    """The raft addresses that NAT forwards to the host of this test. No connection is made to find that out."""
+    addresses: set[str] = set()
+    monkeypatch.setattr(forwarding, "arrives_here", lambda host, address, listen: address in addresses)
+    return addresses
 
 
 @pytest.fixture

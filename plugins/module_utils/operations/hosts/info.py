@@ -42,6 +42,7 @@ from ...results.info import (
 )
 from ...state import certificates, rejoin_record
 from ...state.facts import StateFacts, read_state
+from .forwarding import own_addresses
 from .standalone import stopped_containers
 from .startable import start_problems
 
@@ -84,6 +85,7 @@ def report(host: Host) -> SwarmInfo:
         stopped_containers=from_engine("start", lambda: [container.name for container in stopped_containers(host)]),
         state_directory=state_directory_facts(host) if "disk" in gather or "identity" in gather else None,
         addresses=from_host("addresses", lambda: address_facts(host)),
+        forwarded_addresses=from_engine("addresses", lambda: forwarded_addresses(host, found)),
         packages=from_host("packages", lambda: package_facts(host)),
         reboot_required=from_host("reboot", lambda: package_manager(host.run).wants_reboot()),
     )
@@ -122,6 +124,15 @@ def workload_facts(engine: Engine, is_manager: bool) -> WorkloadInfo:
 def address_facts(host: Host) -> list[AddressInfo]:
     external = (entry for entry in host.addresses if not entry.loopback)
     return [AddressInfo(entry.address, entry.prefix, entry.interface, entry.kind) for entry in external]
+
+
+def forwarded_addresses(host: Host, found: Survey) -> list[str]:
+    local = found.local
+    own = [address for node_id, address in local.remote_managers if node_id == local.node_id] if local else []
+    try:
+        return sorted(own_addresses(host, own).forwarded)
+    except SwarmError:  # address_facts() has warned
+        return []
 
 
 def package_facts(host: Host) -> PackageInfo:
@@ -248,6 +259,7 @@ def state_directory_facts(host: Host) -> StateDirectoryInfo | None:
         role=state.role,
         address=state.address,
         network=state.network,
+        managers=[RemoteManager(node_id, address) for node_id, address in state.known_managers],
         rejoin=UnfinishedRejoin(rejoin.cluster_id, rejoin.node_id, rejoin.network) if rejoin else None,
         problems=[str(problem) for problem in state.problems if not isinstance(problem, MissingLibrary)],
     )

@@ -14,6 +14,7 @@ from ...state import rejoin_record
 from ...state.facts import read_network_settings
 from ...state.network_settings import NetworkSettings, settings_for_rejoin
 from ...state.rejoin_record import RejoinRecord
+from ..hosts.forwarding import own_addresses
 
 
 def unfinished(host: Host) -> RejoinRecord | None:
@@ -49,8 +50,9 @@ def network_settings(host: Host, record: RejoinRecord | None) -> NetworkSettings
     given = NetworkSettings(params["advertise_address"], params["listen_address"], params["data_path_address"])
     if record is None or record.network == NetworkSettings():
         return given
-    own = [entry.address for entry in host.addresses if entry.kind != "temporary"]
-    settings = settings_for_rejoin(given, record.network, own, attempted="rejoin this host")
+    doubtful = [] if given.advertise_address else [record.network.manager_address]
+    own = own_addresses(host, doubtful, declared=given.advertise_address, listen=True)
+    settings = settings_for_rejoin(given, record.network, own.lasting(), attempted="rejoin this host")
     if record.network.advertise_address and not settings.advertise_address:
         host.warn(
             f"This host no longer has its advertised address {record.network.advertise_address}, so Docker will detect "

@@ -4,7 +4,7 @@
 """Add a manager's old IP address to this host temporarily, and arrange for its automatic removal.
 
 A raft member keeps the address that it joined with, also through a forced new cluster (docs/how_swarm_behaves.md,
-Address of a manager). A single manager works without it, but once a second one joins, the quorum depends on it. So the
+Address of a manager). Several renumbered managers need their old addresses for a quorum, until each has rejoined. So the
 address must stay exactly as long as it is needed, even if the run is interrupted. A transient systemd service reads the
 engine's manager list from disk, and removes the address when no manager uses it. It does not call the engine, which may
 hang. A reboot also removes the address.
@@ -175,17 +175,6 @@ class Loan:
             leave_behind(self._run, unit, script, attempted=attempted)
         command(self._run, [*_command("replace", self.place), "preferred_lft", "0"], attempted=attempted)
         announce(self.place)
-
-    @contextlib.contextmanager
-    def given(self) -> t.Iterator[None]:
-        """Add the address, and remove it again if the block fails."""
-        self.give()
-        try:
-            yield
-        except BaseException:
-            if self.place is not None:
-                take(self._run, self.place)
-            raise
 
 
 def take(run: Runner, place: HostAddress) -> None:

@@ -26,15 +26,10 @@ def probe(address: str, *, cluster_id: str, timeout: float = 3.0) -> Peer:
     Raises:
         MissingLibrary: cryptography is not installed, so that no certificate can be read.
     """
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.check_hostname = False
-    context.verify_mode = ssl.CERT_NONE
-    context.set_alpn_protocols(["h2"])
     try:
         with socket.create_connection(split_address(address), timeout=timeout) as plain:
             try:
-                with context.wrap_socket(plain) as secured:
-                    der = secured.getpeercert(binary_form=True) or b""
+                der = _handshake(plain)
             except OSError as error:
                 return Peer(address, "unclear", f"something listens there, but its TLS fails ({error})")
     except ConnectionRefusedError:
@@ -48,6 +43,25 @@ def probe(address: str, *, cluster_id: str, timeout: float = 3.0) -> Peer:
     if certificate.cluster_id == cluster_id:
         return Peer(address, "alive", f"manager {certificate.node_id} of this swarm answers")
     return Peer(address, "other", f"it is a manager of swarm {certificate.cluster_id}")
+
+
+def certificate_at(address: str, *, timeout: float) -> certificates.Certificate | None:
+    """The swarm certificate that the manager at a raft address presents; None if none answers. Raises MissingLibrary."""
+    try:
+        with socket.create_connection(split_address(address), timeout=timeout) as plain:
+            return certificates.describe(ssl.DER_cert_to_PEM_cert(_handshake(plain)).encode())
+    except (OSError, BadArchive):
+        return None
+
+
+def _handshake(plain: socket.socket) -> bytes:
+    """The certificate of the other side, as DER."""
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.check_hostname = False
+    context.verify_mode = ssl.CERT_NONE
+    context.set_alpn_protocols(["h2"])
+    with context.wrap_socket(plain) as secured:
+        return secured.getpeercert(binary_form=True) or b""
 
 
 def probe_all(addresses: t.Iterable[str], *, cluster_id: str) -> list[Peer]:

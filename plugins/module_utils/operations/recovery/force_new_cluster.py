@@ -21,6 +21,7 @@ import shutil
 import typing as t
 from pathlib import Path
 
+from ...address import host_of
 from ...argspec import VOLUMES
 from ...engine.host_storage import HOST_STORAGE, HostStorage
 from ...engine.model import version_tuple
@@ -39,8 +40,11 @@ from ...results.forced_cluster import Findings, Peer, ReplacedState, TakenOver
 from ...state.directory import utc_stamp
 from ...state.facts import StateFacts
 from ...state.kept_key import read_key_file
+from ...state.network_settings import NetworkSettings, Relocation, new_raft_address, relocation_of
 from ...state.node_keys import parse_node_key, raft_keys, unlock_key_text
+from ...state.relocation import raft_address, relocate
 from ...wait import wait_for
+from ..hosts.forwarding import own_addresses
 from ..hosts.restart import heal_down_node
 from ..hosts.standalone import remember_containers, start_containers
 from ..hosts.startable import CONFIGURATION, require_startable
@@ -56,6 +60,10 @@ from .unpark import Unpark
 #: The options that concern the applications.
 WORKLOAD_OPTIONS: dict[str, t.Any] = {**VOLUMES, **HOST_STORAGE, "keep_parked": {"type": "bool", "default": False}}
 
+#: The options of plan_addresses(), documented in the fragment quorate.swarm.addresses.
+ADDRESS_OPTIONS: dict[str, t.Any] = {
+    name: {"type": "str", "default": ""} for name in ("advertise_address", "listen_address", "data_path_address")
+}
 #: Heartbeat period of a swarm, in nanoseconds, whose leader waits three minutes for its workers: a leader takes a node
 #: for down that is silent for six periods from when it begins to lead. Measured: 28 s with the usual 5 s, 122 s with 20
 #: s.
@@ -104,6 +112,8 @@ class ForceNewCluster:
         old_key: Unlock key of the old state, with which a roll-back unlocks it again; else empty.
         came_back: Whether the swarm came back by itself, so that no new cluster was forced.
         parking: What is done to the services of the copy; None if it has no tasks.
+        relocation: The addresses that the copy gets; None if it keeps its own.
+        abandoned: The raft address of the copy if that does not lead to this host; else empty.
     """
 
     what: t.ClassVar[str]
@@ -115,6 +125,8 @@ class ForceNewCluster:
         self.aside = host.state.path.with_name(f"{host.state.path.name}.quarantine-{utc_stamp()}")
         self.keeps_old, self.old_key, self.came_back = True, "", False
         self.parking: ParkingPlan | None = None
+        self.relocation: Relocation | None = None
+        self.abandoned: list[str] = []
         self.findings = Findings()
         self._here: HostStorage | None = None
         addresses = {known.address for known in host.addresses}
@@ -142,9 +154,56 @@ class ForceNewCluster:
 
     def require_replaceable(self) -> None:
         """Refuse a state directory that is not this engine's or cannot be renamed, and an engine that would not start."""
-        require_of_engine(self.state.path, self.engine.root_dir())
-        self.state.require_renamable()
-        require_startable(self.host, kinds=[CONFIGURATION], attempted=f"stop the engine for the {self.what}")
+        for check in self.replacement_checks():
+            check()
+
+    def replacement_checks(self) -> list[t.Callable[[], None]]:
+        """The checks of require_replaceable(), for a caller that lists all obstacles."""
+        return [
+            lambda: require_of_engine(self.state.path, self.engine.root_dir()),
+            self.state.require_renamable,
+            lambda: require_startable(
+                self.host, kinds=[CONFIGURATION], attempted=f"stop the engine for the {self.what}"
+            ),
+        ]
+
+    def plan_addresses(self, facts: StateFacts, *, move: bool, attempted: str, remedy: str) -> None:
+        """Decide with which addresses the manager of a state directory runs on this host, by ADDRESS_OPTIONS.
+
+        replace_state() writes them into the copy. Call it before peers_of().
+
+        Args:
+            facts: What is in the state directory.
+            move: Whether its raft address may change.
+            attempted: For the errors.
+            remedy: For the error that its raft address does not lead to this host, and may not change.
+        """
+        given = NetworkSettings(**{name: self.params.get(name) or "" for name in ADDRESS_OPTIONS})
+        address = previous = raft_address(facts)
+        wanted = given.manager_address if move and given.advertise_address else previous
+        own = own_addresses(self.host, [wanted], declared=given.advertise_address, listen=True)
+        self.abandoned = [] if host_of(previous) in own else [previous]
+        if move:
+            address = new_raft_address(previous, given, own.lasting(), attempted=attempted)
+        elif host_of(address) not in own:
+            raise Refused(
+                attempted,
+                f"the manager has the raft address {host_of(address)}, which does not lead to this host "
+                f"({', '.join(sorted(own.on_interfaces)) or 'no address'}), so the quorum would be lost as soon as another "
+                "manager joins",
+                f"{remedy}. If that is the host's public address behind NAT, set it as its swarm_advertise_address",
+                address=host_of(address),
+                archived_address=host_of(address),
+            )
+        self.relocation = relocation_of(
+            facts.docker_state, previous, address, given, own.lasting() if move else own, attempted=attempted
+        )
+        self.lone.addresses = {host_of(address)}
+
+    @property
+    def moves(self) -> bool:
+        """Whether the manager gets another raft address. No other manager may ever see its log then."""
+        return self.relocation is not None and self.relocation.moves
 
     def plan_workloads(self, directory: Path, facts: StateFacts) -> None:
         """Decide which services of a state directory will be parked, and put the consequences into the result."""
@@ -162,8 +221,13 @@ class ForceNewCluster:
         return raft_keys(parse_node_key(read_key_file(directory / NODE_KEY)), self.lone.key)
 
     def peers_of(self, facts: StateFacts) -> list[Peer]:
-        """Ask the other managers that a state directory knows whether they are alive."""
-        return probe_all(other_managers(facts), cluster_id=facts.cluster_id or "")
+        """Ask the other managers that a state directory knows whether they are alive.
+
+        A manager that moves may still run at its old address, and none of the others can run at its new one.
+        """
+        taken = self.relocation.address if self.relocation else ""
+        addresses = [address for address in (*other_managers(facts), *self.abandoned) if address != taken]
+        return probe_all(addresses, cluster_id=facts.cluster_id or "")
 
     def replace_state(self) -> tuple[TakenOver | None, ReplacedState]:
         """Swap the copy in, start, force a new cluster, compare; or put everything back and raise why.
@@ -194,6 +258,8 @@ class ForceNewCluster:
                         # The engine will seal a node key that is open on disk with the swarm's own unlock key.
                         self.use_key(facts.contents.cluster.unlock_keys[0])
                     self.lone.open_key(self.copy, facts)
+                    if self.relocation is not None:
+                        facts = relocate(self.copy, facts, self._raft_keys(self.copy), self.relocation)
                     self.state.replace_with(self.copy, self.aside)
                 result = self._bring_up(facts)
             except OSError as error:
@@ -274,11 +340,12 @@ class ForceNewCluster:
             self._start_inside()
         with self.steps.step("look for other managers once more"):
             peers = self.peers_of(facts)
-            if living(peers) and is_outside and self.copies_own_state:
+            may_come_back = self.copies_own_state and not self.moves
+            if living(peers) and is_outside and may_come_back:
                 self.daemon.stop()
                 self._start_inside()
                 is_outside = False
-            if self.copies_own_state and not is_outside and self.lone.members(timeout=DECISIVE if living(peers) else 0):
+            if may_come_back and not is_outside and self.lone.members(timeout=DECISIVE if living(peers) else 0):
                 # Nothing of it may fail any more: a manager that has served in a quorum must never be put back to what it
                 # was before.
                 self.came_back = True

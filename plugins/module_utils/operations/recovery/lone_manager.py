@@ -65,7 +65,7 @@ class LoneManager:
 
     Attributes:
         directory: Its state directory.
-        addresses: What it takes for addresses of its host.
+        addresses: The IP addresses that may be its raft address.
         wait_timeout: Seconds to wait until the engine has loaded the state, and again until it leads.
         key: The unlock key that opens the copy when it is sealed.
         alive: Called before each look at the engine; raises when it cannot answer any more.

@@ -60,8 +60,8 @@ def is_lost(found: Survey) -> bool:
     raise type(error)(_ATTEMPTED, error.cause, remedies.get(found.state, error.remedy), state=found.state)
 
 
-def require_own_state(facts: StateFacts, *, node_id: str, addresses: t.Container[str]) -> None:
-    """Refuse a state directory that is another node's or has an address that is none of this host; raise what is damaged in it."""
+def require_own_state(facts: StateFacts, *, node_id: str) -> None:
+    """Refuse a state directory that is another node's; raise what is damaged in it."""
     for problem in facts.problems:
         raise problem
     if facts.node_id != node_id:
@@ -69,15 +69,6 @@ def require_own_state(facts: StateFacts, *, node_id: str, addresses: t.Container
             _ATTEMPTED,
             f"the state directory belongs to node {facts.node_id}, but the engine is node {node_id}",
             "Set state_directory to this engine's state directory",
-        )
-    address = host_of(facts.address or "")
-    if address not in addresses:
-        raise Refused(
-            _ATTEMPTED,
-            f"its raft address is {address}, which is not an address of this host; a forced new cluster keeps it, and the "
-            "first manager that joins loses the quorum",
-            f"Add that address to this host (ip address add {address}/PREFIX dev INTERFACE)",
-            address=address,
         )
 
 
@@ -93,6 +84,7 @@ def require_down(facts: StateFacts, peers: t.Sequence[Peer], *, down: t.Iterable
         (node_id, found[address])
         for node_id, address in facts.known_managers
         if node_id != facts.node_id
+        and address in found  # else this manager moves to that address
         and found[address].state != "other"
         and known.isdisjoint((node_id, address, host_of(address)))
     ]
@@ -142,8 +134,13 @@ class Recover(ForceNewCluster):
             self.use_key(self._key)
             self.old_key = node_keys.unlock_key_text(self._key) if self._key else ""
             facts = read_state(self.state.path, unlock_key=self._key, live=True, decode=True)
-        addresses = {known.address for known in self.host.addresses}
-        require_own_state(facts, node_id=found.local.node_id if found.local else "", addresses=addresses)
+        require_own_state(facts, node_id=found.local.node_id if found.local else "")
+        self.plan_addresses(
+            facts,
+            move=self.params.get("move_address") or False,
+            attempted=_ATTEMPTED,
+            remedy="Set move_address to give the manager an address of this host, or give the host that address back",
+        )
         self.require_replaceable()
         self.state.require_room()
         with self.steps.step("inspect the workloads"):

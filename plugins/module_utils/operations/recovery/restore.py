@@ -8,7 +8,6 @@ Nothing is touched before the archive is extracted beside the state directory an
 
 from __future__ import annotations
 
-import contextlib
 import dataclasses
 import typing as t
 from pathlib import Path
@@ -18,17 +17,19 @@ from ...archive import verification
 from ...archive.opened import Opened, open_archive
 from ...engine.model import version_tuple
 from ...engine.survey import Survey, survey
-from ...errors import BadArchive, Refused
-from ...module import Host
+from ...errors import BadArchive, Refused, SwarmError, WrongKey
 from ...results.backup_info import ReachedPoint, ReissuedCertificate
 from ...results.forced_cluster import TakenOver
 from ...results.manifest import Manifest
-from ...results.restore import ArchivedManager, CompletedRestore, RestoreResult
+from ...results.restore import ArchivedManager, ArchivedSwarm, CompletedRestore, RestoreResult
 from ...results.steps import steps_taken
 from ...state import facts as state_facts
 from ...state import node_keys
-from ..nodes.temporary_address import Loan
+from ...state.relocation import raft_address
 from .force_new_cluster import ForceNewCluster, fence_decision
+from .obstacles import Obstacles
+
+_ATTEMPTED = "restore on this host"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -36,7 +37,6 @@ class Before:
     """This host before the restore.
 
     Attributes:
-        addresses: Those of its interfaces, and the archived one if it can be lent that.
         has_state: Whether its state directory holds anything.
         cluster_id: The swarm of that state, by the node certificate on disk; None when it has none that can be read.
         is_archived: Whether that state is the one of the archive, and nothing came after it: a restore was interrupted.
@@ -44,41 +44,30 @@ class Before:
 
     found: Survey
     engine_version: str
-    addresses: frozenset[str]
     has_state: bool
     cluster_id: str | None
     is_archived: bool
 
 
-def host_decision(
-    host: Before, *, cluster_id: str | None, address: str, engine_version: str, allowed: t.Mapping[str, bool]
-) -> None:
-    """Refuse a host that may not become the manager of an archive, which is of this swarm, address and engine.
+def host_obstacles(
+    host: Before, *, cluster_id: str | None, engine_version: str, allowed: t.Mapping[str, bool]
+) -> t.Iterator[Refused]:
+    """Why a host may not become the manager of an archive, which is of this swarm and engine.
 
     Where an option of the module allows it, the error names it.
     """
-    attempted, state = "restore on this host", host.found.state
+    state = host.found.state
     if host.cluster_id and host.cluster_id != cluster_id and not allowed["allow_other_cluster"]:
-        raise Refused(
-            attempted,
+        yield Refused(
+            _ATTEMPTED,
             f"the archive belongs to swarm {cluster_id}, but this host has the state of another one, {host.cluster_id}",
             "Use an archive of that swarm, or set allow_other_cluster (and replace_state) to change the swarm of this host",
             cluster_id=host.cluster_id,
             archived_cluster_id=cluster_id,
         )
-    if address not in host.addresses:
-        raise Refused(
-            attempted,
-            f"the archived manager has the address {address}, this host has "
-            f"{', '.join(sorted(host.addresses)) or 'none'}; a restored manager keeps its address in the raft store, "
-            "so the quorum would be lost as soon as another manager joins",
-            f"Restore on a host with the address {address}. If that is impossible, run the playbook quorate.swarm.restore "
-            "with restore_move_address=true: it adds the address to this host until the manager has moved to the host's own",
-            archived_address=address,
-        )
     if version_tuple(host.engine_version) < version_tuple(engine_version) and not allowed["allow_engine_downgrade"]:
-        raise Refused(
-            attempted,
+        yield Refused(
+            _ATTEMPTED,
             f"the archive was made by engine {engine_version}, and this host has the older {host.engine_version}",
             "Upgrade the engine of this host, or set allow_engine_downgrade",
         )
@@ -88,22 +77,19 @@ def host_decision(
     if state not in ("inactive", "daemon_down"):
         cluster = f", cluster {host.found.local.cluster_id}" if host.found.local and host.found.local.cluster_id else ""
         cause = f"its engine is in a swarm already (state {state}{cluster})"
-        raise Refused(attempted, cause, f"{remedy}, or leave the swarm first", state=state)
-    if host.has_state:
+        yield Refused(_ATTEMPTED, cause, f"{remedy}, or leave the swarm first", state=state)
+    elif host.has_state:
         engine = "is down" if state == "daemon_down" else "is in no swarm"
-        cause = f"its state directory holds the state of a swarm, although the engine {engine}"
-        raise Refused(attempted, cause, remedy)
+        yield Refused(
+            _ATTEMPTED, f"its state directory holds the state of a swarm, although the engine {engine}", remedy
+        )
 
 
 class Restore(ForceNewCluster):
-    """One restore on this host; loan lends it the archived address, or is None when the host must have it."""
+    """One restore on this host."""
 
     what = "restore"
     copies_own_state = False
-
-    def __init__(self, host: Host, loan: Loan | None = None) -> None:
-        super().__init__(host)
-        self.loan = loan
 
     def prepare(self) -> RestoreResult:
         """Verify the archive, check this host, fence, and extract a copy that is ready to start beside the state.
@@ -113,79 +99,107 @@ class Restore(ForceNewCluster):
         Returns: what swarm_restore returns in check mode.
 
         Raises:
-            BadArchive, WrongKey, Refused: With the reason.
+            BadArchive, WrongKey, Refused: With every obstacle that could be found.
         """
-        params = self.params
+        params, obstacles = self.params, Obstacles(_ATTEMPTED)
         keys = node_keys.parse_unlock_keys(params["unlock_keys"])
-        with self.steps.step("verify the archive"):
+        archive = opened = None
+        with obstacles.noted(), self.steps.step("verify the archive"):
             archive = verification.verify(
                 Path(params["archive"]), allow_missing_manifest=params["allow_missing_manifest"], room=self.state.room()
             )
+        for check in self.replacement_checks():
+            with obstacles.noted():
+                check()
+        if archive is None:
+            raise obstacles.error()
         for warning in archive.warnings:
             self.host.warn(warning)
-        self.require_replaceable()
-        with self.steps.step("extract and check a copy"):
-            opened = open_archive(archive, self.copy, unlock_keys=keys, at=params["at"])
-            self.use_key(opened.unlock_key)
-        if opened.reissued and params["reissue_certificate"] == "never":  # only the extracted copy has the new one
-            raise BadArchive(
-                "restore the archive",
-                f"its node certificate expired at {opened.reissued['expired']}",
-                "Use a newer backup, or set reissue_certificate to auto",
+        try:
+            with self.steps.step("extract and check a copy"):
+                opened = open_archive(archive, self.copy, unlock_keys=keys, at=params["at"])
+                self.use_key(opened.unlock_key)
+        except SwarmError as error:
+            obstacles.add(error)
+            if not isinstance(error, (WrongKey, Refused)):  # these leave the files that name the swarm and its managers
+                raise obstacles.error() from None
+        if opened and opened.reissued and params["reissue_certificate"] == "never":  # only the copy has the new one
+            cause = f"its node certificate expired at {opened.reissued['expired']}"
+            obstacles.add(
+                BadArchive("restore the archive", cause, "Use a newer backup, or set reissue_certificate to auto")
             )
-        self.facts = facts = opened.facts
-        address = host_of(facts.address or "")
+        self.facts = opened.facts if opened else state_facts.read_state(self.copy, with_raft=False)
+        if not self.facts.cluster_id:
+            raise obstacles.error()
+        manifest = opened.manifest if opened else archive.manifest or {}
         with self.steps.step("check this host"):
             found = survey(self.engine)
-            self.plan_workloads(self.copy, facts)
-            is_archived = self._is_archived(facts)
-            self.keeps_old = not is_archived
-            own = {known.address for known in self.host.addresses}
-            host_decision(
-                Before(
-                    found=found,
-                    engine_version=found.local.engine_version if found.local else self.daemon.engine_version(),
-                    addresses=frozenset(own | {address} if self.loan else own),
-                    has_state=self.state.exists,
-                    cluster_id=state_facts.read_cluster_id(self.state.path),
-                    is_archived=is_archived,
-                ),
-                cluster_id=facts.cluster_id,
-                address=address,
-                engine_version=opened.manifest["engine"]["version"],
-                allowed=params,
-            )
+            self._check_host(found, manifest.get("engine", {}).get("version", ""), obstacles)
+        with self.steps.step("fence the other managers"):
+            swarm = self._archived_swarm(manifest)
+            self.host.report(swarm)  # the role adds the obstacles of the other hosts
+            with obstacles.noted():
+                fence_decision(swarm.peers)
+        if obstacles or opened is None:
+            raise obstacles.error()
         if found.state == "manager" and found.local is not None and found.local.autolock:
             # A roll-back restarts the manager that is replaced, and it will be locked.
             self.old_key = self.engine.unlock_key()
             self.host.hide(self.old_key)
-        with self.steps.step("fence the other managers"):
-            peers = self.peers_of(facts)
-            fence_decision(peers)
-        if self.loan is not None:
-            with self.steps.step("see that no other host has the address"):
-                self.loan.prepare(address)
-        names = {node.id: node.name for node in opened.contents.of_kind("nodes")}
         self._checked = RestoreResult(
+            **vars(swarm),
             changed=True,
-            cluster_id=facts.cluster_id or "",
-            node_id=facts.node_id or "",
-            address=address,
-            lent=self.loan is not None and self.loan.place is not None,
-            autolock=bool(facts.autolock),
+            lent=False,
+            autolock=bool(self.facts.autolock),
             certificate_reissued=ReissuedCertificate(**opened.reissued) if opened.reissued else None,
             point=ReachedPoint.of(opened.point) if opened.point else None,
             revoked_join_tokens=self._revoked_join_tokens(opened, found),
             impact=self.findings.impact or [],
-            peers=peers,
-            managers=[
-                ArchivedManager(id=node_id, hostname=names.get(node_id, ""), address=host_of(raft_address))
-                for node_id, raft_address in facts.known_managers
-            ],
             manifest=Manifest.without_files(archive.manifest or {}),
             steps=steps_taken(self.steps),
         )
         return self._checked
+
+    def _check_host(self, found: Survey, engine_version: str, obstacles: Obstacles) -> None:
+        facts = self.facts
+        with obstacles.noted():
+            self.plan_addresses(
+                facts,
+                move=self.params.get("move_address") or self.params.get("lend_address") or False,
+                attempted=_ATTEMPTED,
+                remedy="Set move_address to give the manager an address of this host, or restore on a host with that address",
+            )
+        self.plan_workloads(self.copy, facts)
+        is_archived = self._is_archived(facts)
+        self.keeps_old = not is_archived
+        before = Before(
+            found=found,
+            engine_version=found.local.engine_version if found.local else self.daemon.engine_version(),
+            has_state=self.state.exists,
+            cluster_id=state_facts.read_cluster_id(self.state.path),
+            is_archived=is_archived,
+        )
+        obstacles.add(
+            *host_obstacles(before, cluster_id=facts.cluster_id, engine_version=engine_version, allowed=self.params)
+        )
+
+    def _archived_swarm(self, manifest: t.Mapping[str, t.Any]) -> ArchivedSwarm:
+        """Name the archived managers, and probe the others."""
+        facts = self.facts
+        names = {node["id"]: node.get("hostname") or "" for node in manifest.get("inventory", {}).get("nodes", ())}
+        names.update((node.id, node.name) for node in (facts.contents.of_kind("nodes") if facts.contents else ()))
+        archived = raft_address(facts)
+        return ArchivedSwarm(
+            cluster_id=facts.cluster_id or "",
+            node_id=facts.node_id or "",
+            address=host_of(self.relocation.address if self.relocation else archived),
+            moved_from=host_of(archived) if self.moves or self.abandoned else None,
+            peers=self.peers_of(facts),
+            managers=[
+                ArchivedManager(id=node_id, hostname=names.get(node_id, ""), address=host_of(address))
+                for node_id, address in facts.known_managers
+            ],
+        )
 
     def _revoked_join_tokens(self, opened: Opened, found: Survey) -> list[str]:
         """The roles whose restored token was replaced later in the archive's log, or in the swarm that still runs here."""
@@ -216,11 +230,7 @@ class Restore(ForceNewCluster):
 
     def run(self) -> CompletedRestore:
         """Make this host the leader of the archived swarm, or roll back and raise. Call prepare() first."""
-        with contextlib.ExitStack() as stack:
-            if self.loan is not None:
-                self.lone.addresses = {*self.lone.addresses, host_of(self.facts.address or "")}
-                stack.enter_context(self.loan.given())
-            taken_over, replaced = self.replace_state()
+        taken_over, replaced = self.replace_state()
         swarm = t.cast(TakenOver, taken_over)  # only a recovery can find that its quorum has returned
         common = dataclasses.replace(self._checked, address=swarm.address, steps=steps_taken(self.steps))
         return CompletedRestore(

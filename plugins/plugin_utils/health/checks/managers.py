@@ -13,6 +13,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks.engine
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings, from_reasons
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_addresses import addresses_of
 
 _RESTART = "quorate.swarm.health -e health_remedy=restart -e health_confirmed=true"
 
@@ -78,9 +79,8 @@ def check_addresses(context: Context) -> Findings:
         if info is None or info.facts.addresses is None:
             continue
         host = context.hosts[node.id]
-        is_permanent = {entry.address: entry.kind == "permanent" for entry in info.facts.addresses}
-        expected = context.play.address_of(host) or None
-        for reason in quorum.address_reasons(node, host_addresses=is_permanent, expected=expected):
+        expected = context.play.address_of(host)
+        for reason in quorum.address_reasons(node, host_addresses=addresses_of(info, expected), expected=expected):
             if reason.code == "address_dynamic":
                 yield from from_reasons([reason], "warning", host)
             else:

@@ -286,6 +286,7 @@ def test_state_directory(api: FakeApi, run_module: RunModule, monkeypatch: pytes
         "size": 2,
         "free": 5,
         "network": {"advertise_address": "10.0.0.1:2377", "listen_address": "", "data_path_address": ""},
+        "managers": [{"id": "nodeid", "address": "10.0.0.1:2377"}],
         "rejoin": None,
         "snapshot_size": 0,
         "certificate_expires": "2026-04-01T00:00:00Z",

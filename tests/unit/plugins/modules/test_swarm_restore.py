@@ -170,19 +170,3 @@ def test_the_version_is_asked_of_the_program_when_the_engine_is_down(world: Worl
 
 def test_the_archive_is_required(run_module: RunModule) -> None:
     assert "missing required arguments: archive" in run_module(module.main)["msg"]
-
-
-def test_the_address_is_lent_only_when_that_is_allowed(
-    world: World, run_module: RunModule, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    lent: list[bool] = []
-    make = module.Restore.__init__
-
-    def note(self: Any, host: Any, loan: Any) -> None:
-        lent.append(loan is not None)
-        make(self, host, loan)
-
-    monkeypatch.setattr(module.Restore, "__init__", note)
-    for allowed in (False, True):
-        run_module(module.main, archive="/root/missing.tar.gz", lend_address=allowed, interface="eth1", prefix=32)
-    assert lent == [False, True]

@@ -27,6 +27,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import
     zone_reasons,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.host.addresses import HostAddress
+from ansible_collections.quorate.swarm.plugins.module_utils.host.own_addresses import OwnAddresses
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import ENGINES, api_node, managers, recorded
 
 
@@ -259,12 +261,21 @@ def test_the_move_that_evens_the_zones_is_named() -> None:
 )
 def test_addresses(host: dict[str, bool], expected_address: str | None, expected: list[str]) -> None:
     (node,) = nodes_of(api_node("m1", role="manager", address="10.0.0.1"))
-    assert codes(address_reasons(node, host_addresses=host, expected=expected_address)) == expected
+    own = OwnAddresses(
+        [HostAddress(ip, 24, "eth0", "permanent" if static else "leased") for ip, static in host.items()]
+    )
+    assert codes(address_reasons(node, host_addresses=own, expected=expected_address)) == expected
+
+
+def test_an_address_behind_nat_is_one_of_the_host() -> None:
+    (node,) = nodes_of(api_node("m1", role="manager", address="10.0.0.1"))
+    own = OwnAddresses([HostAddress("10.1.0.1", 24, "eth0", "leased")], forwarded=["10.0.0.1"])
+    assert codes(address_reasons(node, host_addresses=own, expected="10.0.0.1")) == []
 
 
 def test_the_address_of_a_worker_may_change() -> None:
     (node,) = nodes_of(api_node("w1"))
-    assert codes(address_reasons(node, host_addresses={}, expected="10.0.0.9")) == []
+    assert codes(address_reasons(node, host_addresses=OwnAddresses([]), expected="10.0.0.9")) == []
 
 
 # -- layout ------------------------------------------------------------------------------------------------------

@@ -14,6 +14,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.survey import Survey
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.verdict import verdict
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Locked
+from ansible_collections.quorate.swarm.plugins.module_utils.host.addresses import HostAddress
+from ansible_collections.quorate.swarm.plugins.module_utils.host.own_addresses import OwnAddresses
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_info, api_node, managers
 
 
@@ -44,8 +46,16 @@ def zoned(*zones: str) -> list[dict[str, Any]]:
         (survey_of(*managers(4)), {"require_odd": True}, ["even_managers"]),
         (survey_of(*zoned("a", "b", "c")), {"zone_label": "zone"}, []),
         (survey_of(*zoned("a", "a", "b")), {"zone_label": "zone"}, ["zone_holds_majority"]),
-        (survey_of(*managers(3)), {"host_addresses": {"10.0.0.1": True}}, []),
-        (survey_of(*managers(3)), {"host_addresses": {"10.0.0.1": False}}, ["address_dynamic"]),
+        (
+            survey_of(*managers(3)),
+            {"host_addresses": OwnAddresses([HostAddress("10.0.0.1", 24, "eth0", "permanent")])},
+            [],
+        ),
+        (
+            survey_of(*managers(3)),
+            {"host_addresses": OwnAddresses([HostAddress("10.0.0.1", 24, "eth0", "leased")])},
+            ["address_dynamic"],
+        ),
         (
             survey_of(*managers(4, reachability="unreachable")),
             {
@@ -53,7 +63,7 @@ def zoned(*zones: str) -> list[dict[str, Any]]:
                 "minimum_fault_tolerance": 1,
                 "require_odd": True,
                 "zone_label": "zone",
-                "host_addresses": {},
+                "host_addresses": OwnAddresses([]),
                 "expected_address": "10.0.0.9",
             },
             [

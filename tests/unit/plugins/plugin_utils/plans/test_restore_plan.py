@@ -44,7 +44,7 @@ CHECKED: Json = {
     "cluster_id": "blue",
     "node_id": "id-m1",
     "address": address_of("m1"),
-    "lent": False,
+    "moved_from": None,
     "managers": MANAGERS,
     "peers": [],
     "manifest": MANIFEST,
@@ -192,19 +192,17 @@ def test_revoked_credentials_are_named(survivor: Json, tokens: list[str], words:
     assert words in line
 
 
-def test_a_lent_address_needs_a_second_manager_and_the_archived_one_stopped() -> None:
-    lent = {
+def test_a_manager_that_moves_needs_the_archived_one_stopped_and_no_second_host() -> None:
+    moved = {
         **CHECKED,
-        "lent": True,
+        "moved_from": "10.0.0.99",
         "node_id": "id-gone",
         "managers": [{**MANAGERS[0], "id": "id-gone", "address": "10.0.0.99"}],
     }
-    found = module.plan(play(FRESH, checked=lent, lost_managers=["10.0.0.99"]))
-    assert f"add the address {address_of('m1')} until" in found.intent
+    found = module.plan(play({"m1": FRESH["m1"]}, checked=moved, lost_managers=["10.0.0.99"]))
+    assert f"change the manager's address from 10.0.0.99 to {address_of('m1')}" in found.intent
     with pytest.raises(Refused, match="manager m1 .10.0.0.99. of the swarm does not answer"):
-        module.plan(play(FRESH, checked=lent))
-    with pytest.raises(Refused, match="Add a second host to the group swarm_managers"):
-        module.plan(play({"m1": FRESH["m1"]}, checked=lent, lost_managers=["10.0.0.99"]))
+        module.plan(play(FRESH, checked=moved))
 
 
 def refusal(state: str) -> Json:

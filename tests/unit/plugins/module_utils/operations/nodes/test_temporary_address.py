@@ -215,21 +215,8 @@ def test_service_that_cannot_be_set(network: Network) -> None:
 
 
 def test_loan_of_an_address_that_the_host_has(network: Network) -> None:
-    with network.loan("10.0.0.21").given():
-        pass
+    network.loan("10.0.0.21").give()
     assert network.commands == []
-
-
-def test_loan_that_was_of_use_stays(network: Network) -> None:
-    with network.loan("10.0.0.11").given():
-        assert "ip address replace" in network.done()
-    assert "ip address delete" not in network.done()
-
-
-def test_loan_for_nothing_is_given_back(network: Network) -> None:
-    with pytest.raises(Refused, match="the quorum lives"), network.loan("10.0.0.11").given():
-        raise Refused("force a new cluster", "the quorum lives")
-    assert network.done()[-1] == "ip address delete"
 
 
 def test_loan_of_an_address_that_another_host_has(network: Network) -> None:

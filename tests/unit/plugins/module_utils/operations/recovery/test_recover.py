@@ -567,7 +567,7 @@ def test_the_first_key_that_fits_is_taken(autolocked: World) -> None:
 def test_a_host_without_its_raft_address_is_refused(world: World) -> None:
     world.host.addresses = ["192.0.2.9"]
     error = refused(world, Refused)
-    assert "its raft address is 192.0.2.2, which is not an address of this host" in str(error)
+    assert "raft address 192.0.2.2, which does not lead to this host" in str(error)
 
 
 def test_a_state_directory_of_another_node_is_refused(world: World) -> None:

@@ -5,14 +5,13 @@
 from __future__ import annotations
 
 import argparse
-import contextlib
 import dataclasses
 import json
 import os
 import signal
 import tarfile
 from pathlib import Path
-from typing import Any, Callable, Iterator
+from typing import Any, Callable
 
 import pytest
 import requests.exceptions
@@ -31,7 +30,6 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import (
     WrongKey,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.backups.backup import Backup
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.temporary_address import Loan
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery import force_new_cluster
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery import restore as module
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import store as raft_store
@@ -90,28 +88,20 @@ def decide(state: str = "inactive", **more: Any) -> None:
     facts: dict[str, Any] = {
         "found": survey_of(state),
         "engine_version": "28.5.2",
-        "addresses": frozenset(["192.0.2.2", "127.0.0.1"]),
         "has_state": False,
         "cluster_id": None,
         "is_archived": False,
     }
     host = module.Before(**{**facts, **{name: more.pop(name) for name in list(more) if name in facts}})
-    archived = {"address": "192.0.2.2", "engine_version": "28.5.2"}
+    archived = {"engine_version": "28.5.2"}
     archived.update({name: more.pop(f"archived_{name}") for name in archived if f"archived_{name}" in more})
-    module.host_decision(host, cluster_id="blue", allowed={**OPTIONS, **more}, **archived)
+    for obstacle in module.host_obstacles(host, cluster_id="blue", allowed={**OPTIONS, **more}, **archived):
+        raise obstacle
 
 
 @pytest.mark.parametrize("state", ["inactive", "daemon_down"])
 def test_fresh_host_is_accepted(state: str) -> None:
     decide(state)
-
-
-def test_host_without_the_archived_address_is_refused() -> None:
-    with pytest.raises(Refused) as caught:
-        decide(archived_address="192.0.2.7", replace_state=True, allow_other_cluster=True, allow_engine_downgrade=True)
-    assert "the archived manager has the address 192.0.2.7, this host has 127.0.0.1, 192.0.2.2" in str(caught.value)
-    assert "restore_move_address=true" in str(caught.value)
-    assert caught.value.details == {"archived_address": "192.0.2.7"}
 
 
 @pytest.mark.parametrize(
@@ -200,7 +190,6 @@ class World:
         self.peers = [Peer("192.0.2.1:2377", "silent", ""), Peer("192.0.2.3:2377", "closed", "")]
         self.archive = Path()
         self.prepared: module.Restore | None = None
-        self.loan: FakeLoan | None = None
 
     @property
     def effects(self) -> list[str]:
@@ -230,7 +219,7 @@ class World:
 
     def restore(self, **more: Any) -> module.Restore:
         options = {**OPTIONS, "archive": str(self.archive), **more}
-        return module.Restore(self.host.as_seen(hidden=self.hidden, warnings=self.warnings, **options), self.loan)
+        return module.Restore(self.host.as_seen(hidden=self.hidden, warnings=self.warnings, **options))
 
     def make(self, **more: Any) -> dict[str, Any]:
         self.prepared = restore = self.restore(**more)
@@ -659,53 +648,40 @@ def test_an_archive_without_manifest_knows_its_managers_by_its_raft_store(world:
 
 def test_a_host_without_the_address_is_refused(world: World) -> None:
     world.host.addresses = ["192.0.2.9"]
-    assert "the archived manager has the address 192.0.2.2, this host has 192.0.2.9" in str(refused(world, Refused))
+    error = refused(world, Refused)
+    assert "raft address 192.0.2.2, which does not lead to this host (192.0.2.9)" in str(error)
+    assert "Set move_address" in str(error) and error.details["archived_address"] == "192.0.2.2"
 
 
-class FakeLoan(Loan):
-    """Notes what becomes of the address."""
-
-    def __init__(self, effects: list[str]) -> None:
-        self.effects = effects
-        self.refuse = False
-        self.place = None
-
-    def prepare(self, address: str) -> None:
-        if self.refuse:
-            raise Refused(f"give this host the address {address}", "another host has it")
-
-    @contextlib.contextmanager
-    def given(self) -> Iterator[None]:
-        self.effects.append("lend")
-        try:
-            yield
-        except BaseException:
-            self.effects.append("take back")
-            raise
-
-
-def test_a_host_is_lent_the_address_before_the_engine_stops(world: World) -> None:
+def test_an_address_behind_nat_is_kept(world: World, forwarded: set[str]) -> None:
     world.host.addresses = ["192.0.2.9"]
-    world.loan = FakeLoan(world.host.effects)
-    assert world.make()["address"] == "192.0.2.2"
-    assert world.host.effects[0] == "lend"
-    assert "take back" not in world.host.effects
+    forwarded.add("192.0.2.2:2377")
+    result = world.make()
+    assert (result["address"], result["moved_from"]) == ("192.0.2.2", None)
 
 
-def test_a_loan_ends_with_a_roll_back(world: World) -> None:
-    world.host.addresses = ["192.0.2.9"]
-    world.loan = FakeLoan(world.host.effects)
-    world.host.refuse["start"] = 1
-    with pytest.raises(SwarmError):
-        world.make()
-    assert (world.host.effects[0], world.host.effects[-1]) == ("lend", "take back")
+@pytest.mark.parametrize("option", ["move_address", "lend_address"])
+def test_a_manager_that_moves_is_looked_for_at_its_old_address(world: World, option: str) -> None:
+    """And not at the new one, which was that of another manager."""
+    world.host.addresses = ["192.0.2.3"]
+    restore = world.restore(**{option: True})
+    found = restore.prepare()
+    restore.cleanup()
+    assert (found.address, found.moved_from, found.lent) == ("192.0.2.3", "192.0.2.2", False)
+    assert world.asked == [(["192.0.2.1:2377", "192.0.2.2:2377"], "blue")]
 
 
-def test_an_address_of_another_host_is_not_lent(world: World) -> None:
-    world.host.addresses = ["192.0.2.9"]
-    world.loan = FakeLoan(world.host.effects)
-    world.loan.refuse = True
-    assert "another host has it" in str(refused(world, Refused))
+def test_all_obstacles_are_listed_at_once(autolocked: World, monkeypatch: pytest.MonkeyPatch) -> None:
+    world = autolocked
+    world.put_into_old_swarm(cluster="green")
+    world.host.addresses, world.host.engine_version = ["192.0.2.9"], "20.10.24"
+    world.peers = [Peer("192.0.2.3:2377", "alive", "it answers")]
+    monkeypatch.setattr("os.path.ismount", lambda path: path == world.host.state.path)
+    remedies = ("mount its parent", "unlock key", "move_address", "allow_other_cluster", "allow_engine_downgrade")
+    found = refused(world, Refused).details["obstacles"]
+    assert len(found) == 7
+    for obstacle, remedy in zip(found, (*remedies, "Set replace_state", "docker.socket")):
+        assert remedy in obstacle
 
 
 @pytest.mark.parametrize("running", [True, False])

@@ -5,8 +5,19 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.module_action import ModuleAction
+import time
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.plugin_utils.module_action import Json, ModuleAction
 
 
 class ActionModule(ModuleAction):
     """Runs a module of this collection."""
+
+    def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:
+        """Add the controller's time to a reading of the host's clock, so that the two can be compared."""
+        before = time.time()
+        result = super().run(tmp, task_vars)
+        if isinstance(result.get("clock"), dict):
+            result["clock"] = {**result["clock"], "controller_before": before, "controller_after": time.time()}
+        return result

@@ -31,10 +31,16 @@ options:
       - V(packages) and V(reboot) query apt or dnf. V(packages) refreshes the package lists.
       - V(start) checks whether the engine could start again. It requires root.
       - V(tasks) counts the running tasks on each node.
+      - V(errors) collects Docker's messages about a failed engine and about tasks that do not run. Some are read from
+        the systemd journal, which requires root.
+      - V(ports) tests the swarm's ports from this host to the managers and to a sample of the other nodes. It opens TCP
+        connections and, as root, sends ICMP echo requests through the ingress network. A blocked port costs 2.5 seconds.
+      - V(clock) reads the clocks of the host and the controller.
       - V(workloads) is used by the roles to predict how a restart or a drain affects applications.
     type: list
     elements: str
-    choices: [nodes, services, networks, secrets, configs, disk, identity, containers, addresses, packages, reboot, workloads, volumes, start, tasks]
+    choices: [nodes, services, networks, secrets, configs, disk, identity, containers, addresses, packages, reboot, workloads, volumes, start, tasks,
+              errors, ports, clock]
     default: [nodes, services, networks, secrets, configs, disk]
   await_nodes:
     description:
@@ -214,6 +220,8 @@ networks:
     name: {description: The name., type: str}
     version: {description: "The version index. Only with an engine that reports one; Docker does not.", type: int}
     encrypted: {description: Whether its traffic between nodes is encrypted., type: bool}
+    ingress: {description: Whether it is the network of the routing mesh., type: bool}
+    subnets: {description: Its subnets. Empty if Swarm could not allocate any., type: list, elements: str}
 secrets:
   description: The secrets, with O(gather=secrets). Null when they cannot be read. Values are never returned.
   returned: success
@@ -281,6 +289,7 @@ state_directory:
     size: {description: "Size in bytes, excluding files that a backup skips.", type: int}
     free: {description: Free bytes on its file system., type: int}
     snapshot_size: {description: Size of the newest raft snapshot in bytes; 0 without one., type: int}
+    certificate_valid_from: {description: "When the node certificate becomes valid, in UTC.", type: str}
     certificate_expires: {description: "When the node certificate expires, in UTC.", type: str}
     root_ca_sha256: {description: SHA-256 of the root CA certificate that this node trusts., type: str}
     key: {description: "V(sealed) by autolock, V(open), or V(absent).", type: str}
@@ -352,6 +361,58 @@ tasks:
   contains:
     node_id: {description: Node ID., type: str}
     running: {description: "Number of running tasks, as known to the managers.", type: int}
+engine_error:
+  description:
+    - Docker's message about an engine that is down, pending or in state error, with O(gather=errors). It comes from the
+      Engine API or the journal. Empty if there is none, as after a clean stop.
+  returned: success
+  type: str
+  sample: "panic: invalid freelist page: 0, page type is unknown<00>"
+task_problems:
+  description:
+    - Why tasks do not run, with O(gather=errors). Covers services that lack tasks or have an unfinished update, with at
+      most three entries for each. Null unless RV(state=manager).
+  returned: success
+  type: list
+  elements: dict
+  contains:
+    service_id: {description: Service ID., type: str}
+    state: {description: "State of the tasks, such as V(new), V(pending), V(rejected) or V(failed).", type: str}
+    error:
+      description:
+        - Docker's message, with credentials and the values of environment variables masked. For state V(new), only the
+          leader has one.
+      type: str
+    tasks: {description: Number of tasks with this state and error., type: int}
+    node_ids: {description: The nodes to which they were assigned., type: list, elements: str}
+    seconds: {description: Age of the oldest of them., type: int}
+    networks: {description: "In state V(new), the IDs of the networks in which they need an address.", type: list, elements: str}
+ports:
+  description: Whether this host reaches other nodes, with O(gather=ports). Null if the engine is down, locked, in state error or in no swarm.
+  returned: success
+  type: dict
+  contains:
+    probes:
+      description: The attempts. One to a node that is down fails too. For gossip over UDP, only failures are listed.
+      type: list
+      elements: dict
+      contains:
+        purpose: {description: "V(cluster), V(gossip) or V(overlay).", type: str}
+        protocol: {description: V(tcp) or V(udp)., type: str}
+        address: {description: IP address of the other node., type: str}
+        port: {description: "The port. Null for V(overlay), which uses RV(cluster.data_path_port).", type: int}
+        error: {description: Why the attempt failed; empty if it succeeded., type: str}
+    gossip_peers: {description: Addresses of the nodes in the ingress network. Only on a manager., type: list, elements: str}
+    gossip_seconds: {description: Seconds since this node joined the ingress network., type: int}
+clock:
+  description: Times in seconds since 1970, with O(gather=clock).
+  returned: success
+  type: dict
+  contains:
+    started: {description: The host's time when the module started., type: float}
+    finished: {description: The host's time when the module finished., type: float}
+    controller_before: {description: The controller's time before it started the module., type: float}
+    controller_after: {description: The controller's time when it had the result., type: float}
 error:
   description: Error kind, such as V(permission_denied) or V(missing_library).
   returned: failure
@@ -384,6 +445,9 @@ ARGUMENTS: dict[str, t.Any] = {
             "volumes",
             "start",
             "tasks",
+            "errors",
+            "ports",
+            "clock",
         ],
         "default": GATHER,
     },

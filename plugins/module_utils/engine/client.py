@@ -317,6 +317,14 @@ class Engine:
         again = self._read("/networks", "the networks")
         return max(again, listed, key=lambda networks: sum(each.get("Scope") == "swarm" for each in networks))
 
+    def ingress_network(self) -> Json:
+        """The ingress network with its gossip peers, as this node sees it. Empty if there is none."""
+        params = {"filters": json.dumps({"driver": ["overlay"]})}
+        for network in self._read("/networks", "the overlay networks", params=params, timeout=QUICK):
+            if network.get("Ingress"):
+                return dict(self._read(f"/networks/{network['Id']}", "the ingress network", timeout=QUICK))
+        return {}
+
     def swarm_network(self, name: str) -> str:
         """The ID of a swarm network. Also finds predefined networks, which are not listed."""
         return str(self._read(f"/networks/{name}", f"the network {name} of the swarm", params={"scope": "swarm"})["Id"])

@@ -8,9 +8,11 @@ from __future__ import annotations
 import dataclasses
 import hashlib
 import re
+import time
 import typing as t
 
 from ..address import host_of
+from ..moment import moment
 from ..state.inventory import KINDS
 
 Json = t.Mapping[str, t.Any]
@@ -150,6 +152,15 @@ class Node:
 def version_of(thing: Json) -> int:
     """Return the version index of an API object; 0 for a network, which has none in the API."""
     return int((thing.get("Version") or {}).get("Index") or 0)
+
+
+def seconds_since(timestamp: str) -> int:
+    """Return the age of a timestamp of the API (RFC 3339, with nanoseconds and the engine's zone); 0 if it is invalid."""
+    found = re.fullmatch(r"(.{19})(?:\.\d+)?(?:Z|([+-])(\d\d):(\d\d))", timestamp)
+    if found is None:
+        return 0
+    offset = int(f"{found[2]}1") * (int(found[3]) * 3600 + int(found[4]) * 60) if found[2] else 0
+    return int(time.time() - moment(f"{found[1]}Z") + offset)
 
 
 def is_job(spec: Json) -> bool:

@@ -1,24 +1,61 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Read from the systemd journal why the engine has failed."""
+"""Read the engine's errors from the systemd journal."""
 
 from __future__ import annotations
 
 import re
 import typing as t
 
+from ..redaction import redacted
+
 if t.TYPE_CHECKING:
     from .daemon import Runner
 
 _ROUTINE = re.compile(r'level(=|":")(trace|debug|info|warn)')
 _FATAL = re.compile(r'^(panic:|fatal error:|failed to |unable to )|level(=|":")(fatal|panic)')
+_ERROR = re.compile(r'level(=|":")error')
+#: Limits the time that a search takes in the journal of an engine that has run for months.
+_MOST_LINES = 10000
 
 
 def logged_failure(run: Runner, unit: str, *, since: float) -> str:
     """The line of the journal that says why the engine has exited; empty if there is none."""
     run(["journalctl", "--sync"])
-    argv = ["journalctl", f"_SYSTEMD_UNIT={unit}", f"--since=@{since:.3f}", "--output=cat", "--quiet"]
-    lines = [line for line in run(argv)[1].splitlines() if line.strip() and not _ROUTINE.search(line)]
+    lines = [line for line in _lines(run, unit, f"--since=@{since:.3f}") if not _ROUTINE.search(line)]
     fatal = [line for line in lines if _FATAL.search(line)]
     return " ".join(fatal[:1] or lines[-3:])[:1000]
+
+
+def last_failure(run: Runner, unit: str) -> str:
+    """Why the last run of the engine ended. Empty if it was stopped or killed, or the journal cannot be read."""
+    newest = run(["journalctl", f"_SYSTEMD_UNIT={unit}", "--lines=1", "--output=export", "--quiet"])[1]
+    invocation = re.search(r"^_SYSTEMD_INVOCATION_ID=\w+$", newest, re.MULTILINE)
+    lines = _lines(run, unit, invocation[0]) if invocation else []
+    fatal = [line for line in lines if _FATAL.search(line)]
+    crashes = [line for line in fatal if line.startswith(("panic:", "fatal error:"))]
+    unformatted = [line for line in lines[-1:] if not re.search(r'level(=|":")|^\d{4}/', line)]  # such as a bad flag
+    return next(map(message_of, [*crashes, *reversed(fatal), *unformatted]), "")
+
+
+def recent_lines(run: Runner, unit: str, *, seconds: float) -> list[str]:
+    """What the engine has logged in the last seconds, oldest first. The lines may contain secrets."""
+    return _lines(run, unit, f"--since=-{seconds:.0f}s")
+
+
+def recent_errors(run: Runner, unit: str, *, seconds: float) -> list[str]:
+    """Those of recent_lines() that have the level error."""
+    return [line for line in recent_lines(run, unit, seconds=seconds) if _ERROR.search(line)]
+
+
+def message_of(line: str) -> str:
+    """The fields C(msg) and C(error) of a log line in text or JSON format, or else the line. Without credentials."""
+    fields = (re.search(rf'\b{name}(?:=|":)(?:"((?:\\.|[^"\\])*)"|(\S+))', line) for name in ("msg", "error"))
+    parts = [(field[1] or field[2] or "").replace('\\"', '"') for field in fields if field]
+    return redacted(": ".join(parts) if re.search(r'level(=|":")', line) and parts else line)
+
+
+def _lines(run: Runner, unit: str, selection: str) -> list[str]:
+    argv = ["journalctl", f"_SYSTEMD_UNIT={unit}", selection, f"--lines={_MOST_LINES}", "--output=cat", "--quiet"]
+    return [line for line in run(argv)[1].splitlines() if line.strip()]

@@ -15,8 +15,14 @@ from ..encoding import OMIT_NONE
 from ..engine.model import Node, Task
 from ..engine.placement import Place
 from ..engine.quorum import QuorumHealth
+from ..engine.task_problems import TaskProblem
 from ..engine.workload import Workloads, without_secrets
 from ..state.network_settings import NetworkSettings
+
+#: What the swarm uses a port for.
+CLUSTER, GOSSIP, OVERLAY = "cluster", "gossip", "overlay"
+#: The only one of the three that cannot be configured.
+GOSSIP_PORT = 7946
 
 
 @dataclasses.dataclass(frozen=True)
@@ -130,6 +136,8 @@ class NetworkInfo:
     name: str
     encrypted: bool
     version: int | None = dataclasses.field(default=None, metadata=OMIT_NONE)
+    ingress: bool | None = None  #: None in a result of an older release
+    subnets: list[str] = dataclasses.field(default_factory=list)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -192,6 +200,7 @@ class StateDirectoryInfo:
     size: int | None = None
     free: int | None = None
     snapshot_size: int | None = None
+    certificate_valid_from: str | None = None
     certificate_expires: str | None = None
     root_ca_sha256: str | None = None
     key: str = ""
@@ -232,6 +241,34 @@ class PackageInfo:
 
 
 @dataclasses.dataclass(frozen=True)
+class PortProbe:
+    """An attempt to reach another node."""
+
+    purpose: str  #: CLUSTER, GOSSIP or OVERLAY
+    protocol: str
+    address: str
+    port: int | None  #: None for OVERLAY, whose port only the managers know
+    error: str  #: empty if the node answered
+
+
+@dataclasses.dataclass(frozen=True)
+class PortsInfo:
+    probes: list[PortProbe]
+    gossip_peers: list[str] | None = None  #: only on a manager, because the list grows with the swarm
+    gossip_seconds: int | None = None  #: since this node joined the ingress network
+
+
+@dataclasses.dataclass(frozen=True)
+class ClockInfo:
+    """Seconds since 1970 on the host while the module ran, and on the controller before and after that."""
+
+    started: float
+    finished: float
+    controller_before: float | None = None
+    controller_after: float | None = None
+
+
+@dataclasses.dataclass(frozen=True)
 class SwarmInfo:
     """A field is None if it was not gathered or could not be read."""
 
@@ -257,4 +294,8 @@ class SwarmInfo:
     forwarded_addresses: list[str] | None = None
     packages: PackageInfo | None = None
     reboot_required: bool | None = None
+    engine_error: str | None = None
+    task_problems: list[TaskProblem] | None = None
+    ports: PortsInfo | None = None
+    clock: ClockInfo | None = None
     changed: bool = False

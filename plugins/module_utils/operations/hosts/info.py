@@ -7,7 +7,9 @@ from __future__ import annotations
 
 import collections
 import dataclasses
+import functools
 import re
+import time
 import typing as t
 
 from ...engine.client import Engine
@@ -21,6 +23,7 @@ from ...module import Host
 from ...raft.store import RaftPosition
 from ...results.info import (
     AddressInfo,
+    ClockInfo,
     ClusterInfo,
     ClusterSpec,
     EngineInfo,
@@ -43,6 +46,8 @@ from ...results.info import (
 from ...state import certificates, rejoin_record
 from ...state.facts import StateFacts, read_state
 from .forwarding import own_addresses
+from .ports import port_facts
+from .reported_errors import engine_error, service_problems
 from .standalone import stopped_containers
 from .startable import start_problems
 
@@ -51,10 +56,12 @@ T = t.TypeVar("T")
 
 def report(host: Host) -> SwarmInfo:
     """Gather the requested facts. Raises SwarmError only for failures that say nothing about the swarm."""
+    started = time.time()
     engine, gather, awaited = host.engine, host.params["gather"], host.params["await_nodes"]
     settled = awaited is not None and host.params["await_settled"]
     found = survey(engine, timeout=host.params["settle_timeout"], settled=settled, awaited=awaited or ())
     is_manager = found.state == "manager"
+    services = functools.lru_cache(maxsize=1)(engine.services)
 
     def from_host(subset: str, read: t.Callable[[], T]) -> T | None:
         return attempt(host, read) if subset in gather else None
@@ -73,7 +80,7 @@ def report(host: Host) -> SwarmInfo:
         nodes=list(found.nodes) if found.health and "nodes" in gather else None,
         managers=ManagerInfo.among(found.nodes) if found.health else None,
         quorum=found.health,
-        services=from_swarm("services", lambda: [service_facts(service) for service in engine.services()]),
+        services=from_swarm("services", lambda: [service_facts(service) for service in services()]),
         networks=from_swarm("networks", lambda: swarm_networks(engine)),
         secrets=from_swarm("secrets", lambda: [ObjectInfo(**item_of(secret)) for secret in engine.secrets()]),
         configs=from_swarm("configs", lambda: [ObjectInfo(**item_of(config)) for config in engine.configs()]),
@@ -88,6 +95,10 @@ def report(host: Host) -> SwarmInfo:
         forwarded_addresses=from_engine("addresses", lambda: forwarded_addresses(host, found)),
         packages=from_host("packages", lambda: package_facts(host)),
         reboot_required=from_host("reboot", lambda: package_manager(host.run).wants_reboot()),
+        engine_error=from_host("errors", lambda: engine_error(host, found)),
+        task_problems=from_swarm("errors", lambda: service_problems(host, services())),
+        ports=from_host("ports", lambda: port_facts(host, found)),
+        clock=from_host("clock", lambda: ClockInfo(started, time.time())),
     )
 
 
@@ -172,7 +183,12 @@ def node_facts(found: Survey) -> OwnNode:
 def swarm_networks(engine: Engine) -> list[NetworkInfo]:
     """List the networks of scope swarm. The option C(encrypted) takes effect without a value."""
     return [
-        NetworkInfo(**item_of(network), encrypted="encrypted" in (network.get("Options") or {}))
+        NetworkInfo(
+            **item_of(network),
+            encrypted="encrypted" in (network.get("Options") or {}),
+            ingress=bool(network.get("Ingress")),
+            subnets=[pool["Subnet"] for pool in (network.get("IPAM") or {}).get("Config") or () if pool.get("Subnet")],
+        )
         for network in engine.networks()
         if network.get("Scope") == "swarm"
     ]
@@ -249,6 +265,7 @@ def state_directory_facts(host: Host) -> StateDirectoryInfo | None:
     return dataclasses.replace(
         usage,
         path=str(path),
+        certificate_valid_from=state.certificate.not_before if state.certificate else None,
         certificate_expires=state.certificate_expires,
         root_ca_sha256=state.root_ca_sha256,
         key={None: "absent", True: "sealed", False: "open"}[state.sealed],

@@ -289,6 +289,7 @@ def test_state_directory(api: FakeApi, run_module: RunModule, monkeypatch: pytes
         "managers": [{"id": "nodeid", "address": "10.0.0.1:2377"}],
         "rejoin": None,
         "snapshot_size": 0,
+        "certificate_valid_from": "2026-01-01T00:00:00Z",
         "certificate_expires": "2026-04-01T00:00:00Z",
         "root_ca_sha256": "a" * 64,
         "key": "sealed",

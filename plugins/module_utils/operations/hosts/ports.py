@@ -1,0 +1,127 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Test the swarm's ports from this host to other nodes. The controller decides which failures matter."""
+
+from __future__ import annotations
+
+import concurrent.futures
+import contextlib
+import ipaddress
+import re
+import socket
+import typing as t
+
+from ...address import host_of
+from ...engine.model import Json, LocalState, seconds_since
+from ...engine.survey import Survey
+from ...errors import SwarmError
+from ...host import journal, overlay
+from ...module import Host
+from ...results.info import CLUSTER, GOSSIP, GOSSIP_PORT, OVERLAY, PortProbe, PortsInfo
+from ...state.facts import read_state
+
+#: Seconds for an answer. TCP repeats a lost SYN after one second.
+TIMEOUT = 2.5
+#: Other nodes that each host tests besides the managers, so that the work grows linearly with the swarm.
+SAMPLE = 8
+#: The engine probes one peer per second over UDP, and logs this when only its TCP fallback works (hashicorp/memberlist).
+_UDP_FAILED = re.compile(r"Was able to connect to (\S+) (?:over TCP but UDP|but other) probes failed")
+_UDP_SECONDS = 10
+#: Fewer failures in that time may be lost packets.
+_UDP_FAILURES = 3
+
+
+def port_facts(host: Host, found: Survey) -> PortsInfo | None:
+    """Probe the other nodes, all at once. Returns None unless the engine takes part in a swarm, or tries to."""
+    local = found.local
+    if local is None or found.state in ("inactive", "locked", "error"):
+        return None
+    managers = _other_managers(host, local)
+    is_member = found.state in ("manager", "worker")
+    ingress = _ingress_network(host) if is_member else {}
+    peers = {peer["Name"]: peer["IP"] for peer in ingress.get("Peers") or ()}
+    targets = [(CLUSTER, host_of(address), int(address.rpartition(":")[2])) for address in managers]
+    if is_member:
+        gossip = {*map(host_of, managers), *_gossip_targets(found, local, set(peers.values()))}
+        targets += [(GOSSIP, address, GOSSIP_PORT) for address in sorted(gossip)]
+    with concurrent.futures.ThreadPoolExecutor(len(targets) or 1) as threads:
+        connections = [threads.submit(_connect, *target) for target in targets]
+        probes = [*_udp_failures(host, peers), *_overlay_probes(ingress, local)]
+    return PortsInfo(
+        probes=[*(connection.result() for connection in connections), *probes],
+        gossip_peers=sorted(set(peers.values())) if peers and found.state == "manager" else None,
+        gossip_seconds=seconds_since(ingress["Created"]) if peers else None,
+    )
+
+
+def sample(addresses: t.Iterable[str], own: str) -> list[str]:
+    """Choose addresses at even distances on a ring, so that every node is chosen by the same number of others."""
+    ring = sorted({*addresses, own})
+    start = ring.index(own)
+    others = ring[start + 1 :] + ring[:start]
+    return others[:: max(1, len(others) // SAMPLE)][:SAMPLE]
+
+
+def _other_managers(host: Host, local: LocalState) -> list[str]:
+    """The C(IP:port) of the other managers. An engine that has not reached any has them only on disk."""
+    managers, node_id = local.remote_managers, local.node_id
+    if not managers or not node_id:
+        stored = read_state(host.state.path, with_raft=False)
+        managers, node_id = managers or stored.known_managers, node_id or stored.node_id or ""
+    addresses = {address for manager, address in managers if manager != node_id}
+    return sorted(address for address in addresses if re.search(r":\d+$", address) and _is_usable(host_of(address)))
+
+
+def _is_usable(address: str) -> bool:
+    with contextlib.suppress(ValueError):
+        return not ipaddress.ip_address(address).is_unspecified
+    return False
+
+
+def _gossip_targets(found: Survey, local: LocalState, peers: set[str]) -> list[str]:
+    """Some peers and, on a manager, some ready nodes that are not among the peers."""
+    ready = [node for node in found.nodes if node.state == "ready" and node.id != local.node_id]
+    missing = [node.address for node in ready if node.places.isdisjoint(peers) and _is_usable(node.address)]
+    return [*sample(peers, local.node_address), *sample(missing, local.node_address)]
+
+
+def _ingress_network(host: Host) -> Json:
+    """This host's view of the ingress network; empty if it has none."""
+    with contextlib.suppress(SwarmError):  # an election may have begun
+        return host.engine.ingress_network()
+    return {}
+
+
+def _connect(purpose: str, address: str, port: int) -> PortProbe:
+    try:
+        socket.create_connection((address, port), timeout=TIMEOUT).close()
+    except OSError as error:
+        return PortProbe(purpose, "tcp", address, port, (error.strerror or str(error)).lower())
+    return PortProbe(purpose, "tcp", address, port, "")
+
+
+def _udp_failures(host: Host, peers: t.Mapping[str, str]) -> list[PortProbe]:
+    """Gossip is encrypted, so only the engine can get an answer over UDP. Its journal says when it gets none."""
+    if len(peers) < 2 or not host.daemon.systemd:
+        return []
+    lines = journal.recent_lines(host.run, f"{host.params['service_name']}.service", seconds=_UDP_SECONDS)
+    names = [name for name in _UDP_FAILED.findall("\n".join(lines)) if name in peers]
+    if len(names) < _UDP_FAILURES:
+        return []
+    addresses = sorted({peers[name] for name in names})
+    return [PortProbe(GOSSIP, "udp", address, GOSSIP_PORT, "the engine's probes fail") for address in addresses]
+
+
+def _overlay_probes(ingress: Json, local: LocalState) -> list[PortProbe]:
+    """There are none without root, without an ingress network, or with another exec-root."""
+    if len(ingress.get("Peers") or ()) < 2:
+        return []
+    try:
+        endpoints = overlay.endpoints_by_node(ingress["Id"])
+        chosen = {node: endpoints[node] for node in sample(endpoints, local.node_address)}
+        answered = overlay.answering_nodes(chosen, timeout=TIMEOUT)
+    except OSError:
+        return []
+    error = "no answer through the ingress network"
+    return [PortProbe(OVERLAY, "udp", node, None, "" if node in answered else error) for node in chosen]

@@ -1,4 +1,17 @@
 ---
+minor_changes:
+  - >-
+    health - test the cluster, gossip and overlay ports between the nodes (``cluster_port_blocked``,
+    ``gossip_port_blocked``, ``overlay_port_blocked``), and report a missing ingress network (``ingress_missing``).
+  - >-
+    health - compare the clocks of the hosts and the controller (``clock_skew``, ``certificate_not_yet_valid``, option
+    ``health_clock_skew``).
+  - >-
+    health - quote why tasks cannot be allocated, scheduled or started, in ``service_below_replicas`` and the new
+    ``tasks_stuck``.
+  - >-
+    swarm_info - add ``errors``, ``ports`` and ``clock`` to ``gather``, ``ingress`` and ``subnets`` to ``networks``, and
+    ``certificate_valid_from`` to ``state_directory``.
 bugfixes:
   - >-
     all modules - no longer start a stopped engine through ``docker.socket`` when its state directory is damaged. The

@@ -18,6 +18,7 @@ class HealthOptions:
     trust_days: float = 0
     free_space: int = 1073741824
     snapshot_size: int = 268435456
+    clock_skew: float = 10
     backup_level: t.Literal["manifest", "files"] = "manifest"
     backup_hours: float = 0
     archives_on: str = ""

@@ -19,6 +19,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import BadR
 from ansible_collections.quorate.swarm.plugins.plugin_utils.expectation import unmet_expectations
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.assessment import assess
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks.engines import start_obstacles
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks.network import check_ports
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context, EscrowCheck
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import SEVERITIES, Finding
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.gauges import health_metrics
@@ -71,7 +72,7 @@ def plan(play: Play) -> QueryPlan:
     unmet_expectations({}, play.site.swarm_expect)  # rejects invalid expectations before anything is changed
     queries = QueryPlan(archives=list(play.hosts[:1]) if options.archives_on else _possible_managers(play.infos))
     for swarm in swarms_of(play.infos):
-        reasons = unsettled_reasons(swarm) if options.settle_timeout > 0 else []
+        reasons = [*unsettled_reasons(swarm), *_port_doubts(play, swarm)] if options.settle_timeout > 0 else []
         key_hosts = [swarm.host] if swarm.host else []
         if reasons:
             responsive = {host: info for host, info in swarm.infos.items() if not info.is_silent}
@@ -86,6 +87,12 @@ def plan(play: Play) -> QueryPlan:
         queries.settle_timeout = options.settle_timeout - queries.pause
     queries.more = bool(queries.again or queries.escrow)
     return queries
+
+
+def _port_doubts(play: Play, swarm: Swarm) -> list[str]:
+    """A port is also closed while its engine restarts, so a second test must confirm a failure."""
+    found = {finding.id for finding in check_ports(Context(play, swarm, [], None))}
+    return ["a port test failed"] if found.difference(play.site.swarm_accepted_findings) else []
 
 
 def _possible_managers(infos: HostInfos) -> list[str]:

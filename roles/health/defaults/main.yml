@@ -6,6 +6,7 @@ health_root_ca_days: 90
 health_trust_days: 0
 health_free_space: 1073741824
 health_snapshot_size: 268435456
+health_clock_skew: 10
 health_backup_level: manifest
 health_backup_hours: 0
 health_archives_on: ""

@@ -78,6 +78,11 @@ argument_specs:
         description: Maximum size of a raft snapshot in bytes. A joining manager receives the whole snapshot.
         type: int
         default: 268435456
+      health_clock_skew:
+        description:
+          - Seconds by which the clock of a host or of the controller may differ from the others. 0 means no limit.
+        type: float
+        default: 10
       health_backup_level:
         description: How archives are checked. V(manifest) reads the manifest, V(files) verifies every file.
         type: str

@@ -72,7 +72,7 @@ def with_swarm(call: Call, facts: info.SwarmInfo) -> info.SwarmInfo:
         return [info.ObjectInfo(**item) for item in items_of(call.world, call.host["cluster"], kind)]
 
     services = [info.ServiceInfo(item.id, item.name, "replicated", 1, 1, False) for item in objects("services")]
-    networks = [info.NetworkInfo(item.id, item.name, encrypted=False) for item in objects("networks")]
+    networks = [info.NetworkInfo(item.id, item.name, encrypted=False, ingress=True) for item in objects("networks")]
     return dataclasses.replace(
         facts,
         cluster=cluster_info(call),

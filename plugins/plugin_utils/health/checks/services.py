@@ -10,19 +10,33 @@ import collections
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.hold_label import Hold
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import unpinned
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.parking import PARKED
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health import task_causes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings, module_command
 
+#: Seconds after which an update or a job counts as stuck. Before that, a task may be waiting for its predecessor.
+_STUCK_SECONDS = 60
+
 
 def check_replicas(context: Context) -> Findings:
+    by_service = collections.defaultdict(list)
+    for problem in context.swarm.view.facts.task_problems or ():
+        by_service[problem.service_id].append(problem)
     for service in context.swarm.view.facts.services or ():
-        running = service.running or 0
+        running, problems = service.running or 0, by_service[service.id]
+        stuck = [problem for problem in problems if problem.seconds >= _STUCK_SECONDS]
         if service.mode in ("replicated", "global") and running < (service.desired or 0):
             what = f"{running} of {service.desired} tasks are running"
-            remedy = f"Run docker service ps --no-trunc {service.name}"
+            if problems:
+                what += f"; {task_causes.describe(context, problems)}"
+            remedy = task_causes.remedy(context, service, next(iter(problems), None))
             yield Finding(
                 "service_below_replicas", "warning" if running else "error", what, service.name, remedy=remedy
             )
+        elif stuck:
+            what = f"the {'job' if service.is_job else 'update'} cannot finish: {task_causes.describe(context, stuck)}"
+            remedy = task_causes.remedy(context, service, stuck[0])
+            yield Finding("tasks_stuck", "warning", what, service.name, remedy=remedy)
 
 
 def check_local_data(context: Context) -> Findings:

@@ -1,0 +1,149 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide which failed port probes show a blocked port, and not a node that is down, restarting or behind NAT."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.address import host_of
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
+from ansible_collections.quorate.swarm.plugins.module_utils.results.info import (
+    CLUSTER,
+    GOSSIP,
+    GOSSIP_PORT,
+    OVERLAY,
+    PortProbe,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_addresses import addresses_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import LEADERLESS
+
+_DEFAULT_DATA_PATH_PORT = 4789
+_MEMBER = ("manager", "worker")
+#: Seconds that nodes may need to find a restarted engine. They retry every 60 (moby libnetwork/networkdb).
+_REJOIN_SECONDS = 120
+
+
+@dataclasses.dataclass(frozen=True)
+class Peer:
+    """One end of a link."""
+
+    name: str
+    host: str  #: empty if the node is not a host of the play
+    address: str
+    is_manager: bool
+
+
+@dataclasses.dataclass(frozen=True)
+class Link:
+    """A failed test from one node to another that is known to be listening."""
+
+    purpose: str
+    source: Peer
+    target: Peer
+    port: int
+    protocol: str
+    error: str
+
+
+def blocked_links(context: Context) -> list[Link]:
+    """Return the conclusive failures. After a second query, a failure must have occurred in both."""
+    listeners = {
+        CLUSTER: _raft_listeners(context),
+        GOSSIP: _members(context, GOSSIP),
+        OVERLAY: _members(context, OVERLAY),
+    }
+    data_path_port = (context.cluster.data_path_port if context.cluster else 0) or _DEFAULT_DATA_PATH_PORT
+    links = []
+    for host, info in sorted(context.swarm.infos.items()):
+        earlier = {(probe.purpose, probe.address) for probe in _failures(context.play.infos[host])}
+        for probe in _failures(info):
+            target = listeners.get(probe.purpose, {}).get(probe.address)
+            if target and target.host != host and (probe.purpose, probe.address) in earlier:
+                source = _peer(host, info, probe.purpose)
+                port = probe.port or data_path_port
+                links.append(Link(probe.purpose, source, target, port, probe.protocol, probe.error))
+    blocked = {end.name for link in links if link.purpose == GOSSIP for end in (link.source, link.target)}
+    return [*links, *(link for link in _missing_from_gossip(context) if link.target.name not in blocked)]
+
+
+def _failures(info: HostInfo) -> list[PortProbe]:
+    return [probe for probe in info.facts.ports.probes if probe.error] if info.facts.ports else []
+
+
+def _peer(host: str, info: HostInfo, purpose: str) -> Peer:
+    stored = info.state_directory
+    data_path = stored.network.data_path_address if purpose == OVERLAY else ""
+    address = data_path or info.address or host_of(stored.address or "")
+    return Peer(host, host, address, info.state == "manager" or stored.role == "manager")
+
+
+def _outside_peer(node: Node) -> Peer:
+    return Peer(node.name, "", host_of(node.manager.address) if node.manager else node.address, bool(node.manager))
+
+
+def _raft_listeners(context: Context) -> dict[str, Peer]:
+    """The running managers by raft address. One whose host lacks that address is reported by another check."""
+    listeners = [_outside_peer(node) for node in context.nodes if node.is_reachable and node.id not in context.hosts]
+    for host, info in context.swarm.infos.items():
+        peer = _peer(host, info, CLUSTER)
+        address = host_of(info.raft_address or info.state_directory.address or "")
+        has_address = address in addresses_of(info, context.play.address_of(host))
+        if peer.is_manager and info.state in ("manager", *LEADERLESS) and has_address:
+            listeners.append(dataclasses.replace(peer, address=address))
+    return {peer.address: peer for peer in listeners}
+
+
+def _members(context: Context, purpose: str) -> dict[str, Peer]:
+    """The running nodes by the address that they advertise. Behind NAT, the node list has another one."""
+    peers = _gossip_peers(context.swarm.view)
+    outside = [node for node in _ready_linux_nodes(context) if node.id not in context.hosts]
+    known = [node for node in outside if not node.places.isdisjoint(peers)]
+    members = [_outside_peer(node) for node in (*known, *(_absent_nodes(context) if purpose == GOSSIP else ()))]
+    members += [_peer(host, info, purpose) for host, info in context.swarm.infos.items() if info.state in _MEMBER]
+    return {peer.address: peer for peer in members}
+
+
+def _ready_linux_nodes(context: Context) -> list[Node]:
+    """The ingress endpoint of a Windows node need not answer."""
+    windows = {place.node.id for place in context.workloads.places if place.facts.get("node.platform.os") == "windows"}
+    return [node for node in context.nodes if node.state == "ready" and node.id not in windows]
+
+
+def _gossip_peers(info: HostInfo) -> set[str]:
+    return set(info.facts.ports.gossip_peers or ()) if info.facts.ports else set()
+
+
+def _absent_nodes(context: Context) -> list[Node]:
+    """The ready nodes outside the play that are no gossip peers. None is certain while a peer is unaccounted for."""
+    peers = _gossip_peers(context.swarm.view)
+    known = {info.address for info in context.swarm.infos.values()}.union(*(node.places for node in context.nodes))
+    if not peers or peers - known:
+        return []
+    outside = (node for node in _ready_linux_nodes(context) if node.id not in context.hosts)
+    return [node for node in outside if node.places.isdisjoint(peers)]
+
+
+def _missing_from_gossip(context: Context) -> t.Iterator[Link]:
+    """A test of the port may pass, or may not have been in any sample, while a node takes no part in the gossip."""
+    view, host = context.swarm.view, context.swarm.host
+    peers = _gossip_peers(view)
+    if not host or not peers or not _has_had_time(view):
+        return
+    earlier = _gossip_peers(context.play.infos[host])
+    missing = [_outside_peer(node) for node in _absent_nodes(context)]
+    for node in context.nodes:
+        info = context.info_of(node)
+        if info and node.state == "ready" and info.state in _MEMBER and _has_had_time(info):
+            missing.append(_peer(context.hosts[node.id], info, GOSSIP))
+    for peer in missing:
+        if peer.address not in peers and peer.address not in earlier:
+            yield Link(GOSSIP, _peer(host, view, GOSSIP), peer, GOSSIP_PORT, "tcp", "not a peer of the ingress network")
+
+
+def _has_had_time(info: HostInfo) -> bool:
+    return bool(info.facts.ports and (info.facts.ports.gossip_seconds or 0) >= _REJOIN_SECONDS)

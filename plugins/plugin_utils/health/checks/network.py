@@ -1,0 +1,90 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Checks of the network between the nodes: blocked ports and the ingress network."""
+
+from __future__ import annotations
+
+import collections
+import shlex
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.results.info import CLUSTER, GOSSIP, OVERLAY
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.blocked_links import Link, Peer, blocked_links
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings
+
+_CONSEQUENCES = {
+    CLUSTER: "nodes cannot use every manager",
+    GOSSIP: "containers on overlay networks do not find each other, or only late",
+    OVERLAY: "containers on different nodes do not reach each other, and neither does the routing mesh",
+}
+#: Failures that need more nodes than these to explain them are one finding for the whole swarm.
+_MOST_CULPRITS = 2
+_MOST_LISTED = 5
+
+
+def check_ports(context: Context) -> Findings:
+    blocked = blocked_links(context)
+    for purpose in _CONSEQUENCES:
+        failed = [link for link in blocked if link.purpose == purpose]
+        groups = _by_culprit(failed)
+        if len(groups) > _MOST_CULPRITS:
+            yield _blocked(failed, None)
+        else:
+            yield from (_blocked(links, culprit) for culprit, links in groups)
+
+
+def _by_culprit(links: t.Sequence[Link]) -> list[tuple[Peer, list[Link]]]:
+    """Attribute each failure to the node that takes part in most failures. Of two, a worker is the likelier one."""
+    groups: list[tuple[Peer, list[Link]]] = []
+    while links and len(groups) <= _MOST_CULPRITS:
+        ends = [end for link in links for end in (link.target, link.source)]
+        counts = collections.Counter(end.name for end in ends)
+        culprit = max(ends, key=lambda end: (counts[end.name], not end.is_manager))
+        groups.append((culprit, [link for link in links if culprit.name in (link.source.name, link.target.name)]))
+        links = [link for link in links if culprit.name not in (link.source.name, link.target.name)]
+    return groups
+
+
+def _blocked(links: t.Sequence[Link], culprit: Peer | None) -> Finding:
+    purpose = links[0].purpose
+    tests = [
+        f"{link.source.name} to {link.target.name} at {link.target.address} ({link.error})"
+        for link in links[:_MOST_LISTED]
+    ]
+    more = f" and {len(links) - _MOST_LISTED} more" if len(links) > _MOST_LISTED else ""
+    ports = " and ".join(sorted({f"{link.port}/{link.protocol}" for link in links}))
+    what = f"port {ports} is blocked from {', '.join(tests)}{more}: {_CONSEQUENCES[purpose]}"
+    is_raft = purpose == CLUSTER and any(link.source.is_manager for link in links)
+    severity = "error" if is_raft else "warning"
+    return Finding(
+        f"{purpose}_port_blocked", severity, what, culprit.name if culprit else "", remedy=_opening(links, culprit)
+    )
+
+
+def _opening(links: t.Sequence[Link], culprit: Peer | None) -> str:
+    """The rule names its sources, because VXLAN is not authenticated and must not be open to everybody."""
+    purpose, port = links[0].purpose, links[0].port
+    protocols = ("tcp", "udp") if purpose == GOSSIP else (links[0].protocol,)
+    ends = [*filter(None, [culprit]), *(end for link in links[:_MOST_LISTED] for end in (link.source, link.target))]
+    hosts = ",".join(dict.fromkeys(end.host for end in ends if end.host))
+    sources = ",".join(dict.fromkeys(end.address for end in ends if end.address))
+    program = "ip6tables" if ":" in sources else "iptables"
+    rules = [
+        f"{program} -I INPUT -p {protocol} --dport {port} -s {shlex.quote(sources)} -j ACCEPT" for protocol in protocols
+    ]
+    commands = " && ".join(f"ansible {hosts} --become -a {shlex.quote(rule)}" for rule in rules)
+    ports = " and ".join(f"{port}/{protocol}" for protocol in protocols)
+    return (
+        f"Allow {ports} between the nodes, in both directions, in host firewalls and security groups. "
+        f"For incoming traffic, until the next reboot: {commands}"
+    )
+
+
+def check_ingress(context: Context) -> Findings:
+    networks = context.swarm.view.facts.networks
+    if networks is not None and all(network.ingress is False for network in networks):
+        what = "the swarm has no ingress network, so services cannot publish ports through the routing mesh"
+        remedy = f"Create it on {context.swarm.host}: docker network create --driver overlay --ingress ingress"
+        yield Finding("ingress_missing", "warning", what, remedy=remedy)

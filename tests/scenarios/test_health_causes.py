@@ -1,0 +1,210 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""health names the cause of each fault on real hosts, and what it advises works."""
+
+from __future__ import annotations
+
+import contextlib
+import re
+import shlex
+from collections.abc import Iterator
+from typing import Any
+
+import pytest
+from conftest import LabFactory
+from helpers.backup import ask
+from helpers.runner import STATS, RunModule, RunPlaybook
+
+from quorate_lab import Host, Lab
+from quorate_lab.process import wait_until
+
+STATE = "/var/lib/docker/swarm"
+#: What the small labs have anyway, on any engine.
+USUAL = re.compile(r"single_manager|even_managers|fault_tolerance_too_low|cve_.*")
+Findings = dict[tuple[str, str], dict[str, Any]]
+
+
+class Scene:
+    def __init__(self, lab: Lab, playbook: RunPlaybook) -> None:
+        self.lab, self.playbook = lab, playbook
+        self.lines = ""
+
+    def __getitem__(self, name: str) -> Host:
+        return self.lab.hosts[name]
+
+    def findings(self, **variables: Any) -> Findings:
+        """Run health, which must change nothing, and return its findings by ID and object."""
+        run = self.playbook(self.lab, "health", {"health_fail_on": "never", **variables}, env=STATS)
+        assert not any(host["changed"] for host in run.recap.values())
+        result = run.stats["quorate_health"]
+        self.lines = "\n".join(result["lines"])
+        print(self.lines)
+        found = [finding for swarm in result["swarms"] for finding in swarm["findings"]]
+        return {(each["id"], each["object"]): each for each in found if not USUAL.fullmatch(each["id"])}
+
+    @contextlib.contextmanager
+    def firewall(self, name: str, *rules: str) -> Iterator[None]:
+        self[name].run("; ".join(f"iptables -A {rule}" for rule in rules))
+        try:
+            yield
+        finally:
+            for host in self.lab.hosts.values():  # a remedy adds rules on several
+                host.run("iptables -F INPUT; iptables -F OUTPUT")
+
+    def follow(self, remedy: str) -> None:
+        """Run the ad hoc commands of a remedy on their hosts."""
+        commands = re.findall(r"ansible (\S+) --become -a ('[^']*')", remedy)
+        assert commands, remedy
+        for hosts, quoted in commands:
+            for name in hosts.split(","):
+                self[name].run(shlex.split(quoted)[0])
+
+    def wait_for_peers(self) -> None:
+        def complete() -> bool:
+            hosts = self.lab.hosts.values()
+            return all(len(ask(host, "GET", "/networks/ingress").get("Peers") or ()) == len(hosts) for host in hosts)
+
+        wait_until(complete, timeout=150, what="all nodes to be gossip peers")
+
+    def service(self, name: str, options: str, command: str = "busybox:latest sleep 1d") -> None:
+        create = "docker service create --quiet --detach --no-resolve-image --stop-grace-period 0s"
+        self["m1"].run(f"{create} --name {name} {options} {command}")
+
+
+@pytest.fixture(scope="class")
+def running(lab_factory: LabFactory, playbook: RunPlaybook) -> Iterator[Scene]:
+    with lab_factory(managers=1, workers=2) as lab:
+        yield Scene(lab, playbook)
+
+
+class TestRunningSwarm:
+    def test_open_ports_are_tested_without_a_finding(self, running: Scene, module: RunModule) -> None:
+        running.wait_for_peers()
+        assert running.findings() == {}
+        probes = module(running.lab, "w1", "swarm_info", gather=["ports"])["ports"]["probes"]
+        m1, w2 = running["m1"].address, running["w2"].address
+        tested = [("cluster", m1), ("gossip", m1), ("gossip", w2), ("overlay", m1), ("overlay", w2)]
+        assert sorted((probe["purpose"], probe["address"], probe["error"]) for probe in probes) == [
+            (*test, "") for test in tested
+        ]
+
+    def test_the_overlay_port_alone_and_its_remedy(self, running: Scene) -> None:
+        with running.firewall("w2", "INPUT -p udp --dport 4789 -j DROP"):
+            found = running.findings()
+            assert set(found) == {("overlay_port_blocked", "w2")}
+            running.follow(found["overlay_port_blocked", "w2"]["remedy"])
+            assert running.findings() == {}
+
+    @pytest.mark.parametrize("protocol", ["tcp", "udp"])
+    def test_one_protocol_of_the_gossip_port(self, running: Scene, protocol: str) -> None:
+        with running.firewall("w1", f"INPUT -p {protocol} --dport 7946 -j DROP"):
+            if protocol == "udp":
+                count = "journalctl -u docker --since=-10s | grep -c 'probes failed' || true"
+                wait_until(lambda: int(running["w1"].run(count).stdout) > 3, timeout=30, what="UDP probes to fail")
+            found = running.findings()
+        assert set(found) == {("gossip_port_blocked", "w1")}
+        assert f"7946/{protocol} is blocked" in found["gossip_port_blocked", "w1"]["what"]
+
+    def test_a_worker_that_starts_behind_a_closed_gossip_port(self, running: Scene) -> None:
+        rules = [f"{chain} -p {kind} --dport 7946 -j DROP" for chain in ("INPUT", "OUTPUT") for kind in ("tcp", "udp")]
+        with running.firewall("w2", *rules):
+            running["w2"].run("systemctl reset-failed; systemctl restart docker")
+            assert ("gossip_port_blocked", "w2") in running.findings()
+        running["w2"].run("systemctl restart docker")
+        running.wait_for_peers()
+
+    def test_a_worker_that_cannot_reach_the_cluster_port(self, running: Scene) -> None:
+        with running.firewall("m1", f"INPUT -p tcp --dport 2377 -s {running['w1'].address} -j REJECT"):
+            running["w1"].run("systemctl reset-failed; systemctl restart docker")
+            found = running.findings(health_ask_timeout=20, health_settle_timeout=20)
+        assert "2377/tcp is blocked from w1 to m1" in found["cluster_port_blocked", "w1"]["what"]
+        wait_until(lambda: "Down" not in running["m1"].docker("node", "ls"), timeout=60, what="w1 to reconnect")
+        running.wait_for_peers()
+
+    def test_engines_that_have_just_restarted_raise_no_alarm(self, running: Scene) -> None:
+        for name in ("w1", "m1"):
+            running[name].run("systemctl reset-failed; systemctl restart docker")
+        assert not [key for key in running.findings() if "port" in key[0]]
+        running.wait_for_peers()
+
+    def test_a_clock_that_is_behind(self, running: Scene) -> None:
+        """The hosts share the kernel's clock, so only the Python of one host is set back."""
+        path = "/usr/lib/python3/dist-packages/slow_clock.pth"
+        running["w1"].run(f"echo 'import time; time.time = lambda real=time.time: real() - 7200' > {path}")
+        try:
+            found = running.findings()
+        finally:
+            running["w1"].run(f"rm {path}")
+        assert re.search(r"at least 7(19\d|200) s behind", found["clock_skew", "w1"]["what"])
+        assert "ansible w1 --become -a 'timedatectl" in found["certificate_not_yet_valid", "w1"]["remedy"]
+        assert {subject for dummy, subject in found} == {"w1"}
+
+    def test_tasks_that_do_not_run(self, running: Scene) -> None:
+        manager = running["m1"]
+        for name in ("tiny", "twin"):
+            manager.run(f"docker network create --driver overlay --subnet 10.9.0.0/29 {name}")
+        running.service("full", "--network tiny --replicas 8")
+        running.service("overlap", "--network twin")
+        running.service("picky", "--constraint node.labels.disk==ssd")
+        running.service("greedy", "--reserve-memory 900G")
+        running.service("ports", "--replicas 4 --publish mode=host,published=8080,target=80")
+        running.service("ssh", "--restart-condition none --publish mode=host,published=22,target=80")
+        running.service("image", "--restart-delay 30s", "nosuch:1")
+        running.service("leaky", "--restart-condition none --env TOKEN=hunter2hunter2", "busybox:latest hunter2hunter2")
+        wait_until(lambda: "3/4" in manager.docker("service", "ls"), timeout=60, what="three tasks of ports")
+        wait_until(lambda: "Failed" in manager.docker("service", "ps", "ssh"), timeout=60, what="ssh to fail")
+        manager.run("sleep 5")
+        found = {subject: each for (dummy, subject), each in running.findings().items()}
+        for name, message in {
+            "full": "could not find an available IP",
+            "overlap": "Pool overlaps with other one on this address space",
+            "picky": "scheduling constraints not satisfied on 3 nodes",
+            "greedy": "insufficient resources on 3 nodes",
+            "ports": "host-mode port already in use on 3 nodes",
+            "ssh": "address already in use",
+            "image": "No such image: nosuch:1",
+            "leaky": "executable file not found",
+        }.items():
+            assert message in found[name]["what"]
+        assert "tiny (10.9.0.0/29)" in found["full"]["what"]
+        assert "hunter2" not in running.lines
+        for name in ("picky", "greedy", "ports"):
+            command = found[name]["remedy"][found[name]["remedy"].index("docker service") :]
+            manager.run(f"timeout 90 {command} --detach")
+        manager.run("docker service rm full overlap ssh image leaky")
+        wait_until(
+            lambda: manager.docker("service", "ls", "--format", "{{.Replicas}}").split() == ["1/1", "1/1", "3/3"],
+            timeout=90,
+            what="the remedies to work",
+        )
+        manager.run("docker service rm picky greedy ports")
+
+    def test_a_missing_ingress_network_and_its_remedy(self, running: Scene) -> None:
+        running["m1"].run("yes | docker network rm ingress")
+        (key, finding), *others = running.findings().items()
+        assert (key[0], others) == ("ingress_missing", [])
+        running["m1"].run(finding["remedy"].partition(": ")[2])
+        assert running.findings() == {}
+
+
+def test_addresses_behind_nat_raise_no_alarm(lab_factory: LabFactory, playbook: RunPlaybook, module: RunModule) -> None:
+    """The manager advertises an address that only NAT leads to, and sees the worker at one that leads nowhere."""
+    with lab_factory(managers=1, workers=1, form_swarm=False) as lab:
+        scene = Scene(lab, playbook)
+        manager, worker = scene["m1"], scene["w1"]
+        public, outer = (f"{manager.address.rpartition('.')[0]}.{last}" for last in (201, 202))
+        for host in (manager, worker):
+            host.run(f"iptables -t nat -A OUTPUT -d {public} -j DNAT --to {manager.address}")
+        manager.run(f"iptables -t nat -A INPUT -p tcp --dport 2377 -s {worker.address} -j SNAT --to {outer}")
+        # VXLAN drops a packet from another address than the advertised one, so the NAT must work in both directions.
+        manager.run(f"iptables -t nat -A POSTROUTING -p udp --dport 4789 -j SNAT --to {public}")
+        manager.run(f"docker swarm init --advertise-addr {public}")
+        token = manager.docker("swarm", "join-token", "--quiet", "worker")
+        worker.run(f"docker swarm join --advertise-addr {worker.address} --token {token} {public}:2377")
+        scene.wait_for_peers()
+        assert manager.docker("node", "inspect", "--format", "{{.Status.Addr}}", "w1") == outer
+        assert not [key for key in scene.findings() if "port" in key[0]]
+        probes = module(lab, "w1", "swarm_info", gather=["ports"])["ports"]["probes"]
+        assert [(probe["address"], probe["error"]) for probe in probes] == [(public, "")] * 3

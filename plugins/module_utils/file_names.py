@@ -14,8 +14,9 @@ RAFT = "raft"
 WAL = "raft/wal-v3-encrypted"
 SNAPSHOTS = "raft/snap-v3-encrypted"
 #: What an engine knows of the tasks of its node. It does without, because the managers tell it again; but one that finds a
-#: damaged database there crashes at its start, and no check sees that.
+#: damaged database there crashes at its start.
 WORKER = "worker"
+TASK_DATABASE = "worker/tasks.db"
 
 #: The files every node needs, and what would happen without (observed on engines 20.10, 26.1 and 28.5).
 REQUIRED = {

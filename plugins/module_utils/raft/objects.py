@@ -43,6 +43,7 @@ class Cluster:
         fips: Whether it was made by a FIPS build of the engine.
         force_rotate: C(Spec.CAConfig.ForceRotate), a counter. Swarm rotates the root CA whenever it changes.
         join_tokens: The join token of each role.
+        certificate_lifetime: Seconds for which a node certificate is valid; 0 for Swarm's default.
     """
 
     autolock: bool
@@ -52,6 +53,7 @@ class Cluster:
     fips: bool
     force_rotate: int = 0
     join_tokens: t.Mapping[str, str] = dataclasses.field(default_factory=dict, repr=False)
+    certificate_lifetime: int = 0
 
     def is_unlocked_by(self, key: bytes) -> bool:
         """Whether that is the unlock key the swarm would tell today, at the end of the log."""
@@ -70,6 +72,7 @@ class StoreObject:
         facts: What else is told: C(role), C(address) and C(engine) (its version) of a node, C(size) of the payload of a secret or config,
             C(predefined) of a network that every swarm has and no API shows.
         cluster: What only the cluster object has.
+        certificate: PEM, the certificate that was last issued to a node. The first manager has none until it renews.
     """
 
     kind: str
@@ -78,6 +81,7 @@ class StoreObject:
     version: int
     facts: t.Mapping[str, t.Any] = dataclasses.field(default_factory=dict)
     cluster: Cluster | None = None
+    certificate: bytes = dataclasses.field(default=b"", repr=False)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -145,6 +149,7 @@ def _object(kind: str, message: Region) -> StoreObject:
         version=message.part(2).part(1).integer(1),
         facts=facts,
         cluster=cluster_of(message) if kind == "clusters" else None,
+        certificate=message.part(8).part(4).octets() if kind == "nodes" else b"",
     )
 
 
@@ -159,6 +164,7 @@ def cluster_of(message: Region) -> Cluster:
         fips=bool(message.integer(10)),
         join_tokens={"worker": root_ca.part(4).part(1).text(), "manager": root_ca.part(4).part(2).text()},
         force_rotate=message.part(3).part(6).integer(5),
+        certificate_lifetime=message.part(3).part(6).part(1).integer(1),
     )
 
 

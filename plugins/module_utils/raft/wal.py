@@ -59,7 +59,7 @@ class Segment:
 
 def segments_from(state_dir: Path, index: int | None) -> list[Segment]:
     """The segments that an engine reads when its snapshot is at C(index), in order and without a gap; all of them for None."""
-    found = _segments(state_dir)
+    found = all_segments(state_dir)
     index = found[0].index if index is None else index
     first = max((place for place, segment in enumerate(found) if segment.index <= index), default=None)
     if first is None:
@@ -83,12 +83,12 @@ def newest_entry(state_dir: Path) -> tuple[int, int]:
     An engine writes the commit index to disk with the next entry, when a new term begins, and when it is stopped
     (etcd server/storage/wal/wal.go, Save(), and raft/node.go, MustSync()).
     """
-    segment = _segments(state_dir)[-1]
+    segment = all_segments(state_dir)[-1]
     offset, newest = 0, None
     with reading(segment.path, what="its last entry cannot be parsed"), open(segment.path, "rb") as file:
         size = segment.path.stat().st_size
         while True:
-            length, padding = _frame(file, offset, size)
+            length, padding = frame_at(file, offset, size)
             begin, offset = offset + 8, offset + 8 + length + padding
             if not length or offset > size:
                 break
@@ -113,7 +113,7 @@ def wait_for_entry(state_dir: Path, index: int, *, attempted: str, timeout: floa
     )
 
 
-def _segments(state_dir: Path) -> list[Segment]:
+def all_segments(state_dir: Path) -> list[Segment]:
     """All segments of the WAL in order, at least one."""
     matches = [match for match in map(_NAME.fullmatch, names(state_dir / WAL)) if match]
     if not matches:
@@ -133,10 +133,10 @@ def records(segment: Segment, *, crc: int, is_last: bool) -> t.Iterator[Record]:
     offset = 0
     with open(segment.path, "rb") as file:
         while True:
-            length, padding = _frame(file, offset, size)
+            length, padding = frame_at(file, offset, size)
             if not length:
-                stray = _first_data(file, offset)
-                length, padding = _frame(file, offset, size)  # a running engine may have appended meanwhile
+                stray = first_data(file, offset)
+                length, padding = frame_at(file, offset, size)  # a running engine may have appended meanwhile
                 if stray is None or not length:
                     break
             if padding != -length % 8:
@@ -145,7 +145,7 @@ def records(segment: Segment, *, crc: int, is_last: bool) -> t.Iterator[Record]:
             if end > size:
                 raise bad(segment.path, f"the frame ends at {end}, beyond the end of the file ({size})", offset)
             with reading(segment.path, offset, "the frame holds no record"):
-                kind, expected, data = _record(Region.in_file(file, offset + 8, offset + 8 + length))
+                kind, expected, data = parse_record(Region.in_file(file, offset + 8, offset + 8 + length))
             if kind != CRC:
                 crc = crc32c(data, crc)
             elif crc == 0:
@@ -188,14 +188,14 @@ def reading(path: Path, offset: int | None = None, what: str = "it cannot be par
         raise bad(path, str(error), offset) from error
 
 
-def _frame(file: t.BinaryIO, offset: int, size: int) -> tuple[int, int]:
+def frame_at(file: t.BinaryIO, offset: int, size: int) -> tuple[int, int]:
     """The bytes of the record in the frame that begins there, and of the padding behind it; 0 where none begins."""
     file.seek(offset)
     head = int.from_bytes(file.read(8), "little") if offset + 8 <= size else 0
     return head & ((1 << 56) - 1), (head >> 56) & 7 if head >> 63 else 0
 
 
-def _record(record: Region) -> tuple[int, int, bytes]:
+def parse_record(record: Region) -> tuple[int, int, bytes]:
     """Type, checksum and data of walpb.Record{type=1, crc=2, data=3}."""
     if list(record.last) not in ([1, 2], [1, 2, 3]):
         raise ProtobufError("it does not consist of a type, a checksum and data")
@@ -205,7 +205,7 @@ def _record(record: Region) -> tuple[int, int, bytes]:
     return kind, record.integer(2), record.part(3).octets()
 
 
-def _first_data(file: t.BinaryIO, offset: int) -> int | None:
+def first_data(file: t.BinaryIO, offset: int) -> int | None:
     """The offset of the first byte from there on that is not zero; None when only zeros follow, as preallocated."""
     file.seek(offset)
     for chunk in chunks_of(file):

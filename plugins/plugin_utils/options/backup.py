@@ -12,6 +12,7 @@ import typing as t
 @dataclasses.dataclass(frozen=True)
 class BackupOptions:
     hosts: list[str] = dataclasses.field(default_factory=list)
+    cluster_id: str = ""
     method: t.Literal["auto", "cold", "hot"] = "auto"
     allow_control_plane_outage: bool = False
     keep: t.Any = 14

@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup import BackupResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.steps import total_seconds
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backup_choice import Choice, choose, possible_managers
@@ -19,6 +20,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.backup_results impor
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.copies import Destination, copy_plan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.copy_outcomes import copy_results
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.metrics import MetricsFile, backup_metrics
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.backup import BackupOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
@@ -66,7 +68,18 @@ def plan(play: Play) -> BackupPlan:
 
 
 def _choices(play: Play) -> list[Choice]:
-    return [choose(swarm, play) for swarm in swarms_of(possible_managers(play.infos))]
+    return [choose(swarm, play) for swarm in swarms_of(_managers(play))]
+
+
+def _managers(play: Play) -> HostInfos:
+    """The possible managers of the play, or only those of backup_cluster_id."""
+    infos, wanted = possible_managers(play.infos), play.options_for(BackupOptions).cluster_id
+    if not wanted:
+        return infos
+    for swarm in swarms_of(infos):
+        if swarm.cluster_id == wanted:
+            return swarm.infos
+    raise Refused(f"back up swarm {wanted}", "no host of this play belongs to it", "Correct backup_cluster_id")
 
 
 def _announcement(choice: Choice) -> str:
@@ -80,7 +93,7 @@ def _announcement(choice: Choice) -> str:
 
 def report(play: Play) -> BackupReport:
     """Report the backup and the copies of each swarm, and the hosts to which a retry can be limited."""
-    infos, swarms = possible_managers(play.infos), [choice.swarm for choice in _choices(play)]
+    infos, swarms = _managers(play), [choice.swarm for choice in _choices(play)]
     outcomes = _outcomes(play)
     backups = {host: outcome.value for host, outcome in outcomes.items() if outcome.value}
     copies = {backup.archive: copy_results(play, host, backup.archive) for host, backup in backups.items()}

@@ -1,5 +1,6 @@
 --- # written from meta/argument_specs.yml by make generate
 backup_hosts: []
+backup_cluster_id: ""
 backup_method: auto
 backup_allow_control_plane_outage: false
 backup_keep: 14

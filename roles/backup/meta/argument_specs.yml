@@ -46,6 +46,10 @@ argument_specs:
         type: list
         elements: str
         default: []
+      backup_cluster_id:
+        description: Back up only the swarm with this ID, and ignore all other hosts, reachable or not.
+        type: str
+        default: ""
       backup_method:
         description:
           - V(auto) makes a cold backup of the manager that is least disruptive to stop. If every stop would interrupt

@@ -24,6 +24,7 @@ action_groups:
     - swarm_quorum
     - swarm_rebalance
     - swarm_recover
+    - swarm_repair
     - swarm_restic_archive
     - swarm_restic_fetch
     - swarm_restore
@@ -31,6 +32,7 @@ action_groups:
     - swarm_unlock
     - swarm_unlock_key
     - swarm_unpark
+    - swarm_worker_identity
 
 plugin_routing:
   filter:
@@ -74,6 +76,8 @@ plugin_routing:
       action_plugin: quorate.swarm.swarm_info
     swarm_recover:
       action_plugin: quorate.swarm.swarm_info
+    swarm_repair:
+      action_plugin: quorate.swarm.swarm_info
     swarm_restore:
       action_plugin: quorate.swarm.swarm_info
     swarm_storage_info:
@@ -83,4 +87,6 @@ plugin_routing:
     swarm_unlock_key:
       action_plugin: quorate.swarm.swarm_info
     swarm_unpark:
+      action_plugin: quorate.swarm.swarm_info
+    swarm_worker_identity:
       action_plugin: quorate.swarm.swarm_info

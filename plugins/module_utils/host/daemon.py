@@ -143,6 +143,10 @@ class Daemon:
             return 0.0
         return time.monotonic() - int(self._properties("ActiveEnterTimestampMonotonic", self._units[1])[0] or 0) / 1e6
 
+    def has_failed(self) -> bool:
+        """Whether the engine's last run ended in a crash or a failed start. Unknown without systemd."""
+        return self.systemd and self._properties("Result", self._units[1]) not in (["success"], [""])
+
     def is_outdated(self) -> bool:
         """Whether the engine runs on as it was before its program was replaced."""
         with contextlib.suppress(OSError):

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Read, verify and reissue the certificates of a swarm node. Pure.
+"""Read, verify and issue the certificates of a swarm node. Pure.
 
 A node certificate says O = cluster ID, OU = swarm-manager or swarm-worker, CN = node ID (moby/swarmkit
 ca/certificates.go). Its file may hold an intermediate after the leaf, and the file of the root CA two roots while the CA
@@ -26,7 +26,7 @@ try:
     from cryptography.exceptions import InvalidSignature, UnsupportedAlgorithm
     from cryptography.hazmat.primitives import hashes, serialization
     from cryptography.hazmat.primitives.asymmetric import ec, padding, rsa
-    from cryptography.x509.oid import NameOID
+    from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
     HAS_CRYPTOGRAPHY = True
 except Exception:  # a broken library can raise anything
@@ -38,6 +38,8 @@ _READ = "read the certificate"
 _DAMAGED = "The file is damaged; use another backup, or copy it again"
 #: How far back the validity of a node certificate begins (moby/swarmkit ca/certificates.go, CertBackdate).
 _BACKDATE = datetime.timedelta(hours=1)
+#: Seconds (moby/swarmkit ca/certificates.go, DefaultNodeCertExpiration).
+_DEFAULT_LIFETIME = 90 * 86400
 
 
 @dataclasses.dataclass(frozen=True)
@@ -113,8 +115,94 @@ def reissue(pem: bytes, *, ca_certificate: bytes, ca_key: bytes, now: float) -> 
         ca_key: Its private key, PEM.
         now: Seconds since 1970.
     """
-    attempted = "issue a node certificate"
-    old, authority = _load(pem)[0], _load(ca_certificate)[0]
+    old = _load(pem)[0]
+    issued = _sign(
+        x509.CertificateBuilder().subject_name(old.subject).public_key(old.public_key()),
+        [(extension.value, extension.critical) for extension in old.extensions],
+        ca_certificate=ca_certificate,
+        ca_key=ca_key,
+        now=now,
+        validity=_moment(old, "not_valid_after") - _moment(old, "not_valid_before"),
+    )
+    return _PEM.sub(lambda dummy: issued, pem, count=1)
+
+
+def issue(
+    *,
+    cluster_id: str,
+    node_id: str,
+    role: str,
+    public_key: bytes,
+    ca_certificate: bytes,
+    ca_key: bytes,
+    now: float,
+    lifetime: int = 0,
+) -> bytes:
+    """Issue a node certificate as Swarm does (moby/swarmkit ca/certificates.go, PrepareCSR(), and ca/config.go).
+
+    Args:
+        cluster_id: ID of the swarm.
+        node_id: ID of the node.
+        role: C(manager) or C(worker).
+        public_key: That of the node, SubjectPublicKeyInfo in DER.
+        ca_certificate: The root CA certificate, PEM.
+        ca_key: Its private key, PEM.
+        now: Seconds since 1970.
+        lifetime: Seconds for which it is valid; 0 for Swarm's default.
+    """
+    authority, unit = _load(ca_certificate)[0], f"swarm-{role}"
+    key: t.Any = serialization.load_der_public_key(public_key)
+    subject = {
+        NameOID.ORGANIZATION_NAME: cluster_id,
+        NameOID.ORGANIZATIONAL_UNIT_NAME: unit,
+        NameOID.COMMON_NAME: node_id,
+    }
+    names = [unit, node_id, "swarm-ca"] if role == "manager" else [unit, node_id]
+    usage = x509.KeyUsage(
+        digital_signature=True,
+        content_commitment=False,
+        key_encipherment=True,
+        data_encipherment=False,
+        key_agreement=False,
+        key_cert_sign=False,
+        crl_sign=False,
+        encipher_only=False,
+        decipher_only=False,
+    )
+    extensions: list[tuple[t.Any, bool]] = [
+        (usage, True),
+        (x509.ExtendedKeyUsage([ExtendedKeyUsageOID.SERVER_AUTH, ExtendedKeyUsageOID.CLIENT_AUTH]), False),
+        (x509.BasicConstraints(ca=False, path_length=None), True),
+        (x509.SubjectKeyIdentifier.from_public_key(key), False),
+        *(
+            (x509.AuthorityKeyIdentifier.from_issuer_subject_key_identifier(extension.value), False)
+            for extension in authority.extensions
+            if isinstance(extension.value, x509.SubjectKeyIdentifier)
+        ),
+        (x509.SubjectAlternativeName([x509.DNSName(name) for name in names]), False),
+    ]
+    name = x509.Name([x509.NameAttribute(oid, value) for oid, value in subject.items()])
+    return _sign(
+        x509.CertificateBuilder().subject_name(name).public_key(key),
+        extensions,
+        ca_certificate=ca_certificate,
+        ca_key=ca_key,
+        now=now,
+        validity=datetime.timedelta(seconds=lifetime or _DEFAULT_LIFETIME) + _BACKDATE,
+    )
+
+
+def _sign(
+    builder: t.Any,
+    extensions: t.Iterable[tuple[t.Any, bool]],
+    *,
+    ca_certificate: bytes,
+    ca_key: bytes,
+    now: float,
+    validity: datetime.timedelta,
+) -> bytes:
+    """Complete a certificate that has its subject and key, and return it as PEM. Each extension is critical or not."""
+    attempted, authority = "issue a node certificate", _load(ca_certificate)[0]
     try:
         key: t.Any = serialization.load_pem_private_key(ca_key, password=None)
     except (ValueError, TypeError, UnsupportedAlgorithm):
@@ -122,19 +210,11 @@ def reissue(pem: bytes, *, ca_certificate: bytes, ca_key: bytes, now: float) -> 
     if key.public_key().public_numbers() != authority.public_key().public_numbers():
         raise BadArchive(attempted, "the CA key does not match the CA certificate", _DAMAGED)
     begin = datetime.datetime.fromtimestamp(int(now), tz=datetime.timezone.utc) - _BACKDATE
-    builder = (
-        x509.CertificateBuilder()
-        .subject_name(old.subject)
-        .issuer_name(authority.subject)
-        .public_key(old.public_key())
-        .serial_number(x509.random_serial_number())
-        .not_valid_before(begin)
-        .not_valid_after(begin + (_moment(old, "not_valid_after") - _moment(old, "not_valid_before")))
-    )
-    for extension in old.extensions:
-        builder = builder.add_extension(extension.value, critical=extension.critical)
-    issued: bytes = builder.sign(key, hashes.SHA256()).public_bytes(serialization.Encoding.PEM)
-    return _PEM.sub(lambda dummy: issued, pem, count=1)
+    builder = builder.issuer_name(authority.subject).serial_number(x509.random_serial_number())
+    builder = builder.not_valid_before(begin).not_valid_after(begin + validity)
+    for value, critical in extensions:
+        builder = builder.add_extension(value, critical=critical)
+    return t.cast(bytes, builder.sign(key, hashes.SHA256()).public_bytes(serialization.Encoding.PEM))
 
 
 def _blocks(pem: bytes) -> list[bytes]:

@@ -139,8 +139,8 @@ def read_state(
         with_raft: Read and verify the whole raft store, which takes seconds for a large one.
     """
     read = _Reader(directory)
-    docker_state = read.file(DOCKER_STATE, _parse_docker_state)
-    known_managers = read.file(KNOWN_MANAGERS, _parse_known_managers)
+    docker_state = read.file(DOCKER_STATE, parse_docker_state)
+    known_managers = read.file(KNOWN_MANAGERS, parse_known_managers)
     certificate = read.file(NODE_CERTIFICATE, certificates.describe)
     node_key = read.file(NODE_KEY, node_keys.parse_node_key)
     root_ca_sha256 = read.file(ROOT_CA, certificates.digest)
@@ -281,7 +281,7 @@ class _Reader:
             self._add(RAFT, f"its WAL belongs to node {position.node_id}, the certificate to node {node_id}")
 
 
-def _parse_docker_state(data: bytes) -> dict[str, t.Any]:
+def parse_docker_state(data: bytes) -> dict[str, t.Any]:
     """docker-state.json: an object (moby/moby daemon/cluster/noderunner.go, nodeStartConfig)."""
     try:
         return dict(json.loads(data.decode("utf-8")).items())
@@ -289,7 +289,7 @@ def _parse_docker_state(data: bytes) -> dict[str, t.Any]:
         raise BadArchive("", "it is not a JSON object: an engine would not start at all", _ANOTHER) from None
 
 
-def _parse_known_managers(data: bytes) -> tuple[tuple[str, str], ...]:
+def parse_known_managers(data: bytes) -> tuple[tuple[str, str], ...]:
     """state.json: the managers to connect to (moby/swarmkit node/node.go, persistentRemotes)."""
     try:
         return tuple((str(manager["node_id"]), str(manager["addr"])) for manager in json.loads(data.decode("utf-8")))
@@ -307,7 +307,7 @@ def read_cluster_id(directory: Path) -> str | None:
 
 def read_network_settings(directory: Path) -> NetworkSettings | None:
     """The network settings in a state directory; None when docker-state.json is missing or damaged."""
-    state = _Reader(directory).file(DOCKER_STATE, _parse_docker_state)
+    state = _Reader(directory).file(DOCKER_STATE, parse_docker_state)
     return None if state is None else NetworkSettings.from_docker_state(state)
 
 

@@ -1,0 +1,70 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Swap a repaired copy in, and let this manager lead its swarm alone."""
+
+from __future__ import annotations
+
+import dataclasses
+
+from ...address import host_of
+from ...errors import Refused
+from ...module import Host
+from ...state import suspension
+from ...state.facts import StateFacts
+from ...state.node_keys import unlock_key_text
+from ..recovery.force_new_cluster import ForceNewCluster
+from ..recovery.recover import require_down
+from .diagnosis import ATTEMPTED, Diagnosis
+from .protection import protected
+from .trial import boot, trial_copy, write_copy
+
+
+class RepairAlone(ForceNewCluster):
+    """One such repair. The copy counts as a foreign state: its log may differ from that of every other manager."""
+
+    what = "repair"
+    copies_own_state = False
+
+    def __init__(self, host: Host, diagnosis: Diagnosis) -> None:
+        super().__init__(host)
+        self._diagnosis = diagnosis
+        key = diagnosis.stored.unlock_key
+        self.old_key = unlock_key_text(key) if key else ""
+
+    def preview(self) -> None:
+        """Put the effect on the applications into the findings. Only a trial copy is written, and removed again."""
+        self.require_replaceable()
+        with trial_copy(self.host, self._diagnosis) as (copy, facts):
+            self.plan_workloads(copy, facts)
+
+    def run(self) -> str | None:
+        """Repair the manager, and return where its old state is kept."""
+        self.require_replaceable()
+        self._require_consent()
+        with protected(self.host, self._diagnosis), trial_copy(self.host, self._diagnosis) as (copy, facts):
+            with self.steps.step("fence the other managers"):
+                require_down(facts, self.peers_of(facts), down=self.params["down_managers"])
+            self.plan_workloads(copy, facts)
+            boot(self.host, copy, facts)
+        # A repair keeps the address. Whether that still leads to this host is a question for quorate.swarm.health.
+        self.lone.addresses = {*self.lone.addresses, host_of(facts.address or "")}
+        try:
+            return self.replace_state()[1].quarantine
+        finally:
+            suspension.resume(self.aside)
+
+    def _require_consent(self) -> None:
+        loss = self._diagnosis.result().loss
+        if loss is not None and loss.drops_committed and not self.params["allow_dropping_committed"]:
+            cause = f"the damage is in the middle of its raft log. {'. '.join(loss.summary)}"
+            remedy = "Set allow_dropping_committed to accept this loss"
+            raise Refused(ATTEMPTED, cause, remedy, loss=dataclasses.asdict(loss))
+
+    def complete(self) -> StateFacts:
+        if self._diagnosis.is_loaded:  # the engine may have written since the diagnosis
+            del self._diagnosis.stored.saved
+        facts = write_copy(self._diagnosis, self.copy)
+        if self._diagnosis.is_loaded:
+            self.plan_workloads(self.copy, facts)
+        return facts

@@ -1,0 +1,288 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Find out what keeps this node out of its swarm, and how it can be repaired. Nothing is changed."""
+
+from __future__ import annotations
+
+import base64
+import contextlib
+import time
+import typing as t
+
+from ...address import host_of
+from ...engine.client import PATIENT
+from ...errors import BadArchive, MissingLibrary, Refused, SwarmError, Unreachable, Unsettled, WrongKey
+from ...file_names import DOCKER_STATE, NO_WAL, TASK_DATABASE, WAL
+from ...module import Host
+from ...raft import store as raft_store
+from ...raft import wal
+from ...results.backup_info import RaftMember
+from ...results.repair import Damage, IdentityRequest, LogEnd, Method, Obstacle, RepairResult, WorkerIdentity
+from ...state import node_keys
+from ...state.network_settings import NetworkSettings
+from ...state.suspension import current_state, suspended_quarantines
+from ...state.task_database import task_database_damage
+from ..hosts.startable import ADDRESS, CONFIGURATION, start_problems
+from . import files
+from .loss import loss_of
+from .stored import StoredState
+
+ATTEMPTED = "repair this node"
+#: States of an engine that has loaded its swarm, and keeps it in memory.
+_LOADED = ("manager", "worker", "quorum_lost", "unsettled", "pending")
+#: Seconds between two readings of a running manager's store. A write in progress looks like damage.
+_CONFIRM = 1.0
+_REBUILD = "rebuild the raft store from what is intact"
+#: At most so many damaged places of a log are listed.
+_LISTED = 5
+
+
+def read_stored_state(host: Host, *, is_manager: bool) -> StoredState:
+    """Read this host's state directory. A working manager tells its own unlock key."""
+    texts = list(host.params["unlock_keys"])
+    with contextlib.suppress(SwarmError):
+        own = host.engine.unlock_key() if is_manager else ""
+        if own:
+            host.hide(own)
+            texts.append(own)
+    return StoredState(current_state(host.state.path), node_keys.parse_unlock_keys(texts))
+
+
+def engine_state(host: Host) -> tuple[str, str]:
+    """The state of the engine, and its own error message."""
+    if not host.daemon.active_for():
+        return "daemon_down", ""
+    try:
+        local = host.engine.local_state(timeout=PATIENT)
+    except Unreachable:
+        return "daemon_down", ""
+    except Unsettled:
+        return "unsettled", ""
+    return local.state, local.error
+
+
+class Diagnosis:
+    """The condition of this node.
+
+    Attributes:
+        state: That of the engine.
+        stored: The state directory.
+        damage: What is wrong.
+        refusal: Why it cannot be repaired from this disk; None if it can.
+        replacements: The small files to write. Empty for a worker that still needs its identity.
+    """
+
+    def __init__(self, host: Host) -> None:
+        self._host = host
+        self.state, self._engine_error = engine_state(host)
+        self.stored = read_stored_state(host, is_manager=self.state == "manager")
+        self.damage: list[Damage] = []
+        self.refusal: SwarmError | None = None
+        self.replacements: files.Replacements = {}
+        self._position: raft_store.RaftPosition | None = None
+        if not self.stored.role:
+            return
+        self.damage = [*files.file_damage(self.stored), *self._task_database_damage(), *self._key_damage()]
+        if self.stored.role == "manager":
+            self.damage += self._store_damage()
+        self.damage = self.damage or list(self._engine_damage())
+        try:
+            self._prepare()
+        except MissingLibrary:
+            raise
+        except SwarmError as error:
+            self.refusal = error
+
+    @property
+    def is_loaded(self) -> bool:
+        return self.state in _LOADED
+
+    @property
+    def has_damaged_store(self) -> bool:
+        return any(damage.is_in_store for damage in self.damage)
+
+    @property
+    def is_decoded(self) -> bool:
+        """Whether the raft store was read with its key. That of a sound, running manager is only checksummed."""
+        return self.stored.role == "manager" and "saved" in vars(self.stored)
+
+    @property
+    def needs_identity(self) -> bool:
+        return self.stored.role == "worker" and any(each.kind in ("certificate", "state_file") for each in self.damage)
+
+    @property
+    def managers(self) -> dict[str, str]:
+        return self.stored.managers if self._has_swarm() else dict(self.stored.known_managers.value or ())
+
+    @property
+    def method(self) -> Method:
+        is_manager, is_alone = self.stored.role == "manager", len(self.managers) <= 1
+        if is_manager and self._host.params["force_new_cluster"] and self.state != "manager":
+            return "alone"
+        if not self.damage:
+            return "none"
+        if is_manager and self.has_damaged_store:
+            return "alone" if is_alone and not self.is_loaded else "replicate"
+        if self.state == "manager" or (self.is_loaded and not files.is_expired(self.stored)):
+            return "in_place"
+        return "alone" if is_manager and is_alone else "restart"
+
+    @property
+    def start_hazard(self) -> str:
+        stored = self.stored
+        if not stored.role or not (stored.directory / DOCKER_STATE).exists():
+            return ""
+        if not stored.certificate.exists:
+            return f"starting the engine would delete everything in {stored.directory}"
+        if not any(damage.kind == "raft_log" for damage in self.damage):
+            return ""
+        if not any(name.endswith(".wal") for name in wal.names(stored.directory / WAL)):
+            return NO_WAL
+        return "starting the engine may silently drop the raft log behind the damage"
+
+    def _task_database_damage(self) -> t.Iterator[Damage]:
+        path, limit = self.stored.directory / TASK_DATABASE, self._host.params["task_database_limit"]
+        repair = "set it aside, because the managers send the tasks again"
+        size = path.stat().st_size >> 20 if path.exists() else 0
+        if limit and size >= limit:
+            yield Damage("task_database", f"{path} has grown to {size} MiB", repair)
+        elif cause := task_database_damage(path):
+            yield Damage("task_database", f"{path} is corrupt: {cause}", repair)
+
+    def _key_damage(self) -> t.Iterator[Damage]:
+        key = self.stored.key
+        with contextlib.suppress(SwarmError):  # without its unlock key, a sealed key cannot be judged
+            if self.stored.public_key is None:
+                yield Damage("key", f"{key.path} {key.problem or 'is damaged'}", "")
+
+    def _store_damage(self) -> list[Damage]:
+        found = self._checksum_damage()
+        if not self.stored.can_decrypt or (self.is_loaded and not found and not self.damage):
+            return found
+        saved = self.stored.saved
+        if self.is_loaded and not found:  # it may be in the middle of a write
+            return []
+        damage = [Damage("snapshot", str(gap), _REBUILD) for gap in saved.damaged_snapshots]
+        damage += [Damage("raft_log", str(gap), _REBUILD) for gap in saved.gaps[:_LISTED]]
+        return damage or found
+
+    def _checksum_damage(self) -> list[Damage]:
+        """What shows without any key."""
+        seen: list[t.Mapping[str, t.Any]] = []
+        while True:
+            try:
+                self._position = raft_store.position(self.stored.directory)
+                return []
+            except BadArchive as error:
+                if not self.is_loaded or error.details in seen:
+                    path, offset = error.details["path"], error.details["offset"]
+                    message = f"{path}{'' if offset is None else f' at offset {offset}'}: {error.cause}"
+                    return [Damage("snapshot" if path.endswith(".snap") else "raft_log", message, _REBUILD)]
+                seen.append(error.details)
+            if len(seen) > _LISTED:
+                return []
+            time.sleep(_CONFIRM)
+
+    def _engine_damage(self) -> t.Iterator[Damage]:
+        """A swarm that does not start although its files are intact, as after a disk that was full."""
+        if self.state == "error":
+            yield Damage("engine", f"the swarm did not start: {self._engine_error}", "restart the engine")
+        elif self.state == "inactive":
+            yield Damage("engine", "the engine has not loaded its swarm state", "restart the engine")
+        elif self.state == "daemon_down" and self._host.daemon.has_failed():
+            yield Damage("engine", "the engine has crashed", "start it without its task database")
+
+    def _has_swarm(self) -> bool:
+        return self.is_decoded and self.stored.cluster_object is not None
+
+    def _prepare(self) -> None:
+        """Make the replacements. Raises why there can be none."""
+        stored, params = self.stored, self._host.params
+        if self.method == "none":
+            return
+        if self.method != "in_place":
+            self._require_startable()
+        if stored.public_key is None:
+            lost = "the raft store cannot be decrypted" if stored.role == "manager" else "the node has no identity"
+            raise Refused(ATTEMPTED, f"without its key {stored.key.path.name}, {lost}")
+        if stored.role == "manager":
+            source, went_back = self._own_source(), self.method == "alone" and not stored.saved.is_lossless
+        elif self.needs_identity and params["worker_identity"]:
+            source, went_back = files.Source.of_identity(_identity(params["worker_identity"])), False
+        else:
+            return
+        given = NetworkSettings(params["advertise_address"], params["listen_address"], params["data_path_address"])
+        self.replacements = files.replacements(
+            stored, source, given=given, addresses=self._host.addresses, went_back=went_back
+        )
+
+    def _require_startable(self) -> None:
+        files.require_clock(self.stored)
+        for problem in start_problems(self._host, kinds=[CONFIGURATION, ADDRESS]):
+            raise Refused(ATTEMPTED, problem.message, problem.remedy, of_host=True)
+
+    def _own_source(self) -> files.Source:
+        saved = self.stored.saved
+        if self.stored.cluster_object is None:
+            cause = "no snapshot is intact, and the log cannot be read from the creation of the swarm on"
+            raise Refused(ATTEMPTED, cause)
+        if self.stored.member is None:
+            raise Refused(
+                ATTEMPTED, f"its raft store is intact only up to entry {saved.last_index}, where it is no manager"
+            )
+        return files.Source.of_store(self.stored)
+
+    def result(self) -> RepairResult:
+        """The findings, as swarm_repair returns them."""
+        stored, certificate = self.stored, self.stored.certificate.value
+        cluster_id, node_id = (certificate.cluster_id, certificate.node_id) if certificate else ("", "")
+        has_swarm = self._has_swarm()
+        if has_swarm and stored.cluster_object and stored.member:
+            cluster_id, node_id = stored.cluster_object.id, stored.member.node_id
+        return RepairResult(
+            changed=self.method not in ("none", "replicate") and self.refusal is None,
+            method=self.method,
+            role=stored.role,
+            cluster_id=cluster_id,
+            node_id=node_id,
+            damage=self.damage,
+            start_hazard=self.start_hazard,
+            refusal=f"{self.refusal.cause}. {self.refusal.remedy}".rstrip(". ") if self.refusal else "",
+            obstacle=self._obstacle(),
+            clock=time.time(),
+            unfinished=bool(suspended_quarantines(self._host.state.path)),
+            managers=[RaftMember(node, host_of(address)) for node, address in sorted(self.managers.items())],
+            log_end=self._log_end(),
+            loss=loss_of(stored) if has_swarm and self.has_damaged_store else None,
+            identity_request=self._identity_request(),
+        )
+
+    def _obstacle(self) -> Obstacle:
+        if self.refusal is None:
+            return ""
+        if isinstance(self.refusal, WrongKey):
+            return "unlock_key"
+        return "host" if self.refusal.details.get("of_host") else "state"
+
+    def _log_end(self) -> LogEnd | None:
+        if self.is_decoded:
+            saved = self.stored.saved
+            return LogEnd(saved.last_term, saved.last_index) if self._has_swarm() else None
+        if self._position is None:
+            return None
+        with contextlib.suppress(BadArchive):
+            return LogEnd(wal.newest_entry(self.stored.directory)[0] or self._position.term, self._position.last_index)
+        return LogEnd(self._position.term, self._position.last_index)
+
+    def _identity_request(self) -> IdentityRequest | None:
+        stored = self.stored
+        if not self.needs_identity or not stored.can_decrypt:
+            return None
+        certificate = stored.certificate.content if stored.certificate.value else b""
+        return IdentityRequest(*(base64.b64encode(part or b"").decode() for part in (stored.public_key, certificate)))
+
+
+def _identity(option: t.Mapping[str, t.Any]) -> WorkerIdentity:
+    managers = [RaftMember(manager["id"], manager["address"]) for manager in option["managers"]]
+    return WorkerIdentity(**{**option, "managers": managers})

@@ -1,0 +1,41 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Protect a damaged state from the engine for the time of a repair."""
+
+from __future__ import annotations
+
+import contextlib
+import shutil
+import typing as t
+
+from ...host.disk import sync_directory
+from ...module import Host
+from ...state import suspension
+from .diagnosis import Diagnosis
+
+
+def settle_interrupted_swap(host: Host) -> None:
+    """Put back an original that a power cut has left in its quarantine, or complete the quarantine of a replaced one."""
+    path = host.state.path
+    original = suspension.current_state(path)
+    if original != path:
+        shutil.rmtree(path, ignore_errors=True)  # an engine has made it again, empty
+        original.rename(path)
+        sync_directory(path.parent)
+    for quarantine in suspension.suspended_quarantines(path):
+        suspension.resume(quarantine)
+
+
+@contextlib.contextmanager
+def protected(host: Host, diagnosis: Diagnosis) -> t.Iterator[None]:
+    """Suspend the state before its trial. If the trial fails, the state is as it was; otherwise it stays suspended."""
+    is_needed = not diagnosis.is_loaded or bool(diagnosis.start_hazard)
+    with host.steps.step("protect the original"):
+        is_new = is_needed and suspension.suspend(host.state.path)
+    try:
+        yield
+    except Exception:
+        if is_new:
+            suspension.resume(host.state.path)
+        raise

@@ -1,0 +1,46 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Keep an engine away from a damaged state directory while it is being repaired.
+
+At its start, an engine deletes a state without a node certificate, and drops the log behind a torn record. It ignores a
+directory without docker-state.json. So one atomic rename of that file protects the state from every start, also from the
+one after a power cut.
+"""
+
+from __future__ import annotations
+
+import contextlib
+from pathlib import Path
+
+from ..file_names import DOCKER_STATE, NODE_KEY
+from ..host.disk import sync_directory
+
+SUSPENDED = f"{DOCKER_STATE}.suspended"
+
+
+def suspend(directory: Path) -> bool:
+    """Make engines ignore the state. Returns whether they did not before."""
+    if not (directory / DOCKER_STATE).exists():
+        return False
+    (directory / DOCKER_STATE).rename(directory / SUSPENDED)
+    sync_directory(directory)
+    return True
+
+
+def resume(directory: Path) -> None:
+    """Undo suspend(), if it was done."""
+    with contextlib.suppress(FileNotFoundError):
+        (directory / SUSPENDED).rename(directory / DOCKER_STATE)
+        sync_directory(directory)
+
+
+def suspended_quarantines(directory: Path) -> list[Path]:
+    """The originals that a repair has moved aside before it was interrupted, oldest first."""
+    return sorted(path.parent for path in directory.parent.glob(f"{directory.name}.quarantine-*/{SUSPENDED}"))
+
+
+def current_state(directory: Path) -> Path:
+    """Where the state is. After a power cut between the two renames of a swap, it is still in its quarantine."""
+    moved = [] if (directory / NODE_KEY).exists() else suspended_quarantines(directory)
+    return moved[-1] if moved else directory

@@ -30,7 +30,7 @@ FORCING = ("swarm_recover", "swarm_restore")
 OPERATIONS = [
     *("backup", "bootstrap", "drain_managers", "maintain", "rebalance", "rejoin_manager", "remove_node"),
     *("renew_trust", "rotate_unlock_key", "unlock", "bring_nodes_back", "move_manager", "recover_quorum", "restore"),
-    *("bring_back", "replay"),
+    *("bring_back", "repair", "replay"),
 ]
 
 

@@ -227,6 +227,13 @@ def renew_trust(site: Site) -> Case:
     )
 
 
+def repair(site: Site) -> Case:
+    site.world.add_swarm(RED, ["m1", "m2", "m3"], ["w1"], key=KEY)
+    for name, kind in (("m1", "raft_log"), ("m2", "snapshot"), ("m3", "certificate"), ("w1", "certificate")):
+        site.world.hosts[name].update(damage=[kind], engine=False)
+    return Case(lambda: all_up(site, 3, 4), {"repair_confirmed": True, "swarm_unlock_keys": [KEY]})
+
+
 def report(site: Site) -> Case:
     two_swarms(site)
     page = site.controller / "quorate-swarm.html"
@@ -299,6 +306,7 @@ CASES: dict[str, Callable[[Site], Case]] = {
             rejoin_manager,
             remove_node,
             renew_trust,
+            repair,
             replay,
             report,
             restore,

@@ -21,6 +21,7 @@ from simulated.keys import swarm_ca, swarm_unlock, swarm_unlock_key
 from simulated.member import swarm_address, swarm_member, swarm_node
 from simulated.nodes import swarm_maintenance, swarm_rebalance
 from simulated.recover import swarm_recover, swarm_storage_info, swarm_unpark
+from simulated.repair import swarm_repair, swarm_worker_identity
 from simulated.requirements import swarm_requirements
 from simulated.restore import swarm_restore
 from simulated.system import cron, package, setup, systemd, wait_for
@@ -48,7 +49,7 @@ MODULES: dict[str, Callable[[Call], Json]] = {
             swarm_requirements,
         ),
         *(swarm_rebalance, swarm_recover, swarm_restore, swarm_storage_info, swarm_unpark, swarm_unlock),
-        *(swarm_unlock_key, setup, systemd, cron, wait_for, package),
+        *(swarm_repair, swarm_worker_identity, swarm_unlock_key, setup, systemd, cron, wait_for, package),
     )
 }
 MODULES["apt"] = package

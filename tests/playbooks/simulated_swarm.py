@@ -132,6 +132,7 @@ class World:
     def leave(self, name: str) -> None:
         """Delete the swarm state of a host. The managers go on listing its node."""
         self.hosts[name].update(cluster="", node="", locked=False, strayed=False)
+        self.hosts[name].pop("damage", None)
 
     def stop(self, name: str) -> None:
         """Stop the engine of a host."""
@@ -140,7 +141,7 @@ class World:
     def start(self, name: str) -> None:
         """Start the engine of a host. A manager is locked then where its swarm has an unlock key."""
         host = self.hosts[name]
-        if not host["engine"]:
+        if not host["engine"] and not host.get("damage"):
             host.update(
                 engine=True,
                 version=host["installed"],

@@ -51,6 +51,7 @@ def test_it_does_its_work(site: Site, playbook: str) -> None:
         "rejoin_manager",
         "remove_node",
         "renew_trust",
+        "repair",
         "replay",
         "restore",
     ],

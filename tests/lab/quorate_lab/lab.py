@@ -35,7 +35,7 @@ class Host:
     """One host of a lab; made by `Lab`."""
 
     def __init__(self, lab: Lab, name: str, state: HostState, base: Path) -> None:
-        self._lab = lab
+        self.lab = lab
         self.name = name
         self.address = state.address
         self.engine = state.engine
@@ -88,7 +88,7 @@ class Host:
 
     def ssh_command(self) -> list[str]:
         """Return the ssh command with options and destination, to which a remote command can be added."""
-        return ["ssh", *inventory.SSH_OPTIONS, "-i", str(self._lab.files.key), f"root@{self.address}"]
+        return ["ssh", *inventory.SSH_OPTIONS, "-i", str(self.lab.files.key), f"root@{self.address}"]
 
     def docker(self, *args: str, check: bool = True, timeout: float | None = 120) -> str:
         """Run the docker command with *args* in the host and return its standard output, stripped."""
@@ -105,7 +105,7 @@ class Host:
         Returns when it accepts ssh and its engine answers, or at once without *wait*. An engine answers late (20 s)
         when it is in a swarm that it cannot reach.
         """
-        self._lab.network.set_power(self.name, on=True)
+        self.lab.network.set_power(self.name, on=True)
         self.machine.boot()
         if wait:
             self._wait()
@@ -114,7 +114,7 @@ class Host:
         """Shut the host down in order; returns when it is down."""
         self.forget_connections()
         self.machine.power_off()
-        self._lab.network.set_power(self.name, on=False)
+        self.lab.network.set_power(self.name, on=False)
 
     def kill(self, *, lose_unsynced: bool = False) -> None:
         """Cut the power of the host: nobody hears of it any more, not even that its connections end.
@@ -127,7 +127,7 @@ class Host:
                 f"lose what {self.name} has not synced: it has no disk of its own. Bring the lab up with --disks"
             )
         self.forget_connections()
-        self._lab.network.set_power(self.name, on=False)
+        self.lab.network.set_power(self.name, on=False)
         self.machine.kill(lose_unsynced=lose_unsynced)
 
     def reboot(self) -> None:
@@ -146,15 +146,15 @@ class Host:
 
     def cut(self) -> None:
         """Pull the network cable."""
-        self._lab.network.set_cable(self.name, plugged=False)
+        self.lab.network.set_cable(self.name, plugged=False)
 
     def heal(self) -> None:
         """Plug the network cable in, and end every partition between this host and others."""
-        self._lab.network.set_cable(self.name, plugged=True)
-        self._lab.network.find(self.name)
-        for other in self._lab.hosts.values():
+        self.lab.network.set_cable(self.name, plugged=True)
+        self.lab.network.find(self.name)
+        for other in self.lab.hosts.values():
             if other is not self:
-                self._lab.network.find(other.name, [self.address])
+                self.lab.network.find(other.name, [self.address])
 
     def power(self) -> str:
         """Return running, paused or stopped."""
@@ -164,18 +164,18 @@ class Host:
 
     def prepare(self) -> None:
         """Give the host its disk and its cable, as far as it does not have them."""
-        self._lab.network.attach(self.name, self.address)
-        self.machine.prepare(self._lab.files.public_key())
+        self.lab.network.attach(self.name, self.address)
+        self.machine.prepare(self.lab.files.public_key())
 
     def destroy(self) -> None:
         """Pull the cable of the host, cut its power and drop its disk."""
         self.forget_connections()
-        self._lab.network.detach(self.name)
+        self.lab.network.detach(self.name)
         self.machine.destroy()
 
     def is_plugged(self) -> bool:
         """Tell whether the network cable is in."""
-        return self._lab.network.is_plugged(self.name)
+        return self.lab.network.is_plugged(self.name)
 
     def load_busybox(self) -> None:
         """Import the local image busybox:latest, for want of a registry."""
@@ -205,7 +205,7 @@ class Host:
 
     def forget_connections(self) -> None:
         """End the shared ssh connection, so that the next command does not wait on one to a host that was."""
-        _end_connection(self._lab.files.control_socket(self.name))
+        _end_connection(self.lab.files.control_socket(self.name))
 
 
 class Lab:

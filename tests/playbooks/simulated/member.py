@@ -128,6 +128,7 @@ def swarm_node(call: Call) -> Json:
             raise Failed(f"Could not remove {node}: it is not down.")
         del swarm["nodes"][node]
     if options["step_down"]:
+        world.hosts[entry["host"]].pop("damage", None)  # a demoted manager deletes its raft store
         swarm["leader"] = next((other for other, up in world.members(cluster).items() if up and other != node), node)
     entry.update({name: options[name] for name in ("role", "availability") if options[name]})
     entry["member"] = entry["role"] == "manager" and (entry["member"] or options["role"] == "manager")

@@ -1,0 +1,88 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Name the command that repairs a host, by asking the repair's own planner."""
+
+from __future__ import annotations
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import RaftMember
+from ansible_collections.quorate.swarm.plugins.module_utils.results.repair import LogEnd, RepairResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.choice import (
+    BeyondRepair,
+    Choice,
+    Diagnoses,
+    choose,
+    swarm_of,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.rescue import second_hosts, without_second_host
+
+REPAIR = "ansible-playbook quorate.swarm.repair"
+
+
+def remedy_for(host: str, infos: HostInfos, diagnoses: Diagnoses) -> str:
+    """What to do about a host that has a diagnosis; empty if that found no damage.
+
+    Args:
+        host: The host.
+        infos: All hosts of the play.
+        diagnoses: The results of swarm_repair in check mode. Hosts without one count as undamaged.
+    """
+    found = diagnoses[host]
+    if not found.damage:
+        return ""
+    if found.obstacle == "host":
+        return f"{found.refusal}. Then run: {REPAIR}"
+    known = {name: diagnoses.get(name) or _undamaged(info) for name, info in infos.items() if not info.is_silent}
+    cluster_id = swarm_of(host, infos, known)
+    own = {name: each for name, each in known.items() if each.role and swarm_of(name, infos, known) == cluster_id}
+    try:
+        return _command(choose(cluster_id, infos, own), infos, own)
+    except BeyondRepair as error:
+        return f"It cannot be repaired ({error.cause}). Restore a backup: {restore_command(host, 'latest')}"
+    except Refused as error:
+        return (
+            f"{error.cause}. {error.remedy}" if found.obstacle != "unlock_key" else f"{error.remedy}, and run: {REPAIR}"
+        )
+
+
+def restore_command(host: str, archive: str, archive_on: str = "") -> str:
+    source = f" -e swarm_archive_on={archive_on}" if archive_on else ""
+    return (
+        f"ansible-playbook quorate.swarm.restore -e restore_host={host} -e swarm_archive={archive}{source} "
+        "-e restore_replace_state=true"
+    )
+
+
+def _command(choice: Choice, infos: HostInfos, diagnoses: Diagnoses) -> str:
+    if choice.rescue and not second_hosts(choice.rescue, infos, list(infos), Workloads()):
+        return without_second_host(choice.rescue, diagnoses[choice.rescue]).remedy.replace(
+            "run again", f"run: {REPAIR}"
+        )
+    loss = diagnoses[choice.alone].loss if choice.alone else None
+    if choice.force and any(info.is_silent for info in infos.values()):
+        return f"Bring the managers back that do not answer, or name them in repair_lost_managers. Then run: {REPAIR}"
+    if loss is not None and loss.drops_committed:
+        return f"A repair loses changes. To list them, run: {REPAIR}"
+    return f"Run: {REPAIR} -e repair_confirmed=true"
+
+
+def _undamaged(info: HostInfo) -> RepairResult:
+    """The diagnosis that a host without any problem would get."""
+    stored = info.state_directory
+    return RepairResult(
+        changed=False,
+        method="none",
+        role=stored.role or "",
+        cluster_id=info.cluster_id,
+        node_id=info.node_id,
+        damage=[],
+        start_hazard="",
+        refusal="",
+        obstacle="",
+        clock=0,
+        managers=[RaftMember(node_id, address) for node_id, address in info.known_managers.items()],
+        log_end=LogEnd(stored.raft.term, stored.raft.last_index) if stored.raft else LogEnd(0, 0),
+    )

@@ -1,0 +1,88 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Describe the damage, the chosen repair and its alternatives to the operator."""
+
+from __future__ import annotations
+
+import dataclasses
+import shlex
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import BackupInfo
+from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest import Manifest
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.advice import restore_command
+from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.choice import Choice, Diagnoses
+
+
+@dataclasses.dataclass(frozen=True)
+class Archive:
+    host: str
+    path: str
+    manifest: Manifest
+
+    def command(self, restore_host: str) -> str:
+        return restore_command(restore_host, shlex.quote(self.path), self.host)
+
+
+def newest_archive(play: Play, cluster_id: str) -> Archive | None:
+    """The newest archive of a swarm in the managers' backup directories. Without a cluster ID, that of any swarm."""
+    archives = [
+        Archive(host, archive.path, archive.manifest)
+        for host, outcome in play.outcomes("archives", BackupInfo).items()
+        for archive in (outcome.value.archives if outcome.value else ())
+        if archive.good and archive.manifest and cluster_id in ("", archive.manifest.cluster.id)
+    ]
+    return max(archives, key=lambda archive: archive.manifest.created, default=None)
+
+
+def remaining_option(host: str, archive: Archive | None) -> str:
+    """What is left when nothing can be repaired."""
+    if archive:
+        return f"Nothing was changed. Restore the backup of {archive.manifest.created}: {archive.command(host)}"
+    return (
+        "Nothing was changed, and the managers have no archive. If you have a copy elsewhere, run: "
+        f"{restore_command(host, 'FILE')}. Otherwise keep a copy of the state directory, run 'docker swarm leave --force' "
+        "and quorate.swarm.bootstrap, and deploy the stacks again. That does not touch the volumes"
+    )
+
+
+def damage_lines(diagnoses: Diagnoses) -> t.Iterator[str]:
+    for host, found in diagnoses.items():
+        yield from (f"{host}: {damage.message}" for damage in found.damage)
+        if found.start_hazard:
+            yield f"WARNING: do not start or restart Docker on {host}: {found.start_hazard}"
+
+
+def action_lines(choice: Choice, diagnoses: Diagnoses) -> t.Iterator[str]:
+    for host in (*choice.workers, *choice.members, *filter(None, [choice.alone])):
+        found = diagnoses[host]
+        yield from dict.fromkeys(f"{host}: will {damage.repair}" for damage in found.damage)
+        if found.method == "in_place" and host != choice.alone:
+            yield f"{host}: its engine will keep running"
+        else:
+            yield f"{host}: will restart its engine"
+    for host in choice.rejoin:
+        yield f"{host}: will leave, and get the complete state from the other managers. No change is lost"
+    for host in choice.returning:
+        yield f"{host}: will join again with fresh state"
+    if not choice.alone:
+        yield "No raft log will be edited"
+
+
+def loss_lines(choice: Choice, diagnoses: Diagnoses, archive: Archive | None) -> t.Iterator[str]:
+    """What the swarm loses if it goes on from one manager's store, and who has more."""
+    found = diagnoses[choice.alone]
+    if choice.force:
+        for host, other in diagnoses.items():
+            if other.role == "manager":
+                usable = other.log_end and not other.refusal
+                extent = f"up to entry {other.log_end.index}" if usable and other.log_end else "not at all"
+                yield f"{host}: its raft store is usable {extent}{', the most of all' if host == choice.alone else ''}"
+    yield from found.loss.summary if found.loss else [] if choice.force else ["No change is lost"]
+    if archive and found.log_end and archive.manifest.raft.commit_index > found.log_end.index:
+        yield (
+            f"WARNING: the backup of {archive.manifest.created} has more: it reaches entry "
+            f"{archive.manifest.raft.commit_index}. To use it instead, run: {archive.command(choice.alone)}"
+        )

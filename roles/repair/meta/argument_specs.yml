@@ -1,0 +1,37 @@
+---
+argument_specs:
+  main:
+    short_description: Repair damaged swarm state without a backup
+    description:
+      - Diagnoses every node, chooses the repair that loses least, carries it out, brings all nodes back and makes a
+        backup.
+      - Run it on all managers and workers in one play. Without O(repair_confirmed=true), it only shows what it would
+        change and what would be lost. A second run only completes the remaining steps.
+    options:
+      repair_confirmed:
+        description: Confirm the repair. Nothing is changed without confirmation.
+        type: bool
+        default: false
+      repair_allow_dropping_committed:
+        description:
+          - Accept the loss of the committed changes behind damage in the middle of a raft log. The plan lists them.
+        type: bool
+        default: false
+      repair_lost_managers:
+        description:
+          - Unreachable managers that are permanently lost, as inventory hosts, addresses or node IDs. They matter
+            only if the other managers cannot form a quorum from intact raft stores.
+          - Make sure they are powered off or wiped. A listed manager that returns causes a split brain.
+        type: list
+        elements: str
+        default: []
+      repair_second_host:
+        description:
+          - The host through which a running single manager with a damaged raft store is rescued. By default it is a
+            host of the managers' group that is in no swarm, or else a worker.
+        type: str
+        default: ""
+      repair_task_database_limit:
+        description: Size in MiB from which C(tasks.db) counts as oversized. V(0) accepts any size.
+        type: int
+        default: 512

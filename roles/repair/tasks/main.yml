@@ -1,0 +1,53 @@
+---
+# What to do is decided in plugins/plugin_utils/plans/repair.py, which documents the fields of each plan.
+- name: Diagnose the hosts, and plan the repair
+  ansible.builtin.import_tasks: plan.yml
+
+- name: Repair the swarm
+  when: __repair_plan.acts
+  block:
+    - name: Repair the nodes from their own disks
+      ansible.builtin.include_tasks: on_hosts.yml
+
+    - name: Replace raft stores from other managers
+      ansible.builtin.include_tasks: replicate.yml
+      when: __repair_plan.replicates
+
+    - name: Bring the other nodes back
+      ansible.builtin.include_role:
+        name: quorate.swarm.swarm
+        tasks_from: bring_nodes_back
+      vars: # noqa var-naming[no-role-prefix] -- options of the plan
+        bring_nodes_back_host: "{{ __repair_plan.home }}"
+        bring_nodes_back_lost_managers: "{{ repair_lost_managers }}"
+
+    - name: Verify the rescued manager, and clean up after an interrupted run
+      quorate.swarm.swarm_repair:
+        task_database_limit: 0
+        escrow_cluster_id: "{{ __repair_begin.hosts[inventory_hostname].keys_of }}"
+      register: __repair_checked
+      ignore_errors: true # noqa ignore-errors -- the report fails
+      when: inventory_hostname in __repair_plan.tidy or inventory_hostname == __repair_plan.choice.rescue
+
+    - name: Report the swarm's status
+      quorate.swarm.swarm_plan:
+        operation: repair
+        phase: report
+        seen: [__swarm_info, __swarm_later, __swarm_managers, __swarm_joined, __swarm_after, __swarm_wake,
+               __swarm_workers, __swarm_replaced, __swarm_released, __swarm_unparked,
+               __repair_plan, __repair_alone, __repair_checked]
+      register: __repair_report
+      run_once: true
+
+    - name: Back up the repaired swarm
+      ansible.builtin.include_role:
+        name: quorate.swarm.backup
+      vars:
+        backup_method: hot
+        backup_cluster_id: "{{ __repair_plan.choice.cluster_id }}"
+
+    - name: Fail if the report has failures
+      ansible.builtin.fail:
+        msg: "{{ __repair_report.failures | join('\n') }}"
+      run_once: true
+      when: __repair_report.failures | length > 0

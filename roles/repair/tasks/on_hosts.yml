@@ -1,0 +1,77 @@
+---
+# Workers come first: a leader reschedules the tasks of a worker that has not reconnected within 30 seconds.
+- name: Issue the certificates of the workers
+  quorate.swarm.swarm_worker_identity:
+    workers: "{{ __repair_plan.requests }}"
+    escrow_cluster_id: "{{ __repair_plan.choice.cluster_id }}"
+  register: __repair_issued
+  delegate_to: "{{ __repair_plan.issuer or inventory_hostname }}"
+  run_once: true
+  when: __repair_plan.issuer | length > 0
+
+- name: Repair the worker
+  quorate.swarm.swarm_repair:
+    <<: &of_host
+      task_database_limit: "{{ repair_task_database_limit }}"
+      advertise_address: "{{ __repair_host.advertise_address }}"
+      listen_address: "{{ __repair_host.listen_address }}"
+      data_path_address: "{{ __repair_host.data_path_address }}"
+    worker_identity: "{{ __repair_issued.identities[inventory_hostname] | default(omit) }}"
+    unlock_keys: []
+  vars: &own
+    __repair_host: "{{ __repair_begin.hosts[inventory_hostname] }}"
+  register: __repair_of_workers
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- it joins again, or is named in the report
+  when: inventory_hostname in __repair_plan.choice.workers
+
+- name: Repair the files of the manager
+  quorate.swarm.swarm_repair:
+    <<: *of_host
+    escrow_cluster_id: "{{ __repair_host.keys_of }}"
+  vars: *own
+  register: __repair_of_members
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- the planner handles failures
+  when: inventory_hostname in __repair_plan.choice.members
+
+- name: Stop the engine of each other manager
+  quorate.swarm.swarm_engine:
+    state: stopped
+    allow_unstartable: true # its state will be replaced
+    dead_man_timeout: "{{ __repair_plan.stop[inventory_hostname] }}"
+  register: __repair_stopped
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- the next task fails
+  when: inventory_hostname in __repair_plan.stop
+
+- name: Verify that the other managers are stopped
+  quorate.swarm.swarm_plan:
+    operation: repair
+    phase: stopped
+    seen: [__repair_plan, __repair_stopped]
+  run_once: true
+  when: __repair_plan.stop | length > 0
+
+- name: "Repair a copy, boot it in a private engine, swap it in"
+  quorate.swarm.swarm_repair:
+    <<: *of_host
+    escrow_cluster_id: "{{ __repair_plan.choice.cluster_id }}"
+    allow_dropping_committed: "{{ repair_allow_dropping_committed }}"
+    force_new_cluster: "{{ __repair_plan.choice.force }}"
+    down_managers: "{{ __repair_plan.fenced }}"
+    host_storage: "{{ __swarm_hosts.storage }}"
+    keep_parked: true # until the other nodes are back
+  vars:
+    __repair_host: "{{ __repair_begin.hosts[__repair_plan.choice.alone] }}"
+  register: __repair_alone
+  delegate_to: "{{ __repair_plan.choice.alone or inventory_hostname }}"
+  run_once: true # so that a failure ends the run for all hosts
+  when: __repair_plan.choice.alone | length > 0
+
+- name: Report the repairs
+  quorate.swarm.swarm_plan:
+    operation: repair
+    phase: repaired
+    seen: [__repair_plan, __repair_of_workers, __repair_of_members, __repair_alone]
+  run_once: true

@@ -1,0 +1,203 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The only manager of a swarm is damaged, and there is no backup."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+from helpers import damage
+from helpers.backup import archives, engine_started, nodes
+from helpers.damage import Application, config_names, create_config, keys, state
+from helpers.restore import engine_off, engine_on, entries, local, switch, unlock
+from helpers.runner import STATS
+
+from quorate_lab.process import wait_until
+
+CONFIRMED = ["-e", "repair_confirmed=true"]
+
+
+def several(host):
+    damage.expire_certificate(host)
+    damage.garble_snapshot(host)
+    damage.tear_tail(host)
+    damage.zero_task_database(host)
+    damage.empty_state_files(host)
+
+
+#: The damage, whether the engine is then started as a boot would, and what the diagnosis says.
+KINDS = {
+    "torn_tail": (damage.tear_tail, False, r"\.wal at offset \d+: the record is torn"),
+    "garbled_tail": (lambda host: damage.garble_entry(host, -1), True, r"\.wal at offset \d+: the checksum"),
+    "snapshot": (damage.garble_snapshot, False, r"\.snap: the checksum"),
+    "tasks_db_corrupt": (damage.zero_task_database, True, r"tasks\.db is corrupt"),
+    "tasks_db_oversized": (damage.inflate_task_database, False, r"tasks\.db has grown to 3072 MiB"),
+    "state_files_empty": (damage.empty_state_files, True, r"docker-state\.json is empty"),
+    "state_files_missing": (damage.remove_state_files, True, r"docker-state\.json is missing"),
+    "certificate_expired": (damage.expire_certificate, True, r"swarm-node\.crt expired at"),
+    "certificates_missing": (damage.remove_certificates, False, r"starting the engine would delete everything"),
+    "several": (several, True, r"(?s)expired at.*is empty.*is corrupt.*\.snap.*\.wal"),
+}
+
+
+@pytest.mark.parametrize("autolock", [False, True], ids=["open", "autolock"])
+@pytest.mark.parametrize("kind", KINDS)
+def test_each_kind_of_damage(lab_factory, playbook, kind, autolock):
+    strike, boots, diagnosis = KINDS[kind]
+    with lab_factory(1, 0, autolock) as lab:
+        m1 = lab.hosts["m1"]
+        application = Application.deploy(m1)
+        if kind in ("snapshot", "several"):
+            if autolock:  # enabling it has changed the raft key, so only an older snapshot can replace the newest
+                m1.docker("swarm", "update", "--max-snapshots", "1")
+                damage.write_snapshot(m1)
+            damage.write_snapshot(m1)
+            m1.docker("node", "update", "--label-add", "padding=last", "m1")
+        engine_off(m1)
+        strike(m1)
+        if boots:
+            damage.try_to_start(m1)
+        log = entries(state(m1) / "raft")
+
+        run = playbook(lab, "repair", keys(lab), CONFIRMED, env=STATS)
+
+        assert re.search(diagnosis, "\n".join(run.told("Plan the repair"))), run.readable()
+        assert run.stats["quorate_repair"]["good"]
+        application.check()
+        (original,) = m1.docker_directory.glob("swarm.quarantine-*")
+        assert entries(original / "raft") == log
+        assert len(archives(m1)) == 1 and not switch(m1)
+        assert not list(m1.docker_directory.glob(".quorate-swarm-*"))
+        if autolock:
+            engine_off(m1)
+            engine_on(m1)
+            assert local(m1)["LocalNodeState"] == "locked"
+            unlock(m1, lab.unlock_key)
+        damage.check_second_manager(m1, lab.add("m2"))
+
+
+@pytest.mark.essential
+def test_damage_in_the_middle_needs_its_own_confirmation(lab_factory, playbook):
+    with lab_factory(1, 0) as lab:
+        m1 = lab.hosts["m1"]
+        create_config(m1, "before")
+        place = len(damage.entry_frames(damage.segments(state(m1))[-1]))
+        for name in ("destroyed", "behind-1", "behind-2"):
+            create_config(m1, name)
+        playbook(lab, "backup")
+        engine_off(m1)
+        damage.garble_entry(m1, place)
+        before = entries(state(m1))
+
+        run = playbook(lab, "repair", args=CONFIRMED, check_rc=False)
+
+        assert run.rc != 0 and "repair_allow_dropping_committed" in run.stdout
+        assert re.findall(r"Lost: create config (\S+)", "\n".join(run.told("Plan the repair"))) == [
+            "behind-1",
+            "behind-2",
+        ]
+        assert f"-e swarm_archive={archives(m1)[0]} " in run.stdout
+        assert entries(state(m1)) == before
+
+        playbook(lab, "repair", args=[*CONFIRMED, "-e", "repair_allow_dropping_committed=true"])
+
+        assert config_names(m1) == {"before"}
+
+
+def test_what_cannot_be_repaired_is_left_alone_and_the_named_restore_works(lab_factory, playbook):
+    with lab_factory(1, 0) as lab:
+        m1 = lab.hosts["m1"]
+        application = Application.deploy(m1)
+        playbook(lab, "backup")
+        engine_off(m1)
+        (state(m1) / "certificates/swarm-node.key").write_bytes(b"")
+        before = entries(state(m1))
+
+        run = playbook(lab, "repair", args=CONFIRMED, check_rc=False)
+
+        assert run.rc != 0 and entries(state(m1)) == before
+        command = re.search(r"ansible-playbook quorate\.swarm\.restore (.*?=true)", " ".join(run.stdout.split()))
+        playbook(lab, "restore", args=[*command[1].split(), "-e", "restore_confirmed=true"])
+        application.check()
+
+
+def test_the_first_run_changes_nothing_and_a_third_finds_nothing(lab_factory, playbook):
+    with lab_factory(1, 0, autolock=True) as lab:
+        m1 = lab.hosts["m1"]
+        Application.deploy(m1)
+        engine_off(m1)
+        damage.tear_tail(m1)
+        (state(m1) / damage.CERTIFICATE).unlink()
+        m1.run("systemctl start docker.socket")  # any request would now start the engine, which deletes the state
+        before = entries(state(m1))
+
+        without_key = playbook(lab, "repair", args=CONFIRMED, check_rc=False)
+        first = playbook(lab, "repair", keys(lab), check_rc=False)
+
+        assert without_key.rc != 0 and "swarm_unlock_keys" in without_key.stdout
+        assert first.rc != 0 and "Set repair_confirmed to true" in " ".join(first.stdout.split())
+        assert any("The swarm is kept up to raft entry" in line for line in first.told("Plan the repair"))
+        assert entries(state(m1)) == before
+        playbook(lab, "repair", keys(lab), CONFIRMED)
+        assert playbook(lab, "repair", keys(lab), CONFIRMED).recap["m1"]["changed"] == 0
+
+
+@pytest.mark.parametrize(("second", "autolock"), [("worker", True), ("spare", False)])
+def test_a_running_manager_is_rescued_without_a_restart(lab_factory, playbook, second, autolock):
+    with lab_factory(1, int(second == "worker"), autolock) as lab:
+        m1 = lab.hosts["m1"]
+        application = Application.deploy(m1, m1, "--constraint", "node.role==manager")
+        if second == "spare":
+            lab.add("m2")
+        damage.garble_entry(m1, 5)
+        started = engine_started(m1)
+
+        playbook(lab, "repair", args=CONFIRMED)
+
+        assert engine_started(m1) == started
+        application.check()
+        assert len(nodes(m1)) == 2 and nodes(m1).get("w1", "ready") == "ready"
+        engine_off(m1)
+        damage.try_to_start(m1)
+        wait_until(lambda: m1.api("GET", "/secrets")[0] == 200, timeout=90, what="the manager after a restart")
+        assert [secret["Spec"]["Name"] for secret in m1.api("GET", "/secrets")[1]] == ["password"]
+
+
+def test_a_running_manager_without_a_second_host_follows_the_runbook(lab_factory, playbook):
+    with lab_factory(1, 0) as lab:
+        m1 = lab.hosts["m1"]
+        application = Application.deploy(m1)
+        damage.garble_entry(m1, 5)
+        started = engine_started(m1)
+
+        refused = playbook(lab, "repair", args=CONFIRMED, check_rc=False)
+
+        assert refused.rc != 0 and "Do not restart m1" in " ".join(refused.stdout.split())
+        assert engine_started(m1) == started
+        damage.write_snapshot(m1)
+        shown = playbook(lab, "repair", check_rc=False)
+        assert "would lose nothing" in " ".join(shown.stdout.split())
+        engine_off(m1)
+        assert "No change is lost" in playbook(lab, "repair", args=CONFIRMED).told("Plan the repair")
+        application.check()
+
+
+def test_a_working_engine_gets_its_files_back_without_a_restart(lab_factory, playbook):
+    with lab_factory(1, 1, autolock=True) as lab:
+        application = Application.deploy(lab.hosts["m1"], lab.hosts["w1"])
+        started = {name: engine_started(host) for name, host in lab.hosts.items()}
+        for host in lab.hosts.values():
+            damage.remove_certificates(host)
+            damage.empty_state_files(host)
+            damage.inflate_task_database(host)
+
+        playbook(lab, "repair", args=CONFIRMED)
+
+        assert {name: engine_started(host) for name, host in lab.hosts.items()} == started
+        lab.hosts["m1"].docker("node", "update", "--availability", "pause", "m1")
+        for host in lab.hosts.values():
+            engine_off(host)
+            damage.try_to_start(host)
+        application.check()

@@ -39,6 +39,7 @@ FIGURES = (
     "fleet",
     "many_swarms",
     "recovery",
+    "repair",
     "maintenance",
     "swarm_info",
     "raft_store",

@@ -66,12 +66,6 @@ options:
       - The answer of M(quorate.swarm.swarm_worker_identity) to RV(identity_request). A worker needs it to replace its
         certificates or state files.
     type: dict
-    suboptions:
-      node_id: {description: The node ID., type: str, required: true}
-      certificate: {description: "The new certificate, PEM in base64.", type: str, required: true}
-      root_ca: {description: "The root CA certificate, PEM in base64.", type: str, required: true}
-      address: {description: The address at which the managers last saw the node., type: str, required: true}
-      managers: {description: C(id) and C(address) of each manager., type: list, elements: dict, required: true}
   advertise_address:
     description:
       - For a lost C(docker-state.json) of a worker. A manager always gets the address in its raft store.
@@ -215,16 +209,7 @@ ARGUMENTS: dict[str, t.Any] = {
     "down_managers": {"type": "list", "elements": "str", "default": []},
     "preview": {"type": "bool", "default": False},
     "task_database_limit": {"type": "int", "default": 512},
-    "worker_identity": {
-        "type": "dict",
-        "options": {
-            "node_id": {"type": "str", "required": True},
-            "certificate": {"type": "str", "required": True},
-            "root_ca": {"type": "str", "required": True},
-            "address": {"type": "str", "required": True},
-            "managers": {"type": "list", "elements": "dict", "required": True},
-        },
-    },
+    "worker_identity": {"type": "dict"},
     **ADDRESS_OPTIONS,
 }
 

@@ -56,6 +56,15 @@ def test_an_intact_majority_needs_no_forced_cluster(site: Site) -> None:
     assert all_up(site, 3, 3) and "continued_from" not in site.world.swarms[RED]
 
 
+@pytest.mark.thorough
+def test_a_manager_that_runs_on_a_damaged_disk_still_votes(site: Site) -> None:
+    site.world.add_swarm(RED, ["m1", "m2"])
+    damage(site, "m1", "raft_log", engine=True, lost=1)
+    site.world.stop("m2")
+    assert repair(site) == {"m1"}
+    assert all_up(site, 2, 2) and "continued_from" not in site.world.swarms[RED]
+
+
 def test_without_one_the_longest_log_wins_once_all_managers_are_accounted_for(site: Site) -> None:
     site.world.add_swarm(RED, MANAGERS)
     damage(site, "m1", "raft_log", lost=2)

@@ -79,7 +79,7 @@ def declared(collections: Path) -> Iterator[tuple[str, Controller]]:
 def test_job_templates_with_their_surveys_and_credentials(declared: tuple[str, Controller]) -> None:
     controller = declared[1]
     templates = controller.named("job_templates")
-    assert len(templates) == 9
+    assert len(templates) == 10
     surveys = yaml.safe_load((EXAMPLE / "controller" / "surveys.yml").read_text())["swarm_surveys"]
     credentials = {entry["id"]: name for name, entry in controller.named("credentials").items()}
     for name, template in templates.items():

@@ -12,11 +12,16 @@ from helpers import damage
 from helpers.backup import archives, engine_started, nodes
 from helpers.damage import Application, config_names, create_config, keys, state
 from helpers.restore import engine_off, engine_on, entries, local, switch, unlock
-from helpers.runner import STATS
+from helpers.runner import STATS, Runner
 
 from quorate_lab.process import wait_until
 
 CONFIRMED = ["-e", "repair_confirmed=true"]
+
+
+@pytest.fixture(scope="module")
+def playbook(tmp_path_factory):
+    return Runner(tmp_path_factory.mktemp("ansible"), reuse_modules=True).playbook
 
 
 def several(host):

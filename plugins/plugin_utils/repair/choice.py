@@ -68,7 +68,7 @@ def choose(cluster_id: str, infos: HostInfos, diagnoses: Diagnoses) -> Choice:
     if choice.through:
         _choose_with_quorum(choice, infos, managers)
     else:
-        _choose_without_quorum(choice, managers)
+        _choose_without_quorum(choice, infos, managers)
     for host, found in diagnoses.items():
         if found.role == "worker" and found.damage:
             _choose_for_worker(choice, infos, host, found)
@@ -105,7 +105,7 @@ def _choose_with_quorum(choice: Choice, infos: HostInfos, managers: Diagnoses) -
         (choice.members if is_whole and is_member else choice.rejoin).append(host)
 
 
-def _choose_without_quorum(choice: Choice, managers: Diagnoses) -> None:
+def _choose_without_quorum(choice: Choice, infos: HostInfos, managers: Diagnoses) -> None:
     for host, found in managers.items():
         _require_key(host, found)
     usable = {host: found for host, found in managers.items() if found.log_end and not found.refusal}
@@ -117,10 +117,12 @@ def _choose_without_quorum(choice: Choice, managers: Diagnoses) -> None:
     voters = {manager.id for manager in usable[best].managers} or {usable[best].node_id}
     intact = [host for host, found in usable.items() if not found.has_damaged_store and found.node_id in voters]
     broken = [host for host, found in managers.items() if found.damage and host not in intact]
+    # A manager that still runs on a damaged disk votes from memory, and may have more than any disk.
+    running = [host for host in broken if infos[host].state == "quorum_lost" and managers[host].node_id in voters]
     others = [host for host in managers if host != best]
     if usable[best].method == "alone" and not others:
         choice.alone = best
-    elif len(intact) >= majority(len(voters)) and usable[best].method != "alone":
+    elif intact and len(intact) + len(running) >= majority(len(voters)) and usable[best].method != "alone":
         choice.members, choice.rejoin = [host for host in intact if managers[host].damage], broken
     elif broken or usable[best].method == "alone":
         choice.alone, choice.force, choice.returning = best, True, others

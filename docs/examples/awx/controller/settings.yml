@@ -39,6 +39,10 @@ swarm_job_templates:
     playbook: recover_quorum.yml
     survey: recover_quorum
     credentials: *escrow
+  - name: Swarm repair
+    playbook: repair.yml
+    survey: repair
+    credentials: *escrow
   - name: Swarm maintain
     playbook: maintain.yml
     survey: maintain

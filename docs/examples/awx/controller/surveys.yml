@@ -87,6 +87,24 @@ swarm_surveys:
       choices: ["false", "true"]
       default: "false"
       required: true
+  repair:
+    - question_name: Unreachable managers that are permanently lost (comma-separated)
+      variable: repair_lost_managers
+      type: text
+      default: ""
+      required: false
+    - question_name: Drop the committed changes that the plan lists as lost?
+      variable: repair_allow_dropping_committed
+      type: multiplechoice
+      choices: ["false", "true"]
+      default: "false"
+      required: true
+    - question_name: Confirm the operation? If not, the job prints the plan and fails.
+      variable: repair_confirmed
+      type: multiplechoice
+      choices: ["false", "true"]
+      default: "false"
+      required: true
   maintain:
     - question_name: Target engine version (newest uses each package manager's candidate)
       variable: maintain_engine_version

@@ -18,7 +18,7 @@ from ...module import Host
 from ...raft import store as raft_store
 from ...raft import wal
 from ...results.backup_info import RaftMember
-from ...results.repair import Damage, IdentityRequest, LogEnd, Method, Obstacle, RepairResult, WorkerIdentity
+from ...results.repair import Damage, IdentityRequest, LogEnd, Method, Obstacle, RepairResult
 from ...state import node_keys
 from ...state.network_settings import NetworkSettings
 from ...state.suspension import current_state, suspended_quarantines
@@ -209,7 +209,7 @@ class Diagnosis:
         if stored.role == "manager":
             source, went_back = self._own_source(), self.method == "alone" and not stored.saved.is_lossless
         elif self.needs_identity and params["worker_identity"]:
-            source, went_back = files.Source.of_identity(_identity(params["worker_identity"])), False
+            source, went_back = files.Source.of_identity(params["worker_identity"], stored), False
         else:
             return
         given = NetworkSettings(params["advertise_address"], params["listen_address"], params["data_path_address"])
@@ -281,8 +281,3 @@ class Diagnosis:
             return None
         certificate = stored.certificate.content if stored.certificate.value else b""
         return IdentityRequest(*(base64.b64encode(part or b"").decode() for part in (stored.public_key, certificate)))
-
-
-def _identity(option: t.Mapping[str, t.Any]) -> WorkerIdentity:
-    managers = [RaftMember(manager["id"], manager["address"]) for manager in option["managers"]]
-    return WorkerIdentity(**{**option, "managers": managers})

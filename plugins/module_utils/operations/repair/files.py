@@ -12,13 +12,13 @@ import time
 import typing as t
 
 from ...address import host_of, split_address
-from ...errors import Refused
+from ...errors import BadArchive, Refused
 from ...file_names import DOCKER_STATE, KNOWN_MANAGERS, NODE_CERTIFICATE, ROOT_CA
 from ...host.addresses import ENGINE_INTERFACES, HostAddress
 from ...moment import moment_text
 from ...raft.objects import StoreObject
 from ...raft.store import RaftMember
-from ...results.repair import Damage, WorkerIdentity
+from ...results.repair import Damage
 from ...state import certificates
 from ...state.network_settings import NetworkSettings
 from .stored import StoredState
@@ -50,10 +50,19 @@ class Source:
         return cls(cluster.root_ca_certificate, issue, member.address, stored.managers)
 
     @classmethod
-    def of_identity(cls, identity: WorkerIdentity) -> Source:
-        managers = {manager.id: manager.address for manager in identity.managers}
-        root_ca, certificate = base64.b64decode(identity.root_ca), base64.b64decode(identity.certificate)
-        return cls(root_ca, lambda: certificate, identity.address, managers, min(managers.values(), default=""))
+    def of_identity(cls, identity: t.Mapping[str, t.Any], stored: StoredState) -> Source:
+        """Parse the option worker_identity. Raises Refused unless it is complete and made for this node's key."""
+        remedy = "Pass this worker's entry in the result of swarm_worker_identity, run outside check mode"
+        try:
+            managers = {str(manager["id"]): str(manager["address"]) for manager in identity["managers"]}
+            root_ca, certificate = base64.b64decode(identity["root_ca"]), base64.b64decode(identity["certificate"])
+            source = cls(root_ca, lambda: certificate, str(identity["address"]), managers, min(managers.values()))
+            is_own = certificates.describe(certificate).public_key == stored.public_key
+            if is_own and certificates.is_issued_by(certificate, root_ca):
+                return source
+        except (KeyError, TypeError, ValueError, BadArchive):
+            raise Refused(_ATTEMPTED, "worker_identity is incomplete or malformed", remedy) from None
+        raise Refused(_ATTEMPTED, "the certificate in worker_identity is not for this node", remedy)
 
 
 def issue_certificate(stored: StoredState, node_id: str, role: str, public_key: bytes) -> bytes:
@@ -79,12 +88,12 @@ def issue_certificate(stored: StoredState, node_id: str, role: str, public_key: 
 
 
 def is_expired(stored: StoredState) -> bool:
-    return stored.certificate.value is not None and stored.certificate.value.not_after < moment_text()
+    return stored.certificate.value is not None and stored.certificate.value.not_after < moment_text(time.time())
 
 
 def require_clock(stored: StoredState) -> None:
     """Refuse a certificate from the future: the clock is wrong, not the file."""
-    certificate, now = stored.certificate.value, moment_text()
+    certificate, now = stored.certificate.value, moment_text(time.time())
     if certificate is not None and now < certificate.not_before:
         cause = f"its certificate is not valid before {certificate.not_before}, and its time is {now}"
         raise Refused(_ATTEMPTED, cause, "Set the clock of this host", of_host=True)

@@ -1,0 +1,3 @@
+---
+- name: Repair a swarm that does not start
+  import_playbook: quorate.swarm.repair

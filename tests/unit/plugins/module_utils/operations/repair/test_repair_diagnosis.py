@@ -1,0 +1,227 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The diagnosis and the file repairs, on the state of a real manager and its worker.
+
+fixtures/manager-and-worker.tar.xz has the state directories of two stopped engines 28.5, without the zeros at the end of
+the log. The worker had run twelve tasks.
+"""
+
+from __future__ import annotations
+
+import base64
+import json
+import os
+import tarfile
+import time
+from pathlib import Path
+
+import pytest
+from cryptography import x509
+
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import DaemonFailed, Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.host.addresses import HostAddress
+from ansible_collections.quorate.swarm.plugins.module_utils.module import Host
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.repair import diagnosis, in_place, repair
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.repair.stored import StoredState
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.repair.worker_identity import identity_of
+from ansible_collections.quorate.swarm.plugins.module_utils.raft import wal
+from ansible_collections.quorate.swarm.plugins.module_utils.results.repair import IdentityRequest
+from ansible_collections.quorate.swarm.plugins.module_utils.state.directory import StateDir
+from ansible_collections.quorate.swarm.plugins.module_utils.state.facts import check_state
+from ansible_collections.quorate.swarm.plugins.module_utils.state.task_database import task_database_damage
+from ansible_collections.quorate.swarm.plugins.modules import swarm_repair
+from ansible_collections.quorate.swarm.tests.unit import real_states
+
+RECORDED = 1798236700
+CERTIFICATE = "certificates/swarm-node.crt"
+
+
+@pytest.fixture
+def nodes(tmp_path, monkeypatch):
+    """The state directories of the manager and the worker, at the time of their recording."""
+    real_states.use_small_segments(monkeypatch)
+    monkeypatch.setattr(time, "time", lambda: RECORDED)
+    with tarfile.open(real_states.STATES.with_name("manager-and-worker.tar.xz")) as tar:
+        for member in filter(tarfile.TarInfo.isfile, tar):
+            host, dummy, name = member.name.partition("/")
+            path = tmp_path / host / "swarm" / name
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_bytes(tar.extractfile(member).read())
+            if path.suffix == ".wal":
+                os.truncate(path, wal.SEGMENT_SIZE)
+    return tmp_path / "m1/swarm", tmp_path / "w1/swarm"
+
+
+@pytest.fixture
+def run(monkeypatch):
+    """Runs the operation on a state directory, as if its engine were in some state. Nothing is booted or restarted."""
+    monkeypatch.setattr(diagnosis, "start_problems", lambda host, kinds: [])
+    monkeypatch.setattr(in_place, "boot", lambda *dummy: None)
+    monkeypatch.setattr(in_place, "_restart", lambda *dummy: None)
+
+    def operation(directory: Path, state="daemon_down", *, check=True, **options):
+        monkeypatch.setattr(diagnosis, "engine_state", lambda host: (state, "no space left on device"))
+        monkeypatch.setattr(diagnosis, "read_stored_state", lambda host, is_manager: StoredState(directory, []))
+        defaults = {name: option.get("default") for name, option in swarm_repair.ARGUMENTS.items()}
+        params = {**defaults, "service_name": "docker", **options}
+        host = Host(params, lambda argv: (1, "", ""), check=check, hide=lambda secret: None, warn=pytest.fail)
+        host.state = StateDir(directory)
+        host.addresses = [HostAddress(f"10.78.33.{number}", 24, f"eth{number}", "permanent") for number in (11, 12)]
+        return repair.repair(host)
+
+    return operation
+
+
+def files(directory):
+    return {path.relative_to(directory): path.read_bytes() for path in directory.rglob("*") if path.is_file()}
+
+
+def garble(directory, offset):
+    (segment,) = directory.glob("raft/wal*/*.wal")
+    with open(segment, "r+b") as file:
+        file.seek(offset)
+        file.write(b"garbled!")
+
+
+def test_intact_nodes_need_nothing(nodes, run):
+    assert [(run(node).method, run(node).damage) for node in nodes] == [("none", [])] * 2
+
+
+@pytest.mark.parametrize(
+    ("state", "name", "method"),
+    [
+        ("daemon_down", "state.json", "alone"),
+        ("manager", "state.json", "in_place"),
+        ("error", "", "alone"),
+        ("daemon_down", "raft", "alone"),
+        ("manager", "raft", "replicate"),
+        ("unsettled", "raft", "replicate"),
+    ],
+)
+def test_an_engine_that_has_loaded_its_swarm_is_never_restarted(nodes, run, monkeypatch, state, name, method):
+    monkeypatch.setattr(diagnosis, "_CONFIRM", 0)
+    if name == "raft":
+        garble(nodes[0], 20000)
+    elif name:
+        (nodes[0] / name).write_bytes(b"")
+    before = files(nodes[0].parent)
+    assert run(nodes[0], state).method == method
+    if method == "replicate":
+        with pytest.raises(Refused):
+            run(nodes[0], state, check=False)
+    assert files(nodes[0].parent) == before
+
+
+def test_a_new_certificate_has_the_content_of_dockers_own(nodes, run):
+    def content(pem):
+        certificate = x509.load_pem_x509_certificate(pem)
+        return certificate.subject, certificate.issuer, list(certificate.extensions)
+
+    manager, worker = nodes
+    originals = [(node / CERTIFICATE).read_bytes() for node in nodes]
+    for node in nodes:
+        (node / CERTIFICATE).unlink()
+        assert "would delete everything" in run(node).start_hazard
+    identity = identity_of(StoredState(manager, []), run(worker).identity_request, check=False)
+
+    run(manager, "manager", check=False)
+    run(worker, check=False, worker_identity=encode(identity))
+
+    assert [content((node / CERTIFICATE).read_bytes()) for node in nodes] == list(map(content, originals))
+    assert [check_state(node).role for node in nodes] == ["manager", "worker"]
+
+
+def test_lost_state_files_are_written_as_docker_had_them(nodes, run):
+    manager, worker = nodes
+    for node in nodes:
+        before = {name: json.loads((node / name).read_bytes()) for name in ("state.json", "docker-state.json")}
+        for name in before:
+            (node / name).write_bytes(b"{")
+        request = run(node).identity_request
+        identity = request and encode(identity_of(StoredState(manager, []), request, check=False))
+
+        result = run(node, "manager" if node == manager else "error", check=False, worker_identity=identity)
+
+        assert json.loads((node / "state.json").read_bytes()) == before["state.json"]
+        written = json.loads((node / "docker-state.json").read_bytes())
+        for key in ("RemoteAddr", "ListenAddr", "AdvertiseAddr", "DataPathAddr"):
+            assert written[key] == before["docker-state.json"][key]
+        assert set(files(Path(result.quarantine)).values()) == {b"{"}
+    assert not list(worker.glob("*.suspended"))
+
+
+def test_the_inventory_provides_the_lost_addresses(nodes, run):
+    (nodes[0] / "docker-state.json").unlink()
+    run(nodes[0], "manager", check=False, listen_address="eth11", data_path_address="eth12")
+    written = json.loads((nodes[0] / "docker-state.json").read_bytes())
+    assert (written["ListenAddr"], written["DataPathAddr"]) == ("10.78.33.11:2377", "10.78.33.12")
+
+
+def test_only_a_key_that_the_swarm_has_certified_for_a_worker_gets_a_certificate(nodes, tmp_path):
+    manager = StoredState(nodes[0], [])
+    stranger = StoredState(real_states.lay_out("28.5-follower", tmp_path / "other").path, [])
+    worker = StoredState(nodes[1], [])
+    for key_of, certificate_of in ((stranger, stranger), (stranger, worker), (manager, manager)):
+        parts = key_of.public_key, certificate_of.certificate.content
+        with pytest.raises(Refused):
+            identity_of(manager, IdentityRequest(*(base64.b64encode(part).decode() for part in parts)), check=False)
+
+
+@pytest.mark.parametrize("wrong", ["check mode", "other node", "incomplete"])
+def test_a_worker_refuses_an_unusable_identity(nodes, run, wrong):
+    manager, worker = nodes
+    (worker / CERTIFICATE).unlink()
+    request = run(worker).identity_request
+    identity = encode(identity_of(StoredState(manager, []), request, check=wrong == "check mode"))
+    if wrong == "other node":
+        identity["certificate"] = base64.b64encode((manager / CERTIFICATE).read_bytes()).decode()
+    elif wrong == "incomplete":
+        del identity["managers"]
+    before = files(worker.parent)
+    with pytest.raises(Refused, match="worker_identity"):
+        run(worker, check=False, worker_identity=identity)
+    assert files(worker.parent) == before
+
+
+def test_a_failed_trial_leaves_the_state_as_it_was(nodes, run, monkeypatch, tmp_path):
+    def fail(host, *dummy):
+        assert not (host.state.path / "docker-state.json").exists()
+        raise DaemonFailed("boot")
+
+    state = real_states.lay_out("28.5-follower", tmp_path / "m2/swarm")
+    monkeypatch.setattr(time, "time", lambda: state.recorded)
+    monkeypatch.setattr(in_place, "boot", fail)
+    (state.path / CERTIFICATE).unlink()
+    before = files(state.path.parent)
+    with pytest.raises(DaemonFailed):
+        run(state.path, check=False)
+    assert files(state.path.parent) == before
+
+
+@pytest.mark.parametrize(("days", "obstacle", "kinds"), [(-2, "host", ["engine"]), (91, "", ["certificate"])])
+def test_a_certificate_from_the_future_means_a_wrong_clock(nodes, run, monkeypatch, days, obstacle, kinds):
+    monkeypatch.setattr(time, "time", lambda: RECORDED + days * 86400)
+    result = run(nodes[0], "error")
+    assert (result.obstacle, [damage.kind for damage in result.damage]) == (obstacle, kinds)
+
+
+@pytest.mark.parametrize("name", ["certificates/swarm-node.key", "raft"])
+def test_without_key_or_history_the_refusal_is_final(nodes, run, name):
+    if name == "raft":
+        garble(nodes[0], 300)
+    else:
+        (nodes[0] / name).unlink()
+    assert run(nodes[0]).obstacle == "state"
+
+
+def test_a_truncated_or_overwritten_tasks_db_is_found(nodes):
+    path = nodes[1] / "worker/tasks.db"
+    whole = path.read_bytes()
+    assert task_database_damage(path) == ""
+    for content in (whole[:5000], whole[:12288], whole[:8192] + bytes(len(whole) - 8192), b"x" * len(whole)):
+        path.write_bytes(content)
+        assert task_database_damage(path)
+    path.write_bytes(b"")
+    assert task_database_damage(path) == ""

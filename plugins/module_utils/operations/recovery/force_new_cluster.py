@@ -18,6 +18,7 @@ from __future__ import annotations
 import dataclasses
 import functools
 import shutil
+import time
 import typing as t
 from pathlib import Path
 
@@ -48,6 +49,7 @@ from ..hosts.forwarding import own_addresses
 from ..hosts.restart import heal_down_node
 from ..hosts.standalone import remember_containers, start_containers
 from ..hosts.startable import CONFIGURATION, require_startable
+from ..workloads.half_prepared import remove_half_prepared
 from ..workloads.hold import hold
 from . import settings_file
 from .changed_settings import changed_settings, put_back
@@ -340,7 +342,7 @@ class ForceNewCluster:
             self._start_inside()
         with self.steps.step("look for other managers once more"):
             peers = self.peers_of(facts)
-            may_come_back = self.copies_own_state and not self.moves
+            may_come_back = self.copies_own_state and has_peers and not self.moves
             if living(peers) and is_outside and may_come_back:
                 self.daemon.stop()
                 self._start_inside()
@@ -398,9 +400,11 @@ class ForceNewCluster:
             return
         with changed_settings(self.engine, "Dispatcher", {"HeartbeatPeriod": _SLOW_HEARTBEAT}):
             self.daemon.stop()
+            stopped_at = time.time()
             key = unlock_key_text(self.lone.key) if facts.autolock and self.lone.key else ""
             self.host.start_engine(timeout=self.wait_timeout, unlock_key=key)
             self.lone.wait_until_leading(facts.node_id)
+            remove_half_prepared(self.engine, stopped_at=stopped_at)  # it was stopped while it created its tasks
 
     def _shorten_log(self) -> None:
         """Let the leader write a snapshot, which is what a manager that joins is sent in place of the log.

@@ -11,10 +11,9 @@ import socket
 import typing as t
 
 from ...address import host_of, split_address
-from ...errors import MissingLibrary
+from ...errors import SwarmError
 from ...host.own_addresses import OwnAddresses, is_ip_address
 from ...module import Host
-from ...state.facts import read_state
 from ..recovery import fence
 
 #: Seconds for a connection that only passes a gateway.
@@ -46,12 +45,11 @@ def arrives_here(host: Host, address: str, *, listen: bool) -> bool:
         family = socket.AF_INET6 if ":" in ip else socket.AF_INET
         with contextlib.suppress(OSError), socket.create_server(("", port), family=family) as server:
             return _echoes(server, ip, port)
-    facts = read_state(host.state.path, live=True, with_raft=False)
     try:
-        presented = fence.certificate_at(address, timeout=_TIMEOUT) if facts.role == "manager" else None
-    except MissingLibrary:
+        presented = fence.certificate_at(address, timeout=_TIMEOUT)
+        return presented is not None and presented.node_id == host.engine.local_state().node_id
+    except SwarmError:  # without cryptography, or an engine, nothing is proven
         return False
-    return presented is not None and presented == facts.certificate
 
 
 def _echoes(server: socket.socket, ip: str, port: int) -> bool:

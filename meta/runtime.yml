@@ -20,9 +20,11 @@ action_groups:
     - swarm_info
     - swarm_maintenance
     - swarm_member
+    - swarm_move
     - swarm_node
     - swarm_quorum
     - swarm_rebalance
+    - swarm_reconnect
     - swarm_recover
     - swarm_repair
     - swarm_restic_archive
@@ -68,11 +70,15 @@ plugin_routing:
       action_plugin: quorate.swarm.swarm_info
     swarm_metrics:
       action_plugin: quorate.swarm.swarm_info
+    swarm_move:
+      action_plugin: quorate.swarm.swarm_info
     swarm_node:
       action_plugin: quorate.swarm.swarm_info
     swarm_quorum:
       action_plugin: quorate.swarm.swarm_info
     swarm_rebalance:
+      action_plugin: quorate.swarm.swarm_info
+    swarm_reconnect:
       action_plugin: quorate.swarm.swarm_info
     swarm_recover:
       action_plugin: quorate.swarm.swarm_info

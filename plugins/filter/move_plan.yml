@@ -12,6 +12,8 @@ DOCUMENTATION:
   description:
     - A manager keeps the raft address that it joined with. If its host no longer has that address, it must leave and
       rejoin through another manager.
+    - For the only manager of a swarm, this filter plans a second manager and a temporary address.
+      M(quorate.swarm.swarm_move) needs neither.
   positional: _input
   options:
     _input:

@@ -10,10 +10,10 @@ module: swarm_address
 short_description: Add a Docker Swarm manager's old IP address to a host temporarily
 version_added: 0.1.0
 description:
-  - A manager keeps the Raft address with which it joined, even after a restore or quorum recovery on a host with a
-    different address. The swarm then loses its quorum as soon as another manager joins. This module adds the old
-    address to the host until the manager has rejoined at its new one. The role P(quorate.swarm.move_manager#role)
-    performs the whole procedure.
+  - A manager keeps the Raft address with which it joined. When several managers are renumbered, their swarm loses its
+    quorum. This module adds the old address to a host until its manager has rejoined at the new one. The role
+    P(quorate.swarm.move_manager#role) performs the whole procedure.
+  - The only manager of a swarm, a restore and a quorum recovery do not need it. See M(quorate.swarm.swarm_move).
   - The host removes the address automatically once no manager of its swarm uses it, even if the run is interrupted.
   - A reboot also removes the address. A swarm with several managers then has no quorum until this module adds it again.
 extends_documentation_fragment:

@@ -97,6 +97,7 @@ outcome:
 cluster_id: {description: ID of the swarm., returned: success, type: str}
 node_id: {description: Node ID of this manager., returned: when the state directory could be read, type: str}
 address: {description: Raft address of this manager., returned: when the state directory could be read, type: str}
+moved_from: {description: Its previous raft address., returned: when O(move_address) changes it, type: str}
 autolock: {description: Whether the swarm is autolocked., returned: when the state directory could be read, type: bool}
 managers:
   description: The managers that this one knew before the recovery, itself included.

@@ -109,6 +109,15 @@ def plan_join(
     return Join(step, _holds(workloads, impact), lines)
 
 
+def plan_restart(play: Play, host: str, view: HostInfo, *, attempted: str) -> tuple[list[HeldNode], list[str]]:
+    """Return the holds and the plan's lines for restarting a node's engine. Raises Refused if a task would lose its data."""
+    infos = play.everybody()
+    workloads = workloads_of(play, view, infos.values())
+    impact = impact_on_unparked(workloads, [infos[host].node_id], Event.RESTART)
+    impact.require_data_stays(attempted, prefix=SITE_PREFIX)
+    return _holds(workloads, impact), impact.lines()
+
+
 def _with_shared_storage(workloads: Workloads, info: HostInfo, node_ids: t.Iterable[str]) -> Workloads:
     """Attribute the host's shared storage to its former nodes."""
     shared = info.facts.workloads.shared if info.facts.workloads else []

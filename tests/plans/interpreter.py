@@ -112,7 +112,7 @@ def defaults_of(module: str) -> Json:
     tree = ast.parse((COLLECTION / f"plugins/modules/{module}.py").read_text())
     found = {ast.unparse(node.targets[0]): node.value for node in tree.body if isinstance(node, ast.Assign)}
     documentation = yaml.safe_load(ast.literal_eval(found["DOCUMENTATION"]))
-    options: Json = dict(documentation["options"])
+    options: Json = dict(documentation.get("options", {}))
     for fragment in documentation.get("extends_documentation_fragment", ()):
         file, part = [*fragment.split(".")[2:], "documentation"][:2]
         text = (COLLECTION / f"plugins/doc_fragments/{file}.py").read_text()

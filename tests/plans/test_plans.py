@@ -164,6 +164,17 @@ def new_site(site: Site) -> Case:
     return Case(lambda: moved(site), {**options, "restore_move_address": True, "restore_lost_managers": lost})
 
 
+def only_manager(site: Site) -> Case:
+    """The only manager has another address, and its workers keep their node IDs."""
+    site.world.add_swarm(RED, ["m1"], ["w1", "w2"])
+    site.world.hosts["m1"]["address"] = "10.0.1.11"
+    nodes = list(site.world.swarms[RED]["nodes"])
+    return Case(
+        lambda: all_up(site, 1, 3) and list(site.world.swarms[RED]["nodes"]) == nodes,
+        {"move_manager_confirmed": True},
+    )
+
+
 def many_workers(site: Site) -> Case:
     """All engines are upgraded, and half of the workers at once."""
     site.world.add_swarm(RED, ["m1", "m2", "m3"], ["w1", "w2", "w3", "w4"])
@@ -179,6 +190,7 @@ def many_workers(site: Site) -> Case:
         ("maintain", many_workers),
         ("recover_quorum", many_survivors),
         ("move_manager", new_addresses),
+        ("move_manager", only_manager),
         ("restore", new_site),
     ],
 )

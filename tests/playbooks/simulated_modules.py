@@ -19,6 +19,7 @@ from simulated.history import swarm_history
 from simulated.info import swarm_info, swarm_quorum
 from simulated.keys import swarm_ca, swarm_unlock, swarm_unlock_key
 from simulated.member import swarm_address, swarm_member, swarm_node
+from simulated.move import swarm_move, swarm_reconnect
 from simulated.nodes import swarm_maintenance, swarm_rebalance
 from simulated.recover import swarm_recover, swarm_storage_info, swarm_unpark
 from simulated.repair import swarm_repair, swarm_worker_identity
@@ -44,7 +45,9 @@ MODULES: dict[str, Callable[[Call], Json]] = {
             swarm_info,
             swarm_maintenance,
             swarm_member,
+            swarm_move,
             swarm_node,
+            swarm_reconnect,
             swarm_quorum,
             swarm_requirements,
         ),

@@ -127,11 +127,11 @@ class World:
             "labels": {},
         }
         self.swarms[cluster]["index"] += 1
-        self.hosts[name].update(cluster=cluster, node=node, locked=False, strayed=False)
+        self.hosts[name].update(cluster=cluster, node=node, locked=False, strayed=False, knows=[])
 
     def leave(self, name: str) -> None:
         """Delete the swarm state of a host. The managers go on listing its node."""
-        self.hosts[name].update(cluster="", node="", locked=False, strayed=False)
+        self.hosts[name].update(cluster="", node="", locked=False, strayed=False, knows=[])
         self.hosts[name].pop("damage", None)
 
     def stop(self, name: str) -> None:
@@ -191,7 +191,22 @@ class World:
         if not host or not host["engine"] or host["locked"] or host["strayed"]:
             return False
         entry = self.swarms[host["cluster"]]["nodes"].get(node)
+        if host.get("knows") and set(host["knows"]).isdisjoint(self.manager_addresses(host["cluster"]).values()):
+            return False
         return bool(entry and entry["address"] in (host["address"], host["lent"]))
+
+    def manager_addresses(self, cluster: str) -> dict[str, str]:
+        """The addresses of the members of the quorum."""
+        return {node: entry["address"] for node, entry in self.swarms[cluster]["nodes"].items() if entry["member"]}
+
+    def move(self, name: str) -> None:
+        """Rewrite a manager's address in its store. The other nodes still know the addresses from before."""
+        host = self.hosts[name]
+        known = list(self.manager_addresses(host["cluster"]).values())
+        for other in self.hosts.values():
+            if other is not host and other["cluster"] == host["cluster"]:
+                other["knows"] = other.get("knows") or known
+        self.swarm(name)["nodes"][host["node"]]["address"] = host["address"]
 
     def members(self, cluster: str) -> dict[str, bool]:
         """The members of the quorum, and whether each is up."""

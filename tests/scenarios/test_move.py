@@ -15,11 +15,22 @@ from typing import Any
 import pytest
 from conftest import LabFactory
 from helpers.backup import ask, changes, fill, meanwhile, node_id, wait_until_healthy, write_inventory
-from helpers.restore import engine_off, engine_on, give, identity, leftovers, local, managers, snapshot, switch, unlock
-from helpers.runner import AnsibleRun, RunModule, RunPlaybook, kill_ansible
+from helpers.restore import (
+    engine_off,
+    engine_on,
+    identity,
+    knows_of_loss,
+    leftovers,
+    local,
+    managers,
+    snapshot,
+    switch,
+    unlock,
+)
+from helpers.runner import AnsibleRun, RunPlaybook, kill_ansible
 
 from quorate_lab import Host, Lab
-from quorate_lab.process import in_parallel, wait_until
+from quorate_lab.process import wait_until
 
 STATE = "/var/lib/docker/swarm"
 NEW = ("n1", "n2", "n3")
@@ -78,7 +89,6 @@ class Site:
 def site(
     request: pytest.FixtureRequest,
     lab_factory: LabFactory,
-    module: RunModule,
     playbook: RunPlaybook,
     tmp_path_factory: pytest.TempPathFactory,
 ) -> Iterator[Site]:
@@ -92,16 +102,9 @@ def site(
         before, worker_id = identity(m1), node_id(lab.host("w1"))
         addresses = {name: lab.host(name).address for name in ("m1", "m2", "m3")}
         free = iter(lab.network.addresses()[20:])
-        first = lab.add("n1", address=next(free))
-        # The managers are stopped, but the host of the archived one is there, and still has its address.
-        in_parallel(engine_off, [lab.host(name) for name in addresses])
-        key: dict[str, Any] = {"unlock_key": lab.unlock_key} if autolock else {}
-        path = give(archive, first)
-        alive = module(lab, "n1", "swarm_restore", archive=path, lend_address=True, check_mode=True, **key)
-        assert alive["error"] == "refused" and "another host has it: a host on eth0" in alive["msg"], alive
         for name in addresses:
             lab.rm(name)
-        for name in NEW[1:]:
+        for name in NEW:
             lab.add(name, address=next(free))
         yield Site(
             lab=lab,
@@ -124,13 +127,6 @@ def refused(site: Site, run: AnsibleRun, before: dict[str, Any], words: str) -> 
     assert site.old not in site.lab.host("n1").run("ip address").stdout
 
 
-def test_refused_without_another_host(site: Site, playbook: RunPlaybook) -> None:
-    before = snapshot(site.lab.host("n1"))
-    variables = site.variables(restore_confirmed=True)
-    run = playbook(site.lab, "restore", variables, inventory=site.inventory("n1"), check_rc=False)
-    refused(site, run, before, "Add a second host to the group swarm_managers")
-
-
 def test_refused_while_the_archived_manager_may_live(site: Site, playbook: RunPlaybook) -> None:
     """Its host is not this one, so that it is a manager like all others."""
     before = snapshot(site.lab.host("n1"))
@@ -148,7 +144,7 @@ def test_check_mode_changes_nothing(site: Site, playbook: RunPlaybook) -> None:
 
 @pytest.fixture(scope="module")
 def restored(site: Site, playbook: RunPlaybook) -> Site:
-    """After the restore, in one run, or in two of which the first one is killed while two managers depend on the lent address."""
+    """After the restore, in one run, or in two of which the first one is killed when the second manager has joined."""
     first, inventory = site.lab.host("n1"), site.inventory(*NEW)
     variables = site.variables(restore_confirmed=True)
     if site.interrupted:
@@ -156,8 +152,6 @@ def restored(site: Site, playbook: RunPlaybook) -> Site:
             wait_until(lambda: reachable(first) == 2, timeout=500, interval=0.1, what="the second manager")
             kill_ansible(inventory)
             assert run().rc != 0
-        assert site.old in first.run("ip address show dev eth0").stdout
-        assert "quorate-swarm-address" in switch(first)
     playbook(site.lab, "restore", variables, inventory=inventory)
     return site
 
@@ -275,3 +269,15 @@ def test_renumbered_manager_of_a_healthy_swarm(restored: Site, playbook: RunPlay
     assert_no_trace(restored, old, [*restored.hosts, restored.worker])
     assert json.loads(first.docker("node", "inspect", "n3"))[0]["Spec"]["Labels"] == {"zone": "c"}
     assert changes(playbook(restored.lab, "move_manager", variables, inventory=inventory)) == []
+
+
+def test_two_renumbered_managers_get_their_old_addresses_meanwhile(restored: Site, playbook: RunPlaybook) -> None:
+    """Without them there is no quorum to rejoin through."""
+    first = restored.lab.host("n1")
+    old = [renumber(restored.lab.host(name), next(restored.free)) for name in NEW[1:]]
+    wait_until(lambda: knows_of_loss(first), timeout=90, what="the loss of the quorum")
+    playbook(restored.lab, "move_manager", {"move_manager_confirmed": True}, inventory=restored.inventory(*NEW))
+    wait_until_healthy(first)
+    assert managers(first) == set(NEW)
+    for address in old:
+        assert_no_trace(restored, address, restored.hosts)

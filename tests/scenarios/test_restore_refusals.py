@@ -358,8 +358,8 @@ def test_another_address_and_an_older_engine(stopped: Scene, module: RunModule, 
     before = snapshot(other)
     result = module(lab, "other", "swarm_restore", archive=give(archive, other))
     assert result["error"] == "refused"
-    assert f"the archived manager has the address {address}, this host has" in result["msg"]
-    assert other.address in result["msg"] and "restore_move_address" in result["msg"]
+    assert f"the manager has the raft address {address}, which does not lead to this host" in result["msg"]
+    assert other.address in result["msg"] and "Set move_address" in result["msg"]
     assert snapshot(other) == before
 
     older = lab.add("older", address=address, engine="20.10")

@@ -10,8 +10,9 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
-from ansible_collections.quorate.swarm.plugins.plugin_utils import fencing, manager_addresses
+from ansible_collections.quorate.swarm.plugins.plugin_utils import fencing, manager_addresses, node_changes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.old_filters.plays import (
     Addresses,
     Infos,
@@ -102,9 +103,12 @@ def move_plan(infos: Infos, *, target: str, addresses: t.Mapping[str, str], lost
     absent = set(parse_list(lost)) - {target}
     play = play_of("move_manager", {host: info for host, info in infos.items() if host not in absent})
     set_variable(play, "swarm_advertise_address", addresses)
-    info, reasons = play.infos[target], []
+    info, reasons, second = play.infos[target], [], ""
     try:
         step = move_manager.next_step(play, target)
+        if step.is_alone:
+            second = _second_manager(play.infos, target)
+            step.address = manager_addresses.join_address(info, wanted=step.own, near=step.own)
     except Refused as refusal:
         step, reasons = move_manager.Step(info.cluster_id, ""), [str(refusal)]
     return {
@@ -114,13 +118,27 @@ def move_plan(infos: Infos, *, target: str, addresses: t.Mapping[str, str], lost
         "own": step.own or manager_addresses.own_address(info, wanted=play.address_of(target), near=step.old),
         "lent": bool(manager_addresses.temporary_address(info)),
         "lend": list(step.lend),
-        "second": step.second,
+        "second": second,
         "through": step.through,
         "through_address": step.address,
         "leave": info.state != "inactive" and not step.is_there,
         "cluster_id": step.cluster_id,
         "former": encode(step.former),
     }
+
+
+def _second_manager(infos: HostInfos, target: str) -> str:
+    """The host that joins first, in the procedure that this filter describes. The role needs none."""
+    view, attempted = infos[target], f"move {target} to a new address"
+    spare = [host for host, info in sorted(infos.items()) if info.state == "inactive"]
+    spare += [
+        host for host, info in infos.items() if info.state == "daemon_down" and info.cluster_id in ("", view.cluster_id)
+    ]
+    if not spare:
+        cause = f"{target} is the only manager, and there is no second host to rejoin through"
+        raise Refused(attempted, cause, "Use the role quorate.swarm.move_manager, which needs none")
+    node_changes.require_joinable(attempted, view, infos[spare[0]])
+    return spare[0]
 
 
 def address_traces(infos: Infos, address: str) -> list[str]:

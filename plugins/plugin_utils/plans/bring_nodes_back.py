@@ -15,6 +15,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.results.info import RemoteManager
+from ansible_collections.quorate.swarm.plugins.module_utils.results.member import MemberResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils import (
     delegation,
     host_names,
@@ -23,6 +25,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils import (
     parking,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_addresses import is_cut_off, manager_addresses
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.bring_nodes_back import BringNodesBackOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.engine_starts import (
@@ -78,7 +81,8 @@ def _returning_managers(play: Play, view: HostInfo, running: t.Iterable[str]) ->
     """Return the node IDs of the unreachable managers that can reconnect by themselves."""
     infos, lost = play.everybody(), lost_hosts(play)
     away = {node.id for node in view.nodes if node.role == "manager" and not node.is_reachable}
-    candidates = (infos[host] for host in running if host not in lost)
+    addresses = manager_addresses(view)
+    candidates = (infos[host] for host in running if host not in lost and not is_cut_off(infos[host], addresses))
     return [info.node_id for info in candidates if info.node_id in away and joining.can_reconnect(info, view)]
 
 
@@ -133,23 +137,51 @@ def _is_constrained_to(workloads: Workloads, node: Node) -> bool:
 
 
 def wait(play: Play) -> WaitPlan:
-    """Choose the nodes that get time to reconnect by themselves."""
-    options, view = play.options_for(BringNodesBackOptions), _target_swarm(play).view
+    """Choose the nodes that get time to reconnect, and the workers that first have to be told where the managers are."""
+    options, swarm = play.options_for(BringNodesBackOptions), _target_swarm(play)
+    view = swarm.view
+    plan = WaitPlan(through=swarm.through, awaited=[], seconds=0, goal="")
     away = {node.id: node for node in view.nodes if node.state != "ready"}
-    lines, returning = [], []
+    returning = []
+    addresses = _addresses_after_joins(play, view)
     for host, info in play.latest("swarm_workers_group").items():
         if info.node_id not in away or (info.state == "daemon_down" and not options.join):
             continue
-        if joining.can_reconnect(info, view):
+        if not joining.can_reconnect(info, view):
+            plan.lines.append(f"Will not wait for {host}: it trusts another root CA, and has to join again")
+        elif not is_cut_off(info, addresses) or _add_reconnect(plan, play, host, view):
             returning.append(away[info.node_id])
-        else:
-            lines.append(f"Will not wait for {host}: it trusts another root CA, and has to join again")
     nodes = [*returning, *(node for node in away.values() if node.is_reachable)]
-    seconds = _reconnect_timeout(play, has_workers=bool(returning))
+    plan.seconds = _reconnect_timeout(play, has_workers=bool(returning))
     if nodes:
-        lines.append(f"Will wait up to {seconds} s for {', '.join(node.name for node in nodes)} to reconnect")
-    awaited = [node.id for node in nodes]
-    return WaitPlan(lines=lines, awaited=awaited, seconds=seconds, goal=_reconnecting(play.everybody(), awaited))
+        plan.lines.append(f"Will wait up to {plan.seconds} s for {', '.join(node.name for node in nodes)} to reconnect")
+    plan.awaited = [node.id for node in nodes]
+    plan.goal = _reconnecting(play.everybody(), plan.awaited)
+    return plan
+
+
+def _addresses_after_joins(play: Play, view: HostInfo) -> set[str]:
+    """The IP addresses at which managers run once those of this run have joined."""
+    joined = play.outcomes("joined", MemberResult)
+    new = (joined[host].value for host in play.latest("swarm_managers_group") if host in joined)
+    return {*manager_addresses(view), *(result.address for result in new if result and result.address)}
+
+
+def _add_reconnect(plan: WaitPlan, play: Play, host: str, view: HostInfo) -> bool:
+    """Plan to restart a worker's engine with the managers' addresses. Returns whether that is safe."""
+    if play.everybody()[host].state_directory.role != "worker":
+        return False
+    try:
+        holds, lines = joining.plan_restart(play, host, view, attempted=f"restart the engine of {host}")
+    except Refused as error:
+        plan.lines.append(str(error))
+        return False
+    plan.reconnect.append(host)
+    plan.managers = [RemoteManager(node.id, node.manager.address) for node in view.nodes if node.manager]
+    plan.holds += holds
+    addresses = ", ".join(manager_addresses(view))
+    plan.lines += [f"Will restart the engine of {host} to point it at {addresses}; its containers will restart", *lines]
+    return True
 
 
 def _reconnect_timeout(play: Play, *, has_workers: bool) -> int:

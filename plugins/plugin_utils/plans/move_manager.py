@@ -1,10 +1,10 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Change a manager's Raft address to an address of its host: the phases of roles/swarm/tasks/move.yml.
+"""Change a manager's Raft address to an address of its host.
 
 A Raft member keeps its address until it leaves (docs/how_swarm_behaves.md, Address of a manager), so it rejoins through another
-manager. If there is none, a second manager joins first, which requires the old address on the moving host.
+manager: the phases of roles/swarm/tasks/move.yml. The only manager of a swarm has its store rewritten instead (lone_move.py).
 """
 
 from __future__ import annotations
@@ -14,7 +14,15 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils import delegation, host_names, joining, node_changes, swarms
+from ansible_collections.quorate.swarm.plugins.module_utils.results.move import MoveResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils import (
+    delegation,
+    host_names,
+    joining,
+    lone_move,
+    node_changes,
+    swarms,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_addresses import (
     address_traces,
@@ -32,7 +40,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.options.move_manager
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import JoinEndpoint
 
-#: Seconds to wait for a quorum after old addresses were added or a second manager joined.
+#: Seconds to wait for a quorum after old addresses were added.
 _QUORUM_TIMEOUT = 120
 #: Seconds to wait for it when nothing was changed.
 _SETTLE_TIMEOUT = 30
@@ -40,7 +48,8 @@ _SETTLE_TIMEOUT = 30
 
 @dataclasses.dataclass(kw_only=True)
 class SelectionPlan(Plan):
-    moves: list[str]  #: the hosts to move, in order
+    moves: list[str] = dataclasses.field(default_factory=list)  #: the hosts that rejoin, in order
+    alone: dict[str, lone_move.LoneMove] = dataclasses.field(default_factory=dict)  #: the only managers of their swarms
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -49,12 +58,7 @@ class PreparationPlan(Plan):
     add_address_on: list[str]  #: the hosts that get their old address temporarily
     interface: str  #: for that address; empty to detect it
     prefix: int  #: likewise; 0 to detect it
-    through: JoinEndpoint
-    seconds: int  #: how long to wait for the quorum and the workers
-    joining: dict[str, JoinStep] = dataclasses.field(default_factory=dict)  #: the second manager, if one is needed
-    port: int = 0  #: the port that it must reach at the old address
-    holds: list[HeldNode] = dataclasses.field(default_factory=list)
-    awaited: list[str] = dataclasses.field(default_factory=list)  #: node IDs of workers that must learn its address
+    seconds: int  #: how long to wait for the quorum
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -84,7 +88,7 @@ class Step:
     former: t.Sequence[Node] = ()  #: its nodes; after the move, those that an interrupted run left behind
     is_there: bool = False  #: whether it is already a manager at an address of its host
     through: str = ""  #: the manager that demotes it and through which it rejoins, if there is one
-    second: str = ""  #: otherwise, the host that joins first
+    is_alone: bool = False  #: whether it is the only manager of its swarm, and so cannot rejoin
     address: str = ""  #: the IP:port to join through
     lend: t.Sequence[str] = ()  #: the hosts that first get their old address temporarily
     is_unfinished: bool = False  #: whether it has joined, but its tasks and containers still wait for the last steps
@@ -94,16 +98,24 @@ class Step:
         return not self.is_there or self.is_unfinished or bool(self.old or self.former)
 
 
-def plan(play: Play) -> SelectionPlan:
-    """Select the managers to move, and describe the effects."""
+def choose(play: Play) -> SelectionPlan:
+    """Select the managers to move, so that swarm_move can check those that are alone."""
     infos, named = play.latest("swarm_managers_group"), _named_hosts(play)
-    result, intents = SelectionPlan(moves=[]), []
-    for host in named or [host for host in _participants(play) if _needs_move(infos, host)]:
+    result = SelectionPlan()
+    for host in named or [host for host in _participants(play) if _needs_move(play, host)]:
+        if _moves_alone(play, host) and lone_move.is_needed(play, host):
+            result.alone[host] = lone_move.LoneMove.of(play, host, infos[host])
+        elif next_step(play, host).is_needed:
+            result.moves.append(host)
+    return result
+
+
+def plan(play: Play) -> SelectionPlan:
+    """Describe the effects of the moves."""
+    result, named = choose(play), _named_hosts(play)
+    intents = [intent for host in list(result.alone) for intent in _describe_lone_move(result, play, host)]
+    for host in result.moves:
         step = next_step(play, host)
-        if not step.is_needed:
-            result.lines.append(f"{host} already has its Raft address, so there is nothing to do")
-            continue
-        result.moves.append(host)
         result.lines += _plan_rejoin(play, host, step).lines
         if step.is_there:
             intents.append(f"{host} was moved by a run that was interrupted. Its leftovers will be removed.")
@@ -111,51 +123,57 @@ def plan(play: Play) -> SelectionPlan:
             intents.append(
                 f"The move will make {host} leave its swarm and join it again at {step.own} instead of {step.old}."
             )
-    if intents:
-        tasks = "Its tasks will stop meanwhile." if len(intents) == 1 else "Their tasks will stop meanwhile."
-        result.intent = " ".join([*intents, tasks])
-    elif not named:
+    if result.moves:
+        intents.append("Its tasks will stop meanwhile." if len(intents) == 1 else "Their tasks will stop meanwhile.")
+    unmoved = [host for host in named if host not in (*result.moves, *result.alone)]
+    result.lines += [f"{host} already has its Raft address, so there is nothing to do" for host in unmoved]
+    if not intents and not named:
         result.lines.append("Every manager already has its Raft address, so there is nothing to do")
+    result.intent = " ".join(intents)
     return result
 
 
+def _describe_lone_move(result: SelectionPlan, play: Play, host: str) -> list[str]:
+    """Add what swarm_move has found in check mode to the plan, and return the intent."""
+    preview = play.outcome("preview", MoveResult, host)
+    if preview.message:  # the task has failed_when: false
+        result.failures.append(f"{host}: {preview.message}")
+        return []
+    intent = lone_move.intent(play, host, preview.value)
+    if not intent:
+        del result.alone[host]
+    result.lines += preview.value.impact if preview.value else []
+    return [intent] if intent else []
+
+
+def verify_alone(play: Play) -> Plan:
+    """The report of roles/move_manager/tasks/alone.yml."""
+    return lone_move.report(play)
+
+
 def prepare(play: Play) -> PreparationPlan:
-    """Make another manager available, by restoring the quorum or by joining a second manager."""
-    host = play.required("moving", CurrentMove).host
-    step = next_step(play, host)
+    """Restore the quorum with the old addresses, if several managers have lost theirs."""
+    step = next_step(play, play.required("moving", CurrentMove).host)
     interface, prefix = parse_interface(play.site.swarm_interface)
-    result = PreparationPlan(
+    return PreparationPlan(
+        lines=[f"Will add the old raft address to {', '.join(step.lend)} temporarily"] if step.lend else [],
         old=step.old,
         add_address_on=list(step.lend),
         interface=interface,
         prefix=prefix,
-        through=JoinEndpoint(host, step.cluster_id, step.address),
-        seconds=_QUORUM_TIMEOUT if step.lend or step.second else _SETTLE_TIMEOUT,
+        seconds=_QUORUM_TIMEOUT if step.lend else _SETTLE_TIMEOUT,
     )
-    if step.lend:
-        result.lines.append(f"Will add the old raft address to {', '.join(step.lend)} temporarily")
-    if step.second:
-        view = play.latest("swarm_managers_group")[host]
-        join = _plan_second_join(play, step.second, view)
-        result.joining, result.holds = {step.second: join.step}, join.holds
-        result.port = int(step.address.rpartition(":")[2])
-        result.awaited = _reconnecting_workers(play, view)
-        if result.awaited:
-            result.seconds = play.options_for(MoveManagerOptions).worker_timeout
-        result.lines += join.lines
-        result.lines.append(
-            f"{step.second} will join as the second manager, because {host} cannot leave as the only one"
-        )
-    return result
 
 
 def move(play: Play) -> MovePlan:
     """Demote the manager, and rejoin it at its new address."""
     host = play.required("moving", CurrentMove).host
     step = next_step(play, host)
-    if step.second:
-        cause = joining.join_failure(play, step.second) or "the cause is unknown"
-        raise Refused(f"move {host}", f"{step.second} has not joined as the second manager: {cause}", "Run again")
+    if not (step.through or step.is_there):
+        cause = "no other manager has a quorum, although the hosts have their old addresses again"
+        raise Refused(
+            f"move {host}", cause, "Check that the managers reach one another at those addresses, and run again"
+        )
     view = play.latest("swarm_managers_group")[step.through or host]
     result = MovePlan(
         through=JoinEndpoint(step.through or host, step.cluster_id, step.address),
@@ -180,7 +198,7 @@ def verify(play: Play) -> Plan:
     infos = play.everybody()
     traces = address_traces(infos, old) if old else []
     address = recorded_address(infos[host])
-    if traces or not is_at_own_address(infos[host]):
+    if traces or not is_at_own_address(infos[host], play.address_of(host)):
         state = f"its state is {infos[host].state} at {address or 'no address'}"
         problems = ". ".join(filter(None, [joining.join_failure(play, host), state, *traces]))
         remedy = "Run again, and rejoin any worker that still uses the old manager address"
@@ -213,43 +231,40 @@ def _participants(play: Play, target: str = "") -> HostInfos:
     return {host: info for host, info in infos.items() if host == target or host not in lost}
 
 
-def _needs_move(infos: HostInfos, host: str) -> bool:
+def _needs_move(play: Play, host: str) -> bool:
     """Whether a host lacks its Raft address, or is partway through a move."""
+    infos = play.latest("swarm_managers_group")
     info = infos[host]
     if info.state == "inactive" and any(
         node_changes.former_nodes(info, view.nodes, has_moved=True) for view in infos.values()
     ):
         return True  # it has left, and not joined again
-    return bool(temporary_address(info) or info.state_directory.rejoin) or lacks_raft_address(info)
+    if _moves_alone(play, host) and lone_move.is_needed(play, host):
+        return True
+    return bool(temporary_address(info) or info.state_directory.rejoin) or lacks_raft_address(
+        info, play.address_of(host)
+    )
+
+
+def _moves_alone(play: Play, host: str) -> bool:
+    """Whether a host is the only manager of its swarm. It is not if the swarm was restored elsewhere."""
+    infos = play.latest("swarm_managers_group")
+    return lone_move.is_only_manager(infos[host]) and not _other_manager(infos, host)
 
 
 def _plan_rejoin(play: Play, host: str, step: Step) -> joining.Join:
     """How the manager that moves joins again. Without a quorum its workloads are unknown until the phase C(move)."""
     view = play.latest("swarm_managers_group")[step.through or host]
-    former = [node for node in view.nodes if node.id == view.node_id] if step.second else step.former
-    return joining.plan_join(
-        play, host, view, former, rejoin=not step.is_there, address=step.own, attempted=f"move {host}"
-    )
-
-
-def _plan_second_join(play: Play, host: str, view: HostInfo) -> joining.Join:
-    info = play.latest("swarm_managers_group")[host]
     return joining.plan_join(
         play,
         host,
         view,
-        node_changes.former_nodes(info, view.nodes),
-        rejoin=info.state != "inactive",
-        address=play.address_of(host),
-        attempted=f"let {host} join",
+        step.former,
+        rejoin=not step.is_there,
+        address=step.own,
+        attempted=f"move {host}",
         removed=play.options_for(MoveManagerOptions).former,
     )
-
-
-def _reconnecting_workers(play: Play, view: HostInfo) -> list[str]:
-    """Node IDs of the workers that can reconnect without rejoining."""
-    unable = {info.node_id for info in play.everybody().values() if not joining.can_reconnect(info, view)}
-    return [node.id for node in view.nodes if node.role == "worker" and node.id not in unable]
 
 
 def next_step(play: Play, target: str) -> Step:
@@ -257,18 +272,18 @@ def next_step(play: Play, target: str) -> Step:
     infos = _participants(play, target)
     info = infos[target]
     attempted = f"move {target} to a new address"
-    if info.is_silent or info.state in ("daemon_down", "locked", "error"):
+    through, declared = _other_manager(infos, target), play.address_of(target)
+    cannot_listen = info.state == "error" and through and lone_move.lacks_listen_address(info)
+    if info.is_silent or (info.state in ("daemon_down", "locked", "error") and not cannot_listen):
         raise Refused(attempted, info.why, "Repair the host first")
-    if is_at_own_address(info):
+    if is_at_own_address(info, declared):
         return _cleanup_step(infos, info)
-
-    through = _other_manager(infos, target)
     if info.state == "inactive" and not through:
         cause = "it is in no swarm, and no other manager in the inventory has a quorum"
         raise Refused(attempted, cause, "Nothing was changed")
-    old, own = _old_and_new_address(info, play.address_of(target), attempted)
+    old, own = _old_and_new_address(info, declared, attempted)
     step = Step(infos[through or target].cluster_id, old, own, through=through)
-    step.lend = _renumbered_peers(infos, target, step.cluster_id)
+    step.lend = _renumbered_peers(play, infos, target, step.cluster_id)
     if through:
         view = infos[through]
         node_changes.require_joinable(attempted, view, info)
@@ -277,11 +292,11 @@ def next_step(play: Play, target: str) -> Step:
         step.address = join_address(view, wanted=play.address_of(through), near=own)
         return step
 
-    if lacks_raft_address(info):
+    if lacks_raft_address(info, declared):
         step.lend = sorted([*step.lend, target])
     if info.state == "manager":
-        step.second = _choose_second_manager(infos, target, attempted)
-        step.address = join_address(info, wanted=own, near=own)
+        _require_no_other_managers(info, attempted)
+        step.is_alone = True
     elif not step.lend:
         cause = "its swarm has no quorum, although every running manager has its Raft address"
         raise Refused(attempted, cause, "Bring the missing managers back, or recover the quorum")
@@ -305,7 +320,7 @@ def _other_manager(infos: HostInfos, target: str) -> str:
 
 def _old_and_new_address(info: HostInfo, wanted: str, attempted: str) -> tuple[str, str]:
     recorded = recorded_address(info)
-    old = recorded if kind_of(info, recorded) in ("none", "temporary") else temporary_address(info)
+    old = recorded if kind_of(info, recorded, wanted) in ("none", "temporary") else temporary_address(info)
     if info.state == "worker" and not old:
         raise Refused(
             attempted, "it is a worker, and its address has not changed", "Promote it if it should be a manager"
@@ -317,7 +332,7 @@ def _old_and_new_address(info: HostInfo, wanted: str, attempted: str) -> tuple[s
     return old, new
 
 
-def _renumbered_peers(infos: HostInfos, target: str, cluster_id: str) -> list[str]:
+def _renumbered_peers(play: Play, infos: HostInfos, target: str, cluster_id: str) -> list[str]:
     """The other managers that need their old address to regain the quorum."""
     return [
         host
@@ -325,12 +340,11 @@ def _renumbered_peers(infos: HostInfos, target: str, cluster_id: str) -> list[st
         if host != target
         and info.cluster_id == cluster_id
         and info.state in swarms.LEADERLESS
-        and lacks_raft_address(info)
+        and lacks_raft_address(info, play.address_of(host))
     ]
 
 
-def _choose_second_manager(infos: HostInfos, target: str, attempted: str) -> str:
-    view = infos[target]
+def _require_no_other_managers(view: HostInfo, attempted: str) -> None:
     others = [
         f"{node.hostname} ({node.manager.address}, {node.manager.reachability})"
         for node in view.nodes
@@ -339,13 +353,3 @@ def _choose_second_manager(infos: HostInfos, target: str, attempted: str) -> str
     if others:
         remedy = "Add them to the inventory, make them reachable, or remove them from the swarm"
         raise Refused(attempted, f"the other managers of this swarm cannot be queried: {', '.join(others)}", remedy)
-    spare = [host for host, info in sorted(infos.items()) if info.state == "inactive"]
-    spare += [
-        host for host, info in infos.items() if info.state == "daemon_down" and info.cluster_id in ("", view.cluster_id)
-    ]
-    if not spare:
-        cause = f"{target} is the only manager, and a manager cannot change its address alone"
-        remedy = "Add a second host to the managers group. It needs Docker Engine and must not be in a swarm"
-        raise Refused(attempted, cause, remedy)
-    node_changes.require_joinable(attempted, view, infos[spare[0]])
-    return spare[0]

@@ -14,7 +14,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts.startable import CONFIGURATION
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import RaftInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.recover import CompletedRecovery, RecoverResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils import fencing, host_names, parking
+from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settings import NetworkSettings
+from ansible_collections.quorate.swarm.plugins.plugin_utils import fencing, host_names, joining, parking
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.recover_quorum import RecoverQuorumOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
@@ -38,6 +39,7 @@ _ONLY_STARTED = "Nothing was changed, apart from starting or unlocking engines"
 class SurvivorChoice(Plan):
     cluster_id: str
     survivor: str = ""  #: the host for a new cluster, also in check mode; empty if the swarm has a quorum
+    network: NetworkSettings = dataclasses.field(default_factory=NetworkSettings)  #: what the inventory gives that host
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -140,7 +142,7 @@ def _members(infos: HostInfos) -> HostInfos:
 def choose(play: Play) -> SurvivorChoice:
     """Name the survivor that plan() will choose, so that its raft store can be read for the plan."""
     recovery = plan(play)
-    return SurvivorChoice(cluster_id=recovery.cluster_id, survivor=recovery.survivor)
+    return SurvivorChoice(cluster_id=recovery.cluster_id, survivor=recovery.survivor, network=recovery.network)
 
 
 def plan(play: Play) -> RecoveryPlan:
@@ -157,11 +159,16 @@ def plan(play: Play) -> RecoveryPlan:
         recovery.lines.append(f"swarm {recovery.cluster_id} has its quorum, so no new cluster will be forced")
         return recovery
     _add_survivor(recovery, infos)
+    recovery.network = joining.inventory_network(play, recovery.survivor, play.address_of(recovery.survivor))
     _add_fencing(recovery, play, infos)
     if not play.check:
         recovery.through = recovery.force_on = recovery.survivor
         recovery.finish = sorted({*recovery.finish, *recovery.stop})
     if preview := play.outcome("preview", RecoverResult).value:
+        if preview.moved_from:
+            recovery.lines.append(
+                f"Will change the address of {recovery.survivor} from {preview.moved_from} to {preview.address}"
+            )
         recovery.lines += preview.impact or ()
     recovery.intent = _intent(recovery, joins=play.options_for(RecoverQuorumOptions).join)
     if starts.start or starts.unlock:

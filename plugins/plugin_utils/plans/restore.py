@@ -17,16 +17,17 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info 
     ReachedPoint,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.results.history import HistoryResult
-from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest import Manifest
 from ansible_collections.quorate.swarm.plugins.module_utils.results.restore import (
+    ArchivedSwarm,
     CompletedRestore,
     RestoreFailure,
     RestoreResult,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.results.steps import Step
-from ansible_collections.quorate.swarm.plugins.plugin_utils import delegation, fencing, host_names, parking
+from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settings import NetworkSettings
+from ansible_collections.quorate.swarm.plugins.plugin_utils import delegation, fencing, host_names, joining, parking
 from ansible_collections.quorate.swarm.plugins.plugin_utils.expectation import unmet_expectations
-from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_addresses import parse_interface
+from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_addresses import kind_of, recorded_address
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.restore import RestoreOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json, Plan, Play
@@ -55,10 +56,8 @@ class RestoreRequest(Plan):
     keys_of: str = ""  #: the swarm whose escrowed keys are tried for that
     expect: list[Json]  #: swarm_expect
     tries: int  #: how often the expectations are polled
-    lost_hosts: list[str]
     lost_swarms: list[str]  #: the cluster IDs that C(latest) may refer to
-    interface: str  #: for a temporary address; empty to detect it
-    prefix: int  #: likewise, or 0
+    network: NetworkSettings  #: what the inventory gives the host
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -122,20 +121,17 @@ def begin(play: Play) -> RestoreRequest:
     """Validate the options before the archive is fetched."""
     options, site, host = _options(play), play.site, _host(play)
     if problem := _host_problem(play, host):
-        remedy = "Set restore_host to the inventory host that has the address of the archived manager"
+        remedy = "Set restore_host to the inventory host that will be the first manager"
         raise Refused("restore a swarm", problem, remedy)
     if not site.swarm_archive:
         raise Refused("restore a swarm", "no archive is named", "Set swarm_archive")
     unmet_expectations({}, site.swarm_expect)  # raises if they are malformed
-    interface, prefix = parse_interface(site.swarm_interface)
     request = RestoreRequest(
         host=host,
         expect=site.swarm_expect,
         tries=max(1, (site.swarm_wait_timeout or 120) // 3),
-        lost_hosts=[name for name in host_names.matching(options.lost_managers, play.hosts) if name in play.hosts],
         lost_swarms=_lost_swarms(play),
-        interface=interface,
-        prefix=prefix,
+        network=joining.inventory_network(play, host, play.address_of(host)),
     )
     if options.allow_missing_manifest:  # the raft store has the same facts, but its swarm is not known yet
         request.level, request.keys_of = "raft", ANY
@@ -172,25 +168,27 @@ def compare(play: Play) -> Comparison:
         return comparison
     info = play.everybody()[host]
     is_same = info.cluster_id == cluster and (options.move_address or info.node_id == manifest.node.id)
-    if (info.state == "manager" and is_same) or (info.state in ("worker", "inactive") and _is_moving(play, manifest)):
+    if info.state == "manager" and is_same:
         comparison.lines.append(
             f"{host} belongs to this swarm or has been restored already, so the archive will NOT be applied. To replace the "
             "current state with it, add -e restore_replace_state=true"
         )
-        comparison.verify, comparison.tidy = False, info.state == "manager"
+        comparison.verify, comparison.tidy = False, True
+        comparison.failures += _address_failures(play, host)
     comparison.unlock = info.state == "locked" and is_same
     return comparison
 
 
-def _is_moving(play: Play, manifest: Manifest) -> bool:
-    """Whether an earlier run has demoted the restored manager in order to move it to another address."""
-    host = _host(play)
-    return _options(play).move_address and any(
-        node.id == manifest.node.id and node.role == "worker"
-        for other, info in play.everybody().items()
-        if other != host and info.state == "manager" and info.cluster_id == manifest.cluster.id
-        for node in info.nodes
-    )
+def _address_failures(play: Play, host: str) -> list[str]:
+    """No manager may join one that runs with another host's address."""
+    info = play.everybody()[host]
+    address = recorded_address(info)
+    if info.facts.addresses is None or kind_of(info, address, play.address_of(host)) != "none":
+        return []
+    return [
+        f"{host} runs this swarm with the raft address {address}, which does not lead to it. Run "
+        "quorate.swarm.move_manager first, or replace its state with -e restore_replace_state=true."
+    ]
 
 
 def _archive(play: Play) -> ArchiveInfo:
@@ -236,13 +234,18 @@ def _keys_to_rotate(play: Play, comparison: Comparison) -> dict[str, str | None]
 
 
 def _add_refusal(restore: RestorePlan, play: Play, checked: Outcome[RestoreResult]) -> None:
-    """Fail with the module's message, unless it refused because an earlier run has restored the host."""
-    host, state = _host(play), checked.read_as(RestoreFailure).error_details.state
+    """Fail with the obstacles of all hosts, unless the module refused because an earlier run has restored the host."""
+    host, failure = _host(play), checked.read_as(RestoreFailure)
+    state = failure.error_details.state
     if _was_restored(play, restore.cluster_id, state):
         restore.tidy = state == "manager"
         restore.lines.append(f"{host} has been restored already, and must reconnect to the other managers")
     else:
         restore.failures.append(checked.message or f"{host}: the host cannot be reached")
+        if failure.managers is not None:
+            swarm = checked.read_as(ArchivedSwarm)
+            if reasons := _fence(play, swarm).reasons:
+                restore.failures.append(str(_not_fenced(swarm, reasons)))
 
 
 def _was_restored(play: Play, cluster_id: str, state: str | None) -> bool:
@@ -259,7 +262,9 @@ def _was_restored(play: Play, cluster_id: str, state: str | None) -> bool:
 
 
 def _add_restore(restore: RestorePlan, play: Play, checked: RestoreResult) -> None:
-    fence = _require_fenced(play, checked)
+    fence = _fence(play, checked)
+    if fence.reasons:
+        raise _not_fenced(checked, fence.reasons)
     restore.cluster_id, restore.trust = checked.cluster_id, _trust_lines(play, checked)
     restore.lines += [
         f"verified as stopped or outside this swarm: {', '.join(fence.stopped) or 'no other host'}",
@@ -275,27 +280,30 @@ def _add_restore(restore: RestorePlan, play: Play, checked: RestoreResult) -> No
         restore.restore = True
 
 
-def _require_fenced(play: Play, checked: RestoreResult) -> fencing.Fence:
-    """Refuse unless every other manager is verified as stopped, or declared lost."""
-    host, workers = _host(play), play.latest("swarm_workers_group")
+def _fence(play: Play, checked: ArchivedSwarm) -> fencing.Fence:
+    """Check that every other manager is verified as stopped, or declared lost."""
+    options, host, workers = _options(play), _host(play), play.latest("swarm_workers_group")
     # A worker of the inventory may still run as a manager.
     running = {other: workers[other] for other in running_managers(workers, checked.cluster_id)}
     # At another address, the archived manager was another host, unless its state is on this disk.
     is_other = checked.moved_from is not None and play.everybody()[host].node_id != checked.node_id
-    fence = fencing.fence_plan(
+    # No other manager can run at the address that this one moves to.
+    elsewhere = [each for each in checked.managers if each.id == checked.node_id or each.address != checked.address]
+    return fencing.fence_plan(
         {**running, **play.latest("swarm_managers_group")},
         target=host,
         cluster_id=checked.cluster_id,
         node_id="" if is_other else checked.node_id,
-        managers=[fencing.KnownNode(manager.id, manager.hostname, manager.address) for manager in checked.managers],
+        managers=[fencing.KnownNode(manager.id, manager.hostname, manager.address) for manager in elsewhere],
         peers={peer.address: peer.state for peer in checked.peers},
-        lost=_options(play).lost_managers,
+        lost=options.lost_managers,
         variable="restore_lost_managers",
     )
-    if fence.reasons:
-        cause = "another manager may be alive, which would cause a split brain and lose writes"
-        raise Refused(f"restore swarm {checked.cluster_id}", ". ".join([cause, *fence.reasons]), "Nothing was changed")
-    return fence
+
+
+def _not_fenced(swarm: ArchivedSwarm, reasons: t.Sequence[str]) -> Refused:
+    cause = "another manager may be alive, which would cause a split brain and lose writes"
+    return Refused(f"restore swarm {swarm.cluster_id}", ". ".join([cause, *reasons]), "Nothing was changed")
 
 
 def _intent(play: Play, checked: RestoreResult) -> str:
@@ -424,14 +432,11 @@ def times(play: Play) -> Plan:
         return Phase(title, play.required(name, Plan).decided_at, steps)
 
     result = play.outcome("result", CompletedRestore).value
-    work = "restore the manager"
-    if _options(play).move_address:
-        work += " and move it to its own address"
     phases = [
         after("start", "inspect the hosts"),
         after("begin", "fetch the archive"),
         after("compare", "verify the archive and fence the other managers"),
-        after("plan", work, result.steps if result else ()),
+        after("plan", "restore the manager", result.steps if result else ()),
         *rejoin_phases(play),
     ]
     if not play.outcome("expecting", Plan).skipped:

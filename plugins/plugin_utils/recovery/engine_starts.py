@@ -8,6 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_addresses import is_cut_off, manager_addresses
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import WakePlan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import Swarm
 
@@ -58,11 +59,17 @@ def _is_worker(info: HostInfo) -> bool:
 
 
 def _safe_to_start(infos: HostInfos, swarm: Swarm) -> set[str]:
-    """Return the node IDs of the quorum's members, and of dropped managers whose log is not ahead."""
+    """Return the node IDs of the quorum's members, and of dropped managers whose log is not ahead.
+
+    One that knows no current manager's address would never learn that it was dropped, and could elect a leader with others.
+    """
     if not swarm.host:
         return {node for info in infos.values() if info.cluster_id == swarm.cluster_id for node in info.known_managers}
     newest = _last_index(infos[swarm.host])
-    behind = {info.node_id for info in infos.values() if 0 < _last_index(info) <= newest}
+    addresses = manager_addresses(swarm.view)
+    behind = {
+        info.node_id for info in infos.values() if 0 < _last_index(info) <= newest and not is_cut_off(info, addresses)
+    }
     return behind.union(manager.id for manager in swarm.view.facts.managers or ())
 
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.results.info import RemoteManager
 from ansible_collections.quorate.swarm.plugins.plugin_utils.node_changes import NodeRef
 from ansible_collections.quorate.swarm.plugins.plugin_utils.node_steps import HeldNode, JoinStep
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
@@ -52,6 +53,10 @@ class WaitPlan(Plan):
     awaited: list[str]  #: IDs of the nodes that may reconnect by themselves
     seconds: int
     goal: str  #: for the name of the waiting task
+    through: JoinEndpoint
+    reconnect: list[str] = dataclasses.field(default_factory=list)  #: workers that know no current manager's address
+    managers: list[RemoteManager] = dataclasses.field(default_factory=list)  #: what they are told
+    holds: list[HeldNode] = dataclasses.field(default_factory=list)  #: applied before their engines restart
 
 
 @dataclasses.dataclass(kw_only=True)

@@ -16,32 +16,39 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs impor
 #: The options that hold unlock keys.
 KEY_OPTIONS = ("unlock_keys", "known_keys")
 #: The modules that stop or move tasks.
-_WITH_VOLUMES = frozenset("backup bring_back hold maintenance node rebalance recover repair restore unpark".split())
+_WITH_VOLUMES = frozenset(
+    "backup bring_back hold maintenance move node rebalance recover repair restore unpark".split()
+)
 #: Options of modules that a site sets once: the variable, and the modules that have the option.
 SITE_OPTIONS: dict[str, tuple[str, frozenset[str]]] = {
     "service_name": (
         "swarm_engine_service",
         frozenset(
-            "address backup backup_info bring_back engine history info maintenance member recover repair restore "
-            "unlock unlock_key storage_info unpark worker_identity".split()
+            "address backup backup_info bring_back engine history info maintenance member move reconnect recover "
+            "repair restore unlock unlock_key storage_info unpark worker_identity".split()
         ),
     ),
     "wait_timeout": (
         "swarm_wait_timeout",
         frozenset(
-            "backup backup_info bring_back ca hold maintenance member node rebalance recover repair restore unlock "
-            "unlock_key storage_info unpark".split()
+            "backup backup_info bring_back ca hold maintenance member move node rebalance reconnect recover "
+            "repair restore unlock unlock_key storage_info unpark".split()
         ),
     ),
     "unlock_keys": (
         "swarm_unlock_keys",
-        frozenset("backup_info bring_back history recover repair restore unlock unlock_key worker_identity".split()),
+        frozenset(
+            "backup_info bring_back history move recover repair restore unlock unlock_key worker_identity".split()
+        ),
     ),
     "disposable_volumes": ("swarm_disposable_volumes", _WITH_VOLUMES),
     "shared_volumes": ("swarm_shared_volumes", _WITH_VOLUMES),
     "allow_empty_volumes": ("swarm_allow_empty_volumes", _WITH_VOLUMES),
     "directory": ("swarm_backup_directory", frozenset({"backup", "backup_info"})),
-    "dead_man_timeout": ("swarm_dead_man_timeout", frozenset("backup engine recover repair restore unlock".split())),
+    "dead_man_timeout": (
+        "swarm_dead_man_timeout",
+        frozenset("backup engine move reconnect recover repair restore unlock".split()),
+    ),
 }
 
 

@@ -4,8 +4,9 @@ argument_specs:
     short_description: Change a manager's Raft address to the current address of its host
     description:
       - A manager keeps the Raft address with which it joined. If its host no longer has that address, this role rejoins
-        it at a current one through another manager. If it is the only manager, a second inventory host joins first, and
-        the old address is added to the moving host until it has left.
+        it at a current one through another manager.
+      - The only manager of a swarm needs no second host. Its address is rewritten in its raft store, it keeps its node
+        ID, and its workers are pointed at the new address.
       - Run it on all managers and workers in one play. A second run changes nothing, or resumes an interrupted move.
     options:
       # Deprecated names, written from settings/old_names.py by make generate
@@ -57,6 +58,6 @@ argument_specs:
         default: []
       move_manager_worker_timeout:
         description:
-          - Seconds to wait for the workers to reconnect before the only manager leaves.
+          - Seconds to wait for the workers to reconnect after the only manager has moved.
         type: int
         default: 90

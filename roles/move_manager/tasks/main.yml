@@ -25,11 +25,57 @@
 - name: Select the managers to move
   quorate.swarm.swarm_plan:
     operation: move_manager
+    phase: choose
     seen: [__move_manager_info]
+  register: __move_manager_chosen
+  run_once: true
+
+- name: Prepare the move of a swarm's only manager
+  when: __move_manager_chosen.alone | length > 0
+  block:
+    - name: Read the escrow with unlock_key_escrow_tasks
+      ansible.builtin.include_role:
+        name: quorate.swarm.unlock_key_escrow
+        tasks_from: load
+      when: unlock_key_escrow_tasks | default('', true) | length > 0
+
+    - name: Locate the application data
+      ansible.builtin.include_role:
+        name: quorate.swarm.swarm
+        tasks_from: storage
+      vars:
+        swarm_answer: "{{ __move_manager_info }}"
+
+    - name: Check the manager and predict the impact on applications
+      quorate.swarm.swarm_move:
+        escrow_cluster_id: "{{ __move_manager_step.cluster_id }}"
+        host_storage: "{{ __swarm_hosts.storage }}"
+        advertise_address: "{{ __move_manager_step.network.advertise_address }}"
+        listen_address: "{{ __move_manager_step.network.listen_address }}"
+        data_path_address: "{{ __move_manager_step.network.data_path_address }}"
+      vars:
+        __move_manager_step: "{{ __move_manager_chosen.alone[inventory_hostname] }}"
+      check_mode: true
+      register: __move_manager_preview
+      changed_when: false
+      failed_when: false
+      when: inventory_hostname in __move_manager_chosen.alone
+
+- name: Plan the moves # fails here unless move_manager_confirmed
+  quorate.swarm.swarm_plan:
+    operation: move_manager
+    seen: [__move_manager_info, __move_manager_preview]
   register: __move_manager_plan
   run_once: true
 
-- name: Move one manager at a time
+- name: Move the only manager of a swarm
+  ansible.builtin.include_tasks: alone.yml
+  loop: "{{ __move_manager_plan.alone | list }}"
+  loop_control:
+    loop_var: __move_manager_host
+  when: not ansible_check_mode
+
+- name: Rejoin one manager at a time
   ansible.builtin.include_role:
     name: quorate.swarm.swarm
     tasks_from: move

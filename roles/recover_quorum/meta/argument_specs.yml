@@ -44,6 +44,13 @@ argument_specs:
         description: Confirm forcing a new cluster. Without it the run only starts and unlocks managers.
         type: bool
         default: false
+      recover_quorum_move_address:
+        description:
+          - Recover on a survivor whose host no longer has its raft address. The manager gets the host's
+            C(swarm_advertise_address), or else its only address, and keeps its node ID.
+          - Other survivors then rejoin, and the engine of each worker restarts once, to learn the new address.
+        type: bool
+        default: false
       recover_quorum_join:
         description:
           - Join the other hosts of the inventory.

@@ -39,6 +39,10 @@
     preview: true
     escrow_cluster_id: "{{ __recover_quorum_chosen.cluster_id }}"
     host_storage: "{{ __swarm_hosts.storage }}"
+    move_address: "{{ recover_quorum_move_address }}"
+    advertise_address: "{{ __recover_quorum_chosen.network.advertise_address }}"
+    listen_address: "{{ __recover_quorum_chosen.network.listen_address }}"
+    data_path_address: "{{ __recover_quorum_chosen.network.data_path_address }}"
     settle_timeout: 0
   check_mode: true
   register: __recover_quorum_preview
@@ -82,6 +86,10 @@
         escrow_cluster_id: "{{ __recover_quorum_plan.cluster_id }}"
         down_managers: "{{ __recover_quorum_plan.fenced }}"
         host_storage: "{{ __swarm_hosts.storage }}"
+        move_address: "{{ recover_quorum_move_address }}"
+        advertise_address: "{{ __recover_quorum_plan.network.advertise_address }}"
+        listen_address: "{{ __recover_quorum_plan.network.listen_address }}"
+        data_path_address: "{{ __recover_quorum_plan.network.data_path_address }}"
         keep_parked: true # until the other nodes are back
         settle_timeout: 0 # no election can be running: all others who could vote are stopped or lost
       register: __recover_quorum_result

@@ -52,7 +52,7 @@ argument_specs:
         type: raw
       # End of the deprecated names
       restore_host:
-        description: The host that has the address of the archived manager. Required unless the play has one host.
+        description: The host that becomes the first manager. Required unless the play has one host.
         type: str
         default: ""
       restore_at:
@@ -102,10 +102,9 @@ argument_specs:
         default: false
       restore_move_address:
         description:
-          - Restore on a host that does not have the address of the archived manager. That address is added temporarily,
-            until a second manager has joined and the restored manager has rejoined at the host's own address.
-          - Needs a second host among the managers of the inventory, and the address must be unused and lie in a subnet
-            of the host.
+          - Restore on a host that does not have the address of the archived manager, in any subnet. The manager gets
+            the host's C(swarm_advertise_address), or else its only address, and keeps its node ID.
+          - The engine of each surviving worker restarts once, to learn the new address.
         type: bool
         default: false
       restore_join:
@@ -113,7 +112,6 @@ argument_specs:
           - Join the other hosts of the inventory.
           - With V(false), only running nodes reconnect. The report names the missing hosts, and the services that stay
             parked until C(bring_nodes_back) joins them.
-          - O(restore_move_address) still joins the second manager that it needs.
         type: bool
         default: true
       restore_worker_timeout:

@@ -56,18 +56,6 @@
     - name: Verify the archive, fence the other managers, and restore
       ansible.builtin.include_tasks: on_host.yml
 
-    - name: Move the manager to its host's own address
-      ansible.builtin.include_role:
-        name: quorate.swarm.swarm
-        tasks_from: move
-      vars: # noqa var-naming[no-role-prefix] -- an option of the plan
-        swarm_moved_host: "{{ __restore_begin.host }}"
-        move_manager_lost_managers: "{{ __restore_begin.lost_hosts }}"
-        move_manager_worker_timeout: "{{ restore_worker_timeout }}"
-      when:
-        - restore_move_address | bool
-        - __restore_plan.through | length > 0
-
     - name: Bring the other nodes back
       ansible.builtin.include_role:
         name: quorate.swarm.swarm

@@ -42,9 +42,10 @@
         reissue_certificate: "{{ restore_reissue_certificate }}"
         host_storage: "{{ __swarm_hosts.storage }}"
         keep_parked: true # until the other nodes are back
-        lend_address: "{{ restore_move_address }}"
-        interface: "{{ __restore_begin.interface or omit }}"
-        prefix: "{{ __restore_begin.prefix or omit }}"
+        move_address: "{{ restore_move_address }}"
+        advertise_address: "{{ __restore_begin.network.advertise_address }}"
+        listen_address: "{{ __restore_begin.network.listen_address }}"
+        data_path_address: "{{ __restore_begin.network.data_path_address }}"
       check_mode: true
       register: __restore_checked
       changed_when: false

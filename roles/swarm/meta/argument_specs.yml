@@ -39,8 +39,9 @@ argument_specs:
         default: []
       swarm_interface:
         description:
-          - Interface to which a manager's old IP address is added temporarily during an address change. Defaults to
-            the interface whose subnet contains the address. If there is none, add a prefix length, as in V(eth0/32).
+          - Interface to which a manager's old IP address is added temporarily when several managers were
+            renumbered. Defaults to the interface whose subnet contains the address. If there is none, add a prefix
+            length, as in V(eth0/32). A restore no longer needs it.
         type: str
         default: ""
       swarm_wait_timeout:

@@ -44,9 +44,13 @@
   quorate.swarm.swarm_plan:
     operation: bring_nodes_back
     phase: wait
-    seen: [__swarm_info, __swarm_later]
+    seen: [__swarm_info, __swarm_later, __swarm_joined]
   register: __swarm_wait
   run_once: true
+
+- name: Point workers at the managers' new addresses
+  ansible.builtin.include_tasks: reconnect.yml
+  when: __swarm_wait.reconnect | length > 0
 
 - name: "Wait up to {{ __swarm_wait.seconds }} s for {{ __swarm_wait.goal }}"
   # noqa name[template] -- the callback shows this name during the wait

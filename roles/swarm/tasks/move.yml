@@ -1,6 +1,7 @@
 ---
-# Changes the Raft address of swarm_moved_host, in a play with all managers and workers. If it is the only manager,
-# a second one joins first. The host has the old address temporarily, while the quorum needs it.
+# Rejoins the manager swarm_moved_host at a new address, in a play with all managers and workers. If several managers
+# were renumbered, their hosts have the old addresses temporarily, while the quorum needs them.
+
 - name: Record which manager moves
   ansible.builtin.set_fact:
     __swarm_moving:
@@ -34,50 +35,11 @@
   delegate_to: "{{ item }}"
   run_once: true
 
-- name: Check that the second manager reaches the first at its old address
-  ansible.builtin.wait_for:
-    host: "{{ __swarm_prepare.old }}"
-    port: "{{ __swarm_prepare.port }}"
-    timeout: 30
-    msg: >-
-      {{ item }} does not reach {{ __swarm_prepare.old }}, the temporary address of {{ __swarm_prepare.through.host }}.
-      The swarm would lose its quorum if it joined. Fix the network, for example with a route to
-      {{ __swarm_prepare.old }} through {{ __swarm_prepare.through.address }}, and run again.
-  loop: "{{ __swarm_prepare.joining | list }}"
-  delegate_to: "{{ item }}"
-  run_once: true
-
-- name: Hold the tasks of the second manager
-  ansible.builtin.include_tasks: hold.yml
-  vars:
-    swarm_holding: "{{ __swarm_prepare }}"
-  when: __swarm_prepare.holds | length > 0
-
-- name: Join the second manager
-  ansible.builtin.include_tasks: join.yml
-  vars:
-    swarm_role: manager
-    swarm_joining: "{{ __swarm_prepare.joining }}"
-    swarm_through: "{{ __swarm_prepare.through }}"
-  when: inventory_hostname in __swarm_prepare.joining
-
-- name: Join a second manager outside the play
-  ansible.builtin.include_tasks: delegated/join.yml
-  vars:
-    swarm_role: manager
-    swarm_joining: "{{ __swarm_prepare.joining }}"
-    swarm_through: "{{ __swarm_prepare.through }}"
-  loop: "{{ __swarm_delegates | default([]) | select('in', __swarm_prepare.joining) | list }}"
-  loop_control:
-    loop_var: swarm_joiner
-
-- name: "Wait up to {{ __swarm_prepare.seconds }} s for a quorum and for the workers to reconnect"
+- name: "Wait up to {{ __swarm_prepare.seconds }} s for a quorum"
   # noqa name[template] -- the callback shows this name during the wait
   quorate.swarm.swarm_info:
     <<: *look
     settle_timeout: "{{ __swarm_prepare.seconds }}"
-    await_nodes: "{{ __swarm_prepare.awaited }}"
-    await_settled: false
   register: __swarm_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the planner handles failures
@@ -90,7 +52,7 @@
   quorate.swarm.swarm_plan:
     operation: move_manager
     phase: move
-    seen: [__swarm_moving, __swarm_info, __swarm_joined]
+    seen: [__swarm_moving, __swarm_info]
   register: __swarm_move
   run_once: true
 

@@ -162,8 +162,11 @@ def state_directory(call: Call) -> info.StateDirectoryInfo:
     if not host["cluster"]:
         return empty
     index, role = world.swarm(call.name)["index"], world.role(call.name)
+    members = world.manager_addresses(host["cluster"]).items()
+    known = [("former", address) for address in host.get("knows", ())] or members
     return dataclasses.replace(
         empty,
+        managers=[info.RemoteManager(node, f"{address}:2377") for node, address in known],
         exists=True,
         certificate_expires=FAR,
         root_ca_sha256=root_ca_of(world, host["cluster"]),

@@ -41,6 +41,10 @@ def swarm_recover(call: Call) -> Json:
         return encode(result)
     if swarm["key"] not in ("", *options["unlock_keys"]):
         raise Failed("Could not recover: none of the unlock keys fits.", "wrong_key")
+    moved_from = members[host["node"]] if members[host["node"]] not in (host["address"], host["lent"]) else None
+    if moved_from and not options["move_address"]:
+        raise Failed(f"Could not recover: {moved_from} does not lead to this host. Set move_address.")
+    result = dataclasses.replace(result, moved_from=moved_from)
     impact = [f"{name}.1 will stay with its data" for name in swarm.get("databases", ())]
     if options["preview"]:
         return encode(dataclasses.replace(result, changed=False, outcome="recoverable", impact=impact))
@@ -49,6 +53,8 @@ def swarm_recover(call: Call) -> Json:
     if options["keep_parked"] and swarm.get("databases"):
         swarm["parked"] = sorted(swarm["databases"])
     host.update(engine=True, locked=False)
+    if moved_from:
+        world.move(call.name)
     for node, entry in swarm["nodes"].items():
         entry["member"] = node == host["node"]
     result = dataclasses.replace(result, impact=impact, dropped=[])

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import dataclasses
+
 from simulated_swarm import Json
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
@@ -12,6 +14,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.forced_clust
 from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest import Inventory, Manifest
 from ansible_collections.quorate.swarm.plugins.module_utils.results.restore import (
     ArchivedManager,
+    ArchivedSwarm,
     CompletedRestore,
     RestoreResult,
 )
@@ -36,8 +39,6 @@ def swarm_restore(call: Call) -> Json:
     if swarm["key"] not in ("", *options["unlock_keys"]):
         raise Failed("Could not restore: the unlock key does not fit.", "wrong_key")
     moves = manifest["node"]["address"] != host["address"]
-    if moves and not (options["move_address"] or options["lend_address"]):
-        raise Failed(f"Could not restore: this host does not have the address {manifest['node']['address']}.")
     members = {member: entry for member, entry in swarm["nodes"].items() if entry["member"]}
     result = RestoreResult(
         changed=True,
@@ -58,13 +59,18 @@ def swarm_restore(call: Call) -> Json:
         manifest=Manifest.from_json(manifest),
         steps=[Step(**step) for step in STEPS],
     )
+    if moves and not (options["move_address"] or options["lend_address"]):
+        known = {field.name: encode(result)[field.name] for field in dataclasses.fields(ArchivedSwarm)}
+        raise Failed(f"Could not restore: {result.moved_from} does not lead to this host. Set move_address.", **known)
     if call.check:
         return encode(result)
     quarantine = "/var/lib/docker/swarm.replaced" if host["cluster"] else None
     world.swarms[cluster] = swarm
+    swarm["nodes"][node]["host"] = call.name
+    host.update(engine=True, cluster=cluster, node=node, locked=False)
+    if moves:
+        world.move(call.name)
     for member, entry in swarm["nodes"].items():
         entry["member"] = member == node
-    swarm["nodes"][node].update(host=call.name, address=host["address"])
-    host.update(engine=True, cluster=cluster, node=node, locked=False)
     inventory = Inventory.from_json(inventory_of(world, cluster))
     return encode(CompletedRestore(**vars(result), inventory=inventory, difference={}, quarantine=quarantine))

@@ -12,6 +12,8 @@ no task, because a node that is down has none.
 
 from __future__ import annotations
 
+import typing as t
+
 from ...engine.model import Node
 from ...engine.quorum import quorum_health, stop_reasons
 from ...engine.survey import DECISIVE, Survey, survey
@@ -35,7 +37,9 @@ _RESTARTS = 2
 _ATTEMPTED = "restart this manager, which the swarm lists as down although it is connected"
 
 
-def restart_engine(host: Host, *, unlock_key: str = "", timeout: float = DECISIVE) -> None:
+def restart_engine(
+    host: Host, *, unlock_key: str = "", timeout: float = DECISIVE, while_stopped: t.Callable[[], None] = lambda: None
+) -> None:
     """Stop and start the engine under the dead man's switch, and release the lock of the host.
 
     The caller has checked that the engine can start, and calls start_containers() afterwards.
@@ -46,6 +50,7 @@ def restart_engine(host: Host, *, unlock_key: str = "", timeout: float = DECISIV
         host.daemon.arm(seconds=host.params["dead_man_timeout"])
         try:
             host.daemon.stop()
+            while_stopped()
         finally:
             host.start_engine(timeout=timeout, unlock_key=unlock_key)
             host.daemon.start_later(0)

@@ -103,7 +103,7 @@ def _state_problems(host: Host, *, with_raft: bool) -> t.Iterator[StartProblem]:
         yield StartProblem(
             ADDRESS,
             f"the listen address {listen_address} of the manager is not on this host",
-            f"Add {host_of(listen_address)} to this host again, or run quorate.swarm.move_manager while the engine still runs",
+            f"Add {host_of(listen_address)} to this host again, or run quorate.swarm.move_manager",
         )
 
 

@@ -129,11 +129,7 @@ class Recover(ForceNewCluster):
             self.host.report(self._identity)
             if not lost:
                 return False
-            node_key = node_keys.parse_node_key(kept_key.read_key_file(self.state.path / NODE_KEY))
-            self._key = node_keys.fitting_key(node_key, keys, attempted=_ATTEMPTED)
-            self.use_key(self._key)
-            self.old_key = node_keys.unlock_key_text(self._key) if self._key else ""
-            facts = read_state(self.state.path, unlock_key=self._key, live=True, decode=True)
+            facts = self.open_state(keys, attempted=_ATTEMPTED)
         require_own_state(facts, node_id=found.local.node_id if found.local else "")
         self.plan_addresses(
             facts,
@@ -152,6 +148,14 @@ class Recover(ForceNewCluster):
                 self.host.report(self.findings)
                 require_down(facts, peers, down=self.params["down_managers"])
         return True
+
+    def open_state(self, keys: t.Collection[bytes], *, attempted: str) -> StateFacts:
+        """Decode this host's state directory with the unlock key that fits. Raises WrongKey."""
+        node_key = node_keys.parse_node_key(kept_key.read_key_file(self.state.path / NODE_KEY))
+        self._key = node_keys.fitting_key(node_key, keys, attempted=attempted)
+        self.use_key(self._key)
+        self.old_key = node_keys.unlock_key_text(self._key) if self._key else ""
+        return read_state(self.state.path, unlock_key=self._key, live=True, decode=True)
 
     def _survey(self) -> Survey:
         """Find the state, and ask again while this manager cannot know it.
@@ -181,8 +185,15 @@ class Recover(ForceNewCluster):
 
     def result(self, outcome: RecoveryOutcome, *, changed: bool) -> RecoverResult:
         """Return the module's result. Call prepare() first."""
+        identity, moved_from = self._identity, None
+        if self.relocation is not None and self.moves:
+            identity, moved_from = (
+                dataclasses.replace(identity, address=host_of(self.relocation.address)),
+                identity.address,
+            )
         return RecoverResult(
-            **vars(self._identity),
+            **vars(identity),
+            moved_from=moved_from,
             changed=changed,
             outcome=outcome,
             steps=steps_taken(self.steps),

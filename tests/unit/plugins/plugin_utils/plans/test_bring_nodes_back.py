@@ -342,3 +342,27 @@ def test_a_host_inherits_from_a_removed_node_of_its_name():
 def test_a_host_that_is_known_to_be_in_no_swarm_joins():
     infos = {"m1": leader([node("m1")]), "m2": UNREACHABLE}
     assert joining(infos, known={"m2": info("m2", "inactive")}) == {"m2": (False, [])}
+
+
+# -- managers that have moved --------------------------------------------------------------------------------------
+
+
+def knowing(host: Json, address: str, **stored: Any) -> Json:
+    managers = [{"id": "id-m1", "address": f"{address}:2377"}]
+    return {**host, "state_directory": {**host["state_directory"], "managers": managers, **stored}}
+
+
+@pytest.mark.parametrize(("address", "expected"), [("10.9.0.1", ["w1"]), (address_of("m1"), [])])
+def test_only_a_worker_that_knows_no_current_manager_is_restarted(address: str, expected: list[str]) -> None:
+    nodes = [node("m1"), node("w1", role="worker", state="unknown")]
+    found = module.wait(play({"m1": leader(nodes), "w1": knowing(info("w1", "worker"), address, role="worker")}))
+    assert (found.reconnect, found.awaited) == (expected, ["id-w1"])
+
+
+@pytest.mark.parametrize(("address", "expected"), [("10.9.0.1", []), (address_of("m1"), ["m2", "m3"])])
+def test_old_managers_that_would_not_find_the_moved_one_stay_stopped(address: str, expected: list[str]) -> None:
+    """Two of them would elect a leader of their own."""
+    raft = {"term": 1, "commit_index": 9, "last_index": 9, "snapshot_index": 0, "node_id": "x"}
+    infos = {name: knowing(info(name, "daemon_down"), address, raft=raft) for name in ("m2", "m3")}
+    found = module.wake(play({"m1": knowing(leader(ALONE), address_of("m1"), raft=raft), **infos}))
+    assert list(found.start) == expected

@@ -107,7 +107,7 @@ def test_renumbered_manager_of_a_healthy_swarm(state: str) -> None:
     """It finds no quorum itself; or it still does, in the moment; or it was demoted by a run that died."""
     found = plan({**HEALTHY, "n1": member("n1", state, raft=OLD["n1"], nodes=NODES)})
     assert (found.cluster_id, found.old, found.own, ids(found)) == ("blue", OLD["n1"], NEW["n1"], ["id-n1"])
-    assert (found.through, found.address, found.second, found.lend) == ("n2", f"{NEW['n2']}:2377", "", [])
+    assert (found.through, found.address, found.lend) == ("n2", f"{NEW['n2']}:2377", [])
 
 
 def test_manager_at_an_address_of_its_host_stays() -> None:
@@ -158,30 +158,31 @@ def test_manager_of_another_swarm_is_no_help() -> None:
 # -- no other manager ------------------------------------------------------------------------------------------------
 
 
-def test_manager_that_is_alone_needs_a_second() -> None:
-    me = member("n1", raft=OLD["n1"], kind="temporary", nodes=NODES[:1])
-    found = plan({"n1": me, "n2": nowhere("n2"), "n3": nowhere("n3")})
-    assert (found.second, found.lend, found.through, found.address) == ("n2", [], "", f"{NEW['n1']}:2377")
-    stopped = {**nowhere("n2", "daemon_down"), "state_directory": {"cluster_id": "blue"}}
-    assert plan({"n1": me, "n2": stopped}).second == "n2"
+def alone(state: str = "manager", *, raft: str = OLD["n1"], **more: Any) -> Any:
+    """The only manager of its swarm, which has a worker n2 that is down."""
+    me = member("n1", state, raft=raft, nodes=[node("n1", raft), node("n2", state="down")], **more)
+    me["state_directory"].update(role="manager", managers=[{"id": "id-n1", "address": f"{raft}:2377"}])
+    return me
 
 
-def test_manager_that_is_alone_is_lent_the_address_first() -> None:
-    found = plan({"n1": member("n1", raft=OLD["n1"], nodes=NODES[:1]), "n2": nowhere("n2")})
-    assert (found.lend, found.second) == (["n1"], "n2")
+@pytest.mark.parametrize("state", ["manager", "error", "daemon_down", "locked"])
+def test_the_only_manager_moves_alone(state: str) -> None:
+    found = phases.plan(play({"n1": alone(state), "n3": nowhere("n3")}))
+    assert (list(found.alone), found.moves) == (["n1"], [])
 
 
-@pytest.mark.parametrize(
-    "other",
-    [
-        {"unreachable": True},
-        {**nowhere("n2", "daemon_down"), "state_directory": {"cluster_id": "green"}},
-        member("n2", "worker"),
-    ],
-)
-def test_manager_that_is_alone_stays_without_a_second(other: Any) -> None:
-    me = member("n1", raft=OLD["n1"], kind="temporary", nodes=NODES[:1])
-    assert "n1 is the only manager, and a manager cannot change its address alone" in refused({"n1": me, "n2": other})
+def test_a_manager_whose_swarm_was_restored_elsewhere_does_not_move_alone() -> None:
+    found = phases.choose(play({**HEALTHY, "n1": alone()}))
+    assert (found.alone, found.moves) == ({}, ["n1"])
+
+
+def test_the_only_manager_stays_at_an_address_behind_nat() -> None:
+    assert phases.plan(play({"n1": alone(forwarded_addresses=[OLD["n1"]])})).intent == ""
+
+
+def test_a_manager_that_cannot_listen_rejoins_a_healthy_swarm() -> None:
+    problems = [{"kind": "address", "message": "the listen address is gone", "remedy": ""}]
+    assert plan({**HEALTHY, "n1": member("n1", "error", raft=OLD["n1"], start_problems=problems)}).through == "n2"
 
 
 def test_managers_that_are_not_in_the_inventory() -> None:
@@ -302,27 +303,6 @@ def test_hosts_that_cannot_move_are_refused() -> None:
         phases.plan(play(HEALTHY, hosts=["n7"]))
     with pytest.raises(Refused, match="Could not move n1 to a new address: when another manager joins"):
         phases.plan(play(hosts.fragile(copy.deepcopy({**HEALTHY, "n1": member("n1", "quorum_lost", raft=OLD["n1"])}))))
-    with pytest.raises(Refused, match="n2 is the only manager"):
-        phases.plan(play({"n2": member("n2", raft=OLD["n2"], kind="temporary", nodes=[node("n2", OLD["n2"])])}))
-
-
-def test_the_only_manager_gets_a_second_one_before_it_moves() -> None:
-    gone = {**node("n2", OLD["n2"]), "id": "id-gone", "manager": None, "state": "down"}
-    worker = {**node("n3"), "id": "id-w1"}
-    me = member("n1", raft=OLD["n1"], nodes=[node("n1", OLD["n1"]), gone, worker])
-    found = phases.prepare(
-        play({"n1": me, "n2": nowhere("n2")}, hosts=["n1"], swarm_interface="eth1/32")
-    ).result_fields()
-    assert (found["add_address_on"], found["interface"], found["prefix"], found["old"]) == (
-        ["n1"],
-        "eth1",
-        32,
-        OLD["n1"],
-    )
-    assert found["joining"] == {"n2": {"rejoin": False, "replaces": ["id-gone"], "address": ""}}
-    assert found["through"] == {"host": "n1", "cluster_id": "blue", "address": f"{NEW['n1']}:2377"}
-    assert found["awaited"] == ["id-w1"]
-    assert found["port"] == 2377
 
 
 def test_it_leaves_and_joins_through_another_manager() -> None:
@@ -347,13 +327,3 @@ def test_what_an_interrupted_move_has_left_is_removed() -> None:
 def test_a_prefix_is_a_number() -> None:
     with pytest.raises(Refused, match="Name the interface as eth0 or eth0/32"):
         parse_interface("eth0/long")
-
-
-def test_the_second_manager_is_not_a_lost_one_and_inherits_labels():
-    me = member("n1", raft=OLD["n1"], nodes=[node("n1", OLD["n1"]), node("n2")])
-    options = {"lost_managers": ["N2"], "former": [node("n3", labels={"zone": "c"})], "worker_timeout": 11}
-    found = phases.prepare(
-        play({"n1": me, "n2": nowhere("n2"), "n3": nowhere("n3")}, hosts=["n1"], **options)
-    ).result_fields()
-    assert {host: step["inherits"]["labels"] for host, step in found["joining"].items()} == {"n3": {"zone": "c"}}
-    assert found["seconds"] == 11

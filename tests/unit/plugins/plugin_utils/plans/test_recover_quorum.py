@@ -79,6 +79,7 @@ def test_the_only_survivor_is_taken() -> None:
         "skip_start": [],
         "force_on": "m1",
         "survivor": "m1",
+        "network": {"advertise_address": "", "listen_address": "", "data_path_address": ""},
         "finish": [],
         "stop": [],
         "restart_after": 1200,

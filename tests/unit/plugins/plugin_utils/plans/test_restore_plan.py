@@ -14,7 +14,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import restore as module
 from ansible_collections.quorate.swarm.tests.unit import hosts
-from ansible_collections.quorate.swarm.tests.unit.hosts import LOST, UNREACHABLE, address_of, info, node
+from ansible_collections.quorate.swarm.tests.unit.hosts import UNREACHABLE, address_of, info, node
 
 OPTIONS: Json = {
     "at": "",
@@ -73,7 +73,6 @@ def play(infos: Json, *, checked: Json | None = None, **options: Any) -> Play:
         ({"host": "m2"}, "m2: the host cannot be reached"),
         ({"swarm_archive": ""}, "Set swarm_archive"),
         ({"swarm_expect": [{"query": "length(nodes", "is": 3}]}, "it is not valid JMESPath"),
-        ({"swarm_interface": "eth0/x"}, "eth0/32"),
     ],
 )
 def test_options_that_make_no_sense_are_refused(options: Json, words: str) -> None:
@@ -92,7 +91,6 @@ def test_keys_of_all_swarms_are_tried_only_where_nobody_knows_whose_archive_it_i
 # -- whether there is anything to restore --------------------------------------------------------------------------
 
 #: The others have demoted the restored manager, so that it can join at another address.
-DEMOTED = [node("m1", role="worker", state="down"), node("m2")]
 
 
 @pytest.mark.parametrize(
@@ -104,22 +102,22 @@ DEMOTED = [node("m1", role="worker", state="down"), node("m2")]
         (info("m1", of="red"), {}, True, False),
         (info("m1", "manager", node={"id": "id-new"}), {}, True, False),
         (info("m1", "manager", node={"id": "id-new"}), {"move_address": True}, False, False),
-        (info("m1", "inactive"), {"move_address": True}, False, False),
+        (info("m1", "inactive"), {"move_address": True}, True, False),
         (info("m1", "locked"), {}, True, True),
         (info("m1", "locked"), {"replace_state": True}, True, False),
     ],
 )
 def test_what_was_restored_stays(me: Json, options: Json, verify: bool, unlock: bool) -> None:
-    """Also one that has moved, or is on its way to another address."""
-    facts = module.compare(play({"m1": me, "m2": info("m2", nodes=DEMOTED)}, **options)).result_fields()
+    """Also one that has rejoined at another address."""
+    facts = module.compare(play({"m1": me, "m2": info("m2")}, **options)).result_fields()
     assert (facts["verify"], facts["unlock"], facts["cluster_id"]) == (verify, unlock, "blue")
 
 
-def test_a_swarm_that_lives_is_not_taken_for_one_that_moves() -> None:
-    """It has lost the archived manager, and not demoted it."""
-    nodes = [node("m1", manager=LOST), node("m2")]
-    found = play({"m1": info("m1", "inactive"), "m2": info("m2", nodes=nodes)}, move_address=True)
-    assert module.compare(found).verify
+def test_no_manager_joins_one_whose_address_is_not_on_its_host() -> None:
+    me = info("m1", addresses=[])
+    me["state_directory"] = {**me["state_directory"], "address": "10.0.0.99:2377"}
+    (failure,) = module.compare(play({"m1": me, "m2": FRESH["m2"]}, move_address=True)).failures
+    assert "raft address 10.0.0.99" in failure and "quorate.swarm.move_manager" in failure
 
 
 def test_a_key_that_opens_nothing_is_named_as_it_is_typed() -> None:

@@ -1,0 +1,32 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The results of swarm_move and swarm_reconnect."""
+
+from __future__ import annotations
+
+import dataclasses
+
+from .steps import Step
+
+
+@dataclasses.dataclass(frozen=True)
+class MoveResult:
+    changed: bool
+    relocated: bool  #: whether any address changes; C(changed) also counts a cleanup
+    cluster_id: str
+    node_id: str
+    address: str
+    moved_from: str | None  #: None if the raft address stays
+    listen_address: str
+    data_path_address: str
+    impact: list[str]
+    steps: list[Step]
+    quarantine: str | None = None
+
+
+@dataclasses.dataclass(frozen=True)
+class ReconnectResult:
+    changed: bool
+    node_id: str
+    managers: list[str]  #: the addresses that the worker knows afterwards

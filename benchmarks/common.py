@@ -40,6 +40,7 @@ FIGURES = (
     "many_swarms",
     "recovery",
     "repair",
+    "restore_anywhere",
     "maintenance",
     "swarm_info",
     "raft_store",

@@ -31,7 +31,7 @@ swarm_surveys:
       default: 14
       required: true
   restore:
-    - question_name: Host to restore on (must have the archived manager's address)
+    - question_name: Host to restore on
       variable: restore_host
       type: text
       required: true
@@ -49,6 +49,12 @@ swarm_surveys:
       type: text
       default: ""
       required: false
+    - question_name: Give the manager this host's address, if it is not the archived one?
+      variable: restore_move_address
+      type: multiplechoice
+      choices: ["false", "true"]
+      default: "false"
+      required: true
     - question_name: Set aside existing swarm state on the host?
       variable: restore_replace_state
       type: multiplechoice

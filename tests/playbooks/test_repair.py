@@ -117,6 +117,15 @@ def test_what_it_cannot_repair_is_refused(site: Site, facts: dict, expected: str
 
 
 @pytest.mark.thorough
+def test_a_swarm_is_not_given_up_while_a_manager_is_unheard(site: Site) -> None:
+    site.world.add_swarm(RED, ["m1", "m2"])
+    damage(site, "m1", "key", obstacle="state")
+    damage(site, "m2", unreachable="it is off")
+    assert "leave --force" not in refusal(site)
+    assert "leave --force" in refusal(site, "repair_lost_managers=m2")
+
+
+@pytest.mark.thorough
 def test_files_are_repaired_but_a_missing_majority_fails_the_run(site: Site) -> None:
     site.world.add_swarm(RED, MANAGERS)
     damage(site, "m1", "certificate")

@@ -179,7 +179,7 @@ def plan(play: Play) -> RecoveryPlan:
 def _only_cluster(infos: HostInfos) -> str:
     clusters = sorted({info.cluster_id for info in _members(infos).values()})
     if not clusters:
-        raise _refused(f"no host has swarm state: {describe_states(infos)}")
+        raise _without_survivor("no host has usable swarm state", infos)
     if len(clusters) > 1:
         raise _refused(f"the hosts belong to the swarms {', '.join(clusters)}: recover each with its own group")
     return clusters[0]
@@ -210,7 +210,7 @@ def rank_survivors(infos: HostInfos) -> list[tuple[str, RaftInfo]]:
 def _add_survivor(recovery: RecoveryPlan, infos: HostInfos) -> None:
     ranking = rank_survivors(infos)
     if not ranking:
-        raise _refused(f"no surviving manager can be used: {describe_states(infos)}")
+        raise _without_survivor("no surviving manager can be used", infos)
     recovery.survivor = ranking[0][0]
     recovery.lines += [f"{host} has survived, with raft entries up to {raft.commit_index}" for host, raft in ranking]
 
@@ -249,6 +249,15 @@ def _require_startable(infos: HostInfos, hosts: t.Iterable[str]) -> None:
     ]
     if causes:
         raise _refused("; ".join(causes))
+
+
+def _without_survivor(cause: str, infos: HostInfos) -> Refused:
+    """The refusal for a swarm without a running manager. Damaged state is a case for the repair."""
+    error = _refused(f"{cause}: {describe_states(infos)}")
+    damaged = [host for host, info in infos.items() if info.state_directory.problems or info.state == "error"]
+    if damaged:
+        error.remedy += f". The state of {', '.join(damaged)} is damaged. Run: ansible-playbook quorate.swarm.repair"
+    return error
 
 
 def _refused(cause: str) -> Refused:

@@ -116,8 +116,7 @@ def select(play: Play) -> RepairPlan:
     try:
         choice = choose(cluster_id, play.infos, diagnoses)
     except BeyondRepair as error:
-        host = next(iter([*diagnoses, *play.hosts]))
-        error.remedy = description.remaining_option(host, description.newest_archive(play, cluster_id))
+        error.remedy = _remaining_option(play, cluster_id, diagnoses)
         return RepairPlan(
             choice=Choice(cluster_id), lines=list(description.damage_lines(diagnoses)), failures=[str(error)]
         )
@@ -128,6 +127,20 @@ def select(play: Play) -> RepairPlan:
     ]
     result.issuer = result.home if result.requests else ""
     return result
+
+
+def _remaining_option(play: Play, cluster_id: str, diagnoses: Diagnoses) -> str:
+    managers = play.latest("swarm_managers_group")
+    silent = [host for host, info in managers.items() if info.is_silent and host not in _lost_hosts(play)]
+    if silent:
+        return (
+            f"{UNCHANGED}. These managers did not answer, and may have the state: {', '.join(silent)}. Include them in the "
+            "run, or name them in repair_lost_managers"
+        )
+    answering = sorted(
+        (host for host, info in managers.items() if not info.is_silent), key=lambda host: host not in diagnoses
+    )
+    return description.remaining_option(next(iter(answering), "HOST"), description.newest_archive(play, cluster_id))
 
 
 def _diagnoses(play: Play) -> Diagnoses:
@@ -380,7 +393,7 @@ def repaired(play: Play) -> Plan:
     if alone := play.outcome("alone", RepairResult).value:
         result.lines += _repaired_lines(planned.choice.alone, alone)
     if planned.choice.stays_leaderless:
-        result.failures.append(f"The swarm has no quorum, because too few of its managers answer. {_RECOVER}")
+        result.failures.append(f"Too few managers answer in this run to form a quorum. {_RECOVER}")
     return result
 
 

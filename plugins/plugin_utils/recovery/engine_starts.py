@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.file_names import RAFT
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_addresses import is_cut_off, manager_addresses
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import WakePlan
@@ -32,6 +33,9 @@ def plan_engine_starts(infos: HostInfos, swarm: Swarm, *, skip: t.Container[str]
         if host in skip or not swarm.cluster_id or stored.cluster_id != swarm.cluster_id:
             continue
         is_worker = stored.role == "worker"
+        if info.state in ("daemon_down", "inactive", "locked") and has_damaged_store(info):
+            plan.lines.append(f"Will not start or unlock {host}: its engine could drop entries of its damaged raft log")
+            continue
         if info.state in ("daemon_down", "inactive") and (is_worker or not any_runs or info.node_id in safe):
             # A killed recovery leaves an inactive engine with swarm state. A restart loads that state.
             plan.start[host] = "restarted" if info.state == "inactive" else "started"
@@ -40,6 +44,12 @@ def plan_engine_starts(infos: HostInfos, swarm: Swarm, *, skip: t.Container[str]
             plan.unlock.append(host)
             plan.lines.append(f"Will unlock {host}, if a key matches")
     return plan
+
+
+def has_damaged_store(info: HostInfo) -> bool:
+    """Whether the raft store is known to be damaged. That needs the subset C(disk)."""
+    stored = info.state_directory
+    return stored.role == "manager" and any(f"{stored.path}/{RAFT}" in problem for problem in stored.problems)
 
 
 def running_managers(infos: HostInfos, cluster_id: str, started: t.Container[str] = ()) -> list[str]:

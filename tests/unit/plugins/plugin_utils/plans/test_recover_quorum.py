@@ -209,7 +209,7 @@ def test_hosts_of_two_swarms_are_refused() -> None:
 
 def test_hosts_of_no_swarm_are_refused() -> None:
     said = refused({"m1": FRESH, "m2": UNREACHABLE})
-    assert "no host has swarm state: m1: it is in no swarm; m2: the host cannot be reached" in said
+    assert "no host has usable swarm state: m1: it is in no swarm; m2: the host cannot be reached" in said
 
 
 # -- what comes before ---------------------------------------------------------------------------------------------
@@ -320,3 +320,13 @@ def test_bring_back_false_starts_and_unlocks_nothing():
 @pytest.mark.parametrize("lost", [("M2", "m3"), ("192.0.2.2:2377", "ID-M3")])
 def test_lost_managers_as_people_type_them(lost):
     assert plan({"m1": manager(1), "m2": UNREACHABLE, "m3": UNREACHABLE}, *lost).force_on == "m1"
+
+
+@pytest.mark.parametrize("state", ["daemon_down", "locked"])
+def test_a_manager_with_a_damaged_log_is_not_started_and_the_repair_is_named(state):
+    damaged = manager(1, state)
+    problem = "Could not read /var/lib/docker/swarm/raft/wal-v3-encrypted/0.wal at offset 8: the checksum is wrong."
+    damaged["state_directory"].update(path="/var/lib/docker/swarm", role="manager", raft=None, problems=[problem])
+    starts = module.wake(play({"m1": damaged}))
+    assert (starts.start, starts.unlock) == ({}, [])
+    assert "quorate.swarm.repair" in refused({"m1": damaged})

@@ -299,9 +299,9 @@ state_directory:
         - Position in the raft log, such as C(term), C(commit_index) and C(last_index). Null for a worker, or without V(disk) in
           O(gather).
       type: dict
-    node_id: {description: Node ID in the certificate., type: str}
+    node_id: {description: "Node ID in the certificate or, without one, in the raft log.", type: str}
     cluster_id: {description: Cluster ID in the certificate., type: str}
-    role: {description: "V(manager) or V(worker), according to the certificate.", type: str}
+    role: {description: "V(manager) or V(worker), according to the certificate. V(manager) if there is only a raft log.", type: str}
     address: {description: The address under which the swarm knows this node., type: str}
     network: {description: "C(advertise_address), C(listen_address) and C(data_path_address) of this node.", type: dict}
     managers: {description: C(id) and C(address) of each manager that this node looks for at its start., type: list, elements: dict}

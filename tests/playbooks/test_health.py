@@ -45,3 +45,17 @@ def test_a_key_that_nobody_keeps_is_found(site: Site) -> None:
     assert site.play("rotate_unlock_key", "rotate_unlock_key_policy=never", **escrow).status == 0
     assert site.play("health", "health_fail_on=warning", **escrow).status == 0
     assert all_up(site, 3, 3)
+
+
+def test_each_damaged_manager_is_diagnosed_and_none_is_started(site: Site) -> None:
+    site.world.add_swarm(RED, ["m1", "m2", "m3", "m4", "m5"], key=KEY)
+    for name, kind in (("m2", "raft_log"), ("m4", "snapshot")):
+        site.world.hosts[name].update(damage=[kind], engine=False)
+    before = site.everything()
+    run = site.play("health", "health_remedy=restart", "health_confirmed=yes", swarm_unlock_keys=[KEY])
+    output = " ".join(run.output.split())
+    assert (run.status, site.everything()) == (2, before)
+    for name, kind in (("m2", "raft_log"), ("m4", "snapshot")):
+        assert f"{name} will not be restarted: its engine would not start: its {kind} is damaged" in output
+        assert f"ERROR start_would_lose_data ({name})" in output
+    assert "quorate.swarm.repair -e repair_confirmed=true" in output

@@ -9,11 +9,12 @@ from __future__ import annotations
 import contextlib
 import re
 import shlex
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Any
 
 import pytest
 from conftest import LabFactory
+from helpers import damage
 from helpers.backup import ask
 from helpers.runner import STATS, RunModule, RunPlaybook
 
@@ -60,6 +61,13 @@ class Scene:
         for hosts, quoted in commands:
             for name in hosts.split(","):
                 self[name].run(shlex.split(quoted)[0])
+
+    def run_advised_playbook(self, remedy: str, **variables: Any) -> None:
+        ((name, options),) = re.findall(r"quorate\.swarm\.(\w+)((?: -e \S+)*)", remedy)
+        self.playbook(self.lab, name, variables, options.split())
+
+    def stop(self, name: str) -> None:
+        self[name].run("systemctl stop docker.socket docker.service")
 
     def wait_for_peers(self) -> None:
         def complete() -> bool:
@@ -208,3 +216,124 @@ def test_addresses_behind_nat_raise_no_alarm(lab_factory: LabFactory, playbook: 
         assert not [key for key in scene.findings() if "port" in key[0]]
         probes = module(lab, "w1", "swarm_info", gather=["ports"])["ports"]["probes"]
         assert [(probe["address"], probe["error"]) for probe in probes] == [(public, "")] * 3
+
+
+def files_of(host: Host) -> str:
+    return host.run(f"find {STATE} -type f ! -name tasks.db -exec md5sum {{}} + | sort").stdout
+
+
+@pytest.fixture(scope="class")
+def lone_lab(lab_factory: LabFactory, playbook: RunPlaybook) -> Iterator[Scene]:
+    with lab_factory(managers=1, workers=0) as lab:
+        scene = Scene(lab, playbook)
+        scene.service("app", "")
+        for number in range(8):
+            damage.create_config(scene["m1"], f"config-{number}")
+        scene.stop("m1")
+        scene["m1"].run(f"cp -a --sparse=always {STATE} /var/tmp/intact")
+        yield scene
+
+
+@pytest.fixture
+def lone(lone_lab: Scene) -> Scene:
+    """The only manager, stopped and intact."""
+    lone_lab.stop("m1")
+    lone_lab["m1"].run(f"systemctl reset-failed; rm -rf {STATE} && cp -a --sparse=always /var/tmp/intact {STATE}")
+    return lone_lab
+
+
+def remove_certificate(host: Host) -> None:
+    (damage.state(host) / damage.CERTIFICATE).unlink()
+
+
+def remove_log(host: Host) -> None:
+    damage.segments(damage.state(host))[0].unlink()
+
+
+def zero_a_sector(host: Host) -> None:
+    segment = damage.segments(damage.state(host))[-1]
+    damage.overwrite(segment, damage.entry_frames(segment)[-6][0], bytes(512))
+
+
+class TestLoneManager:
+    @pytest.mark.parametrize(
+        ("harm", "docker_says", "on_disk"),
+        [
+            (lambda host: damage.garble_entry(host, -1), "walpb: crc mismatch", ".wal"),
+            (damage.zero_task_database, "panic: ", "tasks.db"),
+            (damage.empty_state_files, "EOF|unexpected end of JSON input", "state.json"),
+            (damage.expire_certificate, "certificate has expired|not valid after", "swarm-node.crt"),
+            (damage.remove_state_files, "it is in no swarm", "docker-state.json"),
+        ],
+        ids=["raft log", "task database", "state files", "certificate", "no state files"],
+    )
+    def test_a_failed_start_and_its_remedy(
+        self, lone: Scene, harm: Callable[[Host], None], docker_says: str, on_disk: str
+    ) -> None:
+        harm(lone["m1"])
+        damage.try_to_start(lone["m1"])
+        finding = lone.findings(health_ask_timeout=30)["engine_cannot_start", "m1"]
+        assert re.search(docker_says, finding["what"])
+        assert on_disk in finding["what"]
+        assert "recover_quorum" not in lone.lines
+        assert "state=started" not in lone.lines
+        lone.run_advised_playbook(finding["remedy"])
+        assert "config-0" in damage.config_names(lone["m1"])
+
+    @pytest.mark.parametrize(
+        ("harm", "hazard", "playbook_name"),
+        [
+            (remove_certificate, "delete everything", "repair"),
+            (zero_a_sector, "silently drop", "repair"),
+            (remove_log, "empty swarm", "restore"),
+        ],
+    )
+    def test_the_socket_does_not_start_an_engine_that_would_lose_data(
+        self, lone: Scene, harm: Callable[[Host], None], hazard: str, playbook_name: str
+    ) -> None:
+        manager = lone["m1"]
+        harm(manager)
+        manager.run("systemctl start docker.socket")
+        before = files_of(manager)
+        found = lone.findings()
+        assert hazard in found["start_would_lose_data", "m1"]["what"]
+        assert re.findall(r"quorate\.swarm\.(\w+)", found["engine_cannot_start", "m1"]["remedy"]) == [playbook_name]
+        assert manager.run("systemctl is-active docker.service", check=False).stdout.strip() == "inactive"
+        assert files_of(manager) == before
+
+    def test_an_engine_that_was_only_stopped(self, lone: Scene) -> None:
+        (finding,) = lone.findings().values()
+        assert (
+            finding["remedy"]
+            == "Start the engines: ansible m1 --become -m quorate.swarm.swarm_engine -a 'state=started'"
+        )
+
+    def test_a_failure_that_is_not_the_swarms(self, lone: Scene) -> None:
+        lone["m1"].run("""cd /etc/docker; cp -a . /var/tmp/etc; echo '{"storage-driver": "none"}' > daemon.json""")
+        try:
+            damage.try_to_start(lone["m1"])
+            finding = lone.findings(health_ask_timeout=30)["engine_failed", "m1"]
+        finally:
+            lone["m1"].run("rm -r /etc/docker; mv /var/tmp/etc /etc/docker")
+        assert "failed to start daemon" in finding["what"]
+        assert "repair" not in finding["remedy"]
+
+    def test_a_listen_address_that_is_gone(self, lone: Scene) -> None:
+        gone = f"{lone['m1'].address.rpartition('.')[0]}.201"
+        lone["m1"].run(f"""sed -i 's/"ListenAddr":"[^"]*"/"ListenAddr":"{gone}:2377"/' {STATE}/docker-state.json""")
+        damage.try_to_start(lone["m1"])
+        finding = lone.findings()["engine_cannot_start", "m1"]
+        assert "bind: cannot assign requested address" in finding["what"]
+        assert finding["remedy"] == "Run quorate.swarm.move_manager -e move_manager_confirmed=true"
+
+
+def test_a_worker_whose_certificate_has_expired(lab_factory: LabFactory, playbook: RunPlaybook) -> None:
+    with lab_factory(managers=1, workers=1) as lab:
+        scene = Scene(lab, playbook)
+        scene.stop("w1")
+        damage.expire_certificate(scene["w1"], scene["m1"])
+        damage.try_to_start(scene["w1"])
+        remedy = scene.findings()["certificate_expired", "w1"]["remedy"]
+        assert "rejoin_manager" not in scene.lines
+        scene.run_advised_playbook(remedy)
+        assert scene["m1"].docker("node", "inspect", "--format", "{{.Status.State}}", "w1") == "ready"

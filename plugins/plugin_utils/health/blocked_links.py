@@ -71,6 +71,11 @@ def blocked_links(context: Context) -> list[Link]:
     return [*links, *(link for link in _missing_from_gossip(context) if link.target.name not in blocked)]
 
 
+def cut_off_hosts(context: Context) -> set[str]:
+    """Return the hosts that cannot connect to the cluster port of a running manager."""
+    return {link.source.host for link in blocked_links(context) if link.purpose == CLUSTER}
+
+
 def _failures(info: HostInfo) -> list[PortProbe]:
     return [probe for probe in info.facts.ports.probes if probe.error] if info.facts.ports else []
 

@@ -16,6 +16,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow import EscrowEntry
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import ClusterInfo, StateDirectoryInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock_key import UnlockKeyResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.engine_trouble import Troubles
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.health import HealthOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
@@ -50,6 +51,7 @@ class Context:
     swarm: Swarm
     archives: t.Sequence[ArchiveInfo]  #: those of this swarm, and those without a readable manifest
     key: EscrowCheck | None  #: None if no escrow is configured
+    troubles: Troubles
 
     @property
     def options(self) -> HealthOptions:
@@ -92,6 +94,11 @@ class Context:
     def info_of(self, node: Node) -> HostInfo | None:
         """Return what a node's host reported, or None if it is not in the play."""
         return self.swarm.infos.get(self.hosts.get(node.id, ""))
+
+    def fix_first(self, node: Node) -> str:
+        """Return the remedy that replaces any start or restart of a node whose engine is broken, or an empty string."""
+        finding = self.troubles.to_fix(self.hosts.get(node.id, ""))
+        return f"Fix {finding.id} first: a restart will not help" if finding else ""
 
     def name_of(self, node: Node) -> str:
         """Return a node's inventory host, or else its host name and ID."""

@@ -14,6 +14,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import
 SEVERITIES = ("error", "warning", "info")
 #: Findings that leave the state of a swarm uncertain. They cannot be accepted, and they block repairs.
 UNCERTAIN_STATE = ("views_differ", "two_swarms", "node_id_twice")
+SYNCHRONIZE = "timedatectl set-ntp true"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -36,3 +37,7 @@ def from_reasons(reasons: t.Iterable[Reason], severity: str, subject: str = "") 
 def module_command(host: str | None, module: str, arguments: str) -> str:
     """Return an ad hoc command for a remedy."""
     return f"ansible {host} --become -m quorate.swarm.{module} -a '{arguments}'"
+
+
+def clock_remedy(host: str) -> str:
+    return f"Synchronize the clock: ansible {host} --become -a '{SYNCHRONIZE}'"

@@ -10,10 +10,9 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event, Impact, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
-from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks.engines import start_obstacles
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.engine_trouble import Troubles
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import UNCERTAIN_STATE
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import Member, SwarmHealth, SwarmSummary
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.health import HealthOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import SITE_PREFIX, shared_volumes, workloads_of
@@ -44,10 +43,10 @@ class RepairStep:
     delay: int  #: seconds between these retries
 
 
-def plan_repairs(play: Play, swarm: SwarmHealth, actor: str, infos: HostInfos) -> tuple[list[RepairStep], list[str]]:
+def plan_repairs(play: Play, swarm: SwarmHealth, actor: str, troubles: Troubles) -> tuple[list[RepairStep], list[str]]:
     """Return the steps that the manager C(actor) runs, and lines on their impact and on skipped managers."""
     remedy = play.options_for(HealthOptions).remedy
-    workloads = workloads_of(play, infos[actor], infos.values())
+    workloads = workloads_of(play, troubles.infos[actor], troubles.infos.values())
     steps: list[RepairStep] = []
     lines: list[str] = []
     for member in managers_to_repair(swarm, remedy):
@@ -56,7 +55,7 @@ def plan_repairs(play: Play, swarm: SwarmHealth, actor: str, infos: HostInfos) -
             replacement = choose_replacement(swarm.nodes, member.node_id, {step.replacement for step in steps})
         impact = impact_of(workloads, [member.node_id], Event.DRAIN if remedy == "replace" else Event.RESTART)
         refusal = impact.refusal(f"{remedy} {member.name}", prefix=SITE_PREFIX)
-        problem = reason_to_skip(swarm, member, infos.get(member.host), remedy, replacement)
+        problem = reason_to_skip(swarm, member, troubles.obstacle(member.host), remedy, replacement)
         if refusal and not problem:
             problem = f"{refusal.cause}. {refusal.remedy}"
         if problem:
@@ -105,8 +104,8 @@ def managers_to_repair(swarm: SwarmSummary, remedy: str) -> list[Member]:
     return chosen
 
 
-def reason_to_skip(swarm: SwarmSummary, member: Member, info: HostInfo | None, remedy: str, replacement: str) -> str:
-    """Return why a manager must be left alone. Empty if it can be repaired."""
+def reason_to_skip(swarm: SwarmSummary, member: Member, obstacle: str, remedy: str, replacement: str) -> str:
+    """Return why a manager must be left alone. Empty if it can be repaired. C(obstacle) forbids a start."""
     uncertain = sorted({finding.id for finding in swarm.findings}.intersection(UNCERTAIN_STATE))
     if uncertain:
         return f"the state of its swarm is not certain: {', '.join(uncertain)}"
@@ -116,8 +115,8 @@ def reason_to_skip(swarm: SwarmSummary, member: Member, info: HostInfo | None, r
         return "" if replacement else "there is no ready worker to promote"
     if not member.host:
         return "it is not a host of this play"
-    if start_obstacles(info):
-        return f"its engine would not start: {start_obstacles(info)}"
+    if obstacle:
+        return f"its engine would not start: {obstacle}"
     if _is_needed_for_quorum(swarm, member) and swarm.quorum and swarm.quorum.managers > 2:
         return "the swarm would lose its quorum: run again when the other managers are reachable"
     if remedy == "restart" and member.is_silent:

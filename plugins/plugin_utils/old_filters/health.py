@@ -16,6 +16,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.backup impor
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchiveInfo, BackupInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.steps import total_seconds
 from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.engine_trouble import Troubles
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.gauges import health_metrics
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.repair import (
     choose_replacement,
@@ -132,13 +133,13 @@ def _parse_swarm(swarm: Document) -> SwarmStats:
 def remedy_plan(verdict: Document, infos: Infos, remedy: str) -> list[Json]:
     """A step for each unreachable manager."""
     _require_choice("remedy", remedy, ("restart", "reboot", "replace"))
-    host_infos = answers_of(infos)
+    troubles = Troubles(play_of("health", infos, {}), answers_of(infos))
     steps: list[Json] = []
     for swarm in map(_parse_swarm, verdict["swarms"]):
         if not swarm.host:
             continue
         for member in managers_to_repair(swarm, remedy):
-            replacement = ""
+            replacement, obstacle = "", troubles.obstacle(member.host)
             if remedy == "replace":
                 nodes = decode(list[Node], infos[swarm.host]["nodes"], "nodes", partial=True)
                 replacement = choose_replacement(nodes, member.node_id, {step["replacement"] for step in steps})
@@ -150,7 +151,7 @@ def remedy_plan(verdict: Document, infos: Infos, remedy: str) -> list[Json]:
                     "host": member.host,
                     "name": member.name,
                     "replacement": replacement,
-                    "problem": reason_to_skip(swarm, member, host_infos.get(member.host), remedy, replacement) or None,
+                    "problem": reason_to_skip(swarm, member, obstacle, remedy, replacement) or None,
                 }
             )
     return steps

@@ -14,13 +14,14 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import OMIT_NONE
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchiveInfo, BackupInfo
+from ansible_collections.quorate.swarm.plugins.module_utils.results.repair import RepairResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock_key import UnlockKeyResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import BadResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.expectation import unmet_expectations
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.assessment import assess
-from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks.engines import start_obstacles
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks.network import check_ports
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context, EscrowCheck
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.engine_trouble import Troubles, hosts_to_diagnose
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import SEVERITIES, Finding
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.gauges import health_metrics
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.repair import PAST_TENSE, RepairStep, plan_repairs
@@ -31,10 +32,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import
     SwarmStats,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.settling import unsettled_reasons
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.health import HealthOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.choice import swarm_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import LEADERLESS, Swarm, strays, swarms_of
 
 #: Seconds before managers that disagree are queried again. A partitioned leader notices its isolation after 14.
@@ -51,7 +53,9 @@ class QueryPlan(Plan):
     again: list[str] = dataclasses.field(default_factory=list)  #: hosts of unsettled swarms, to query again
     awaited: list[str] = dataclasses.field(default_factory=list)  #: node IDs that the second query waits for
     escrow: dict[str, str] = dataclasses.field(default_factory=dict)  #: by host, the cluster ID whose key it checks
-    more: bool = False  #: whether C(again) or C(escrow) names a host
+    #: The hosts whose swarm state is diagnosed, each with the swarm whose unlock keys it gets, or an empty string.
+    diagnose: dict[str, str] = dataclasses.field(default_factory=dict)
+    more: bool = False  #: whether C(again), C(escrow) or C(diagnose) names a host
     pause: int | None = dataclasses.field(default=None, metadata=OMIT_NONE)  #: seconds before the second query
     settle_timeout: int | None = dataclasses.field(default=None, metadata=OMIT_NONE)  #: of the second query
 
@@ -85,13 +89,14 @@ def plan(play: Play) -> QueryPlan:
     if queries.again:
         queries.pause = min(_ELECTION_SECONDS, options.settle_timeout)
         queries.settle_timeout = options.settle_timeout - queries.pause
-    queries.more = bool(queries.again or queries.escrow)
+    queries.diagnose = hosts_to_diagnose(play)
+    queries.more = bool(queries.again or queries.escrow or queries.diagnose)
     return queries
 
 
 def _port_doubts(play: Play, swarm: Swarm) -> list[str]:
     """A port is also closed while its engine restarts, so a second test must confirm a failure."""
-    found = {finding.id for finding in check_ports(Context(play, swarm, [], None))}
+    found = {finding.id for finding in check_ports(Context(play, swarm, [], None, Troubles(play, play.infos)))}
     return ["a port test failed"] if found.difference(play.site.swarm_accepted_findings) else []
 
 
@@ -105,13 +110,15 @@ def _possible_managers(infos: HostInfos) -> list[str]:
 
 def judge(play: Play) -> HealthResult:
     """Run the checks on every swarm."""
-    infos, archives = _latest_infos(play), _archives_by_cluster(play)
-    swarms = swarms_of(infos)
+    troubles, archives = _troubles(play), _archives_by_cluster(play)
+    swarms = _swarms(troubles)
     results = [
-        assess(Context(play, swarm, [*archives[swarm.cluster_id], *archives[None]], _escrow_check(play, swarm)))
+        assess(
+            Context(play, swarm, [*archives[swarm.cluster_id], *archives[None]], _escrow_check(play, swarm), troubles)
+        )
         for swarm in swarms
     ]
-    others = [_stray_host(host, infos[host], problem) for host, problem in strays(infos, swarms).items()]
+    others = [_stray_host(host, troubles, problem) for host, problem in strays(troubles.infos, swarms).items()]
     severities = [result.worst for result in results if result.worst]
     if not swarms or any(other.problem for other in others):
         severities.append("error")
@@ -127,9 +134,24 @@ def judge(play: Play) -> HealthResult:
     )
 
 
-def _latest_infos(play: Play) -> HostInfos:
-    second = play.host_infos("again")
-    return {**play.infos, **{host: second[host] for host in play.required("plan", QueryPlan).again}}
+def _troubles(play: Play) -> Troubles:
+    """Collect the newest results. Those that the plan did not ask for are left from before a remedy."""
+    queries, second = play.required("plan", QueryPlan), play.host_infos("again")
+    infos = {**play.infos, **{host: second[host] for host in queries.again}}
+    diagnoses = play.outcomes("diagnosis", RepairResult)
+    return Troubles(play, infos, {host: diagnoses[host] for host in queries.diagnose if host in diagnoses})
+
+
+def _swarms(troubles: Troubles) -> list[Swarm]:
+    """Group the hosts. One that has lost its certificate or docker-state.json belongs to the swarm in its raft store."""
+    infos, diagnoses = troubles.infos, troubles.diagnoses
+    swarms = {swarm.cluster_id: swarm for swarm in swarms_of(infos)}
+    for host in strays(infos, swarms.values()):
+        cluster_id = swarm_of(host, infos, diagnoses) if host in diagnoses and diagnoses[host].damage else ""
+        if cluster_id:
+            swarm = swarms.get(cluster_id) or Swarm(cluster_id, {}, None, infos[host].why)
+            swarms[cluster_id] = dataclasses.replace(swarm, infos={**swarm.infos, host: infos[host]})
+    return [swarms[cluster_id] for cluster_id in sorted(swarms)]
 
 
 def _archives_by_cluster(play: Play) -> collections.defaultdict[str | None, list[ArchiveInfo]]:
@@ -160,10 +182,13 @@ def _escrow_check(play: Play, swarm: Swarm) -> EscrowCheck | None:
     return min(checks, key=lambda check: check.escrow is None, default=EscrowCheck())
 
 
-def _stray_host(host: str, info: HostInfo, problem: str) -> StrayHost:
-    """Add the start problems, because a damaged certificate may be why the host's swarm is unknown."""
-    if info.state != "inactive" and start_obstacles(info):
-        problem = f"{problem or info.why}. Its engine would fail at the next start: {start_obstacles(info)}"
+def _stray_host(host: str, troubles: Troubles, problem: str) -> StrayHost:
+    """Add the findings about its engine, because a damaged certificate may be why the host's swarm is unknown."""
+    info = troubles.infos[host]
+    has_swarm = info.state != "inactive" or host in troubles.diagnoses
+    findings = [_describe(finding) for finding in troubles.findings(host)] if has_swarm else []
+    if findings:
+        problem = f"{info.why}, and its swarm is unknown. {' '.join(findings)}"
     return StrayHost(host, info.state, problem)
 
 
@@ -217,12 +242,12 @@ def _inventory_errors(result: HealthResult) -> list[str]:
 
 def remedy(play: Play) -> RepairPlan:
     """Plan the repairs in every swarm that has a leader."""
-    repairs, infos = RepairPlan(), _latest_infos(play)
+    repairs, troubles = RepairPlan(), _troubles(play)
     names: list[str] = []
     for swarm in play.required("result", HealthResult).swarms:
         if not swarm.host:
             continue
-        steps, lines = plan_repairs(play, swarm, swarm.host, infos)
+        steps, lines = plan_repairs(play, swarm, swarm.host, troubles)
         repairs.lines += lines
         names += [step.name for step in steps]
         if steps and not play.check:

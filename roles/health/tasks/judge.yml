@@ -37,6 +37,6 @@
   quorate.swarm.swarm_plan:
     operation: health
     phase: judge
-    seen: [__health_info, __health_plan, __health_again, __health_key, __health_archives]
+    seen: [__health_info, __health_plan, __health_again, __health_key, __health_diagnosis, __health_archives]
   register: health_result
   run_once: true

@@ -3,7 +3,7 @@
   quorate.swarm.swarm_plan:
     operation: health
     phase: remedy
-    seen: [__health_info, __health_plan, __health_again, health_result]
+    seen: [__health_info, __health_plan, __health_again, __health_diagnosis, health_result]
   register: __health_remedy
   run_once: true
 

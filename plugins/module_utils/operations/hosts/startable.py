@@ -32,11 +32,9 @@ KINDS = (CONFIGURATION, ADDRESS, STATE, CERTIFICATE, RAFT_STORE)
 
 #: Seconds for which the same place of a file must look damaged. A running engine may be in the middle of writing it.
 _CONFIRM = 3.0
-_REPLACE_MANAGER = (
-    "Do not restart this engine. Replace its state with quorate.swarm.rejoin_manager; if it is the only manager, "
-    "first join a second one while it still runs, or else restore a backup"
-)
-_REPLACE_WORKER = "Run 'docker swarm leave' on this host, then quorate.swarm.bring_nodes_back"
+_REPAIR = "Run quorate.swarm.repair, which first shows what it would change"
+_REPAIR_MANAGER = f"Do not start or restart this engine. {_REPAIR}"
+_SET_CLOCK = "Set the clock of this host: timedatectl set-ntp true"
 
 
 def start_problems(host: Host, *, kinds: t.Collection[str] = KINDS) -> list[StartProblem]:
@@ -97,14 +95,14 @@ def _state_problems(host: Host, *, with_raft: bool) -> t.Iterator[StartProblem]:
     for cause in dict.fromkeys(error.cause for error in facts.problems if _is_unchecked(error)):
         host.warn(f"The certificates and keys in {directory} were not checked: {cause}.")
     for error in _lasting_damage(lambda: read_state(directory, with_raft=with_raft and is_manager)):
-        yield _as_problem(error, directory, _REPLACE_MANAGER if is_manager else _REPLACE_WORKER)
+        yield _as_problem(error, directory, _REPAIR_MANAGER if is_manager else _REPAIR)
     listen_address = str(facts.docker_state.get("ListenAddr") or "")
     if is_manager and _is_gone(host, listen_address):
-        yield StartProblem(
-            ADDRESS,
-            f"the listen address {listen_address} of the manager is not on this host",
-            f"Add {host_of(listen_address)} to this host again, or run quorate.swarm.move_manager",
-        )
+        if len(facts.known_managers) == 1:
+            remedy = "Run quorate.swarm.move_manager -e move_manager_confirmed=true"
+        else:
+            remedy = f"Add {host_of(listen_address)} to this host again, or run quorate.swarm.move_manager"
+        yield StartProblem(ADDRESS, f"the listen address {listen_address} of the manager is not on this host", remedy)
 
 
 def _has_state(host: Host) -> bool:
@@ -149,7 +147,7 @@ def _as_problem(error: SwarmError, directory: Path, remedy: str) -> StartProblem
     if directory / RAFT in (path, *path.parents):
         return StartProblem(RAFT_STORE, f"the raft store is damaged: {message}", remedy)
     if path.parent == (directory / NODE_CERTIFICATE).parent:
-        return StartProblem(CERTIFICATE, message, error.remedy if "clock" in error.remedy else remedy)
+        return StartProblem(CERTIFICATE, message, _SET_CLOCK if "clock" in error.remedy else remedy)
     return StartProblem(STATE, message, remedy)
 
 

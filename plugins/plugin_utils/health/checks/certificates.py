@@ -21,7 +21,7 @@ def check_node_certificates(context: Context) -> Findings:
     minimum = min(context.options.certificate_days * _DAY, (lifetime or _DEFAULT_LIFETIME) * _OVERDUE_FRACTION)
     remedy = (
         "Check that the engine is running and can reach the managers: it renews the certificate automatically. "
-        "After the expiry, the node must leave and join again: quorate.swarm.rejoin_manager"
+        "After the expiry, quorate.swarm.repair issues a new one"
     )
     for host, state in context.state_directories.items():
         if not state.certificate_expires:
@@ -29,7 +29,9 @@ def check_node_certificates(context: Context) -> Findings:
         left = moment(state.certificate_expires) - context.play.now
         what = f"the node certificate was not renewed and {_expiry(state.certificate_expires, left)}"
         if left <= 0:
-            yield Finding("certificate_expired", "error", what, host, remedy=remedy)
+            cause = context.troubles.to_fix(host)
+            renewal = cause.remedy if cause else "Run quorate.swarm.repair, which issues a new one"
+            yield Finding("certificate_expired", "error", what, host, remedy=renewal)
         elif left < minimum:
             yield Finding("certificate_expires", "warning", what, host, remedy=remedy)
 

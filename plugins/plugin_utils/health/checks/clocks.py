@@ -9,11 +9,15 @@ import dataclasses
 
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment, moment_text
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
-from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import (
+    SYNCHRONIZE,
+    Finding,
+    Findings,
+    clock_remedy,
+)
 
 #: Swarm backdates certificates by one hour, so a node that is further behind rejects a new one.
 _BACKDATING = 3600
-_SYNCHRONIZE = "timedatectl set-ntp true"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -42,12 +46,12 @@ def check_skew(context: Context) -> Findings:
         what = f"its clock is at least {abs(skew):.0f} s {direction} that of {reference.host or 'the controller'}"
         if not clock.host:
             what += ": the ages of backups and certificates in this report are wrong by that much"
-            yield Finding("clock_skew", "warning", what, "controller", remedy=f"Run on the controller: {_SYNCHRONIZE}")
+            yield Finding("clock_skew", "warning", what, "controller", remedy=f"Run on the controller: {SYNCHRONIZE}")
         elif abs(skew) < _BACKDATING:
-            yield Finding("clock_skew", "warning", what, clock.host, remedy=_synchronization(clock.host))
+            yield Finding("clock_skew", "warning", what, clock.host, remedy=clock_remedy(clock.host))
         else:
             what += ": nodes will reject new certificates as not yet valid"
-            yield Finding("clock_skew", "error", what, clock.host, remedy=_synchronization(clock.host))
+            yield Finding("clock_skew", "error", what, clock.host, remedy=clock_remedy(clock.host))
 
 
 def _host_clocks(context: Context) -> list[Clock]:
@@ -56,10 +60,6 @@ def _host_clocks(context: Context) -> list[Clock]:
         for host, info in sorted(context.swarm.infos.items())
         if (clock := info.facts.clock) and clock.controller_before is not None and clock.controller_after is not None
     ]
-
-
-def _synchronization(host: str) -> str:
-    return f"Synchronize the clock: ansible {host} --become -a '{_SYNCHRONIZE}'"
 
 
 def check_certificates_valid(context: Context) -> Findings:
@@ -73,7 +73,7 @@ def check_certificates_valid(context: Context) -> Findings:
             f"and the host's time is {moment_text(now)}"
         )
         if moment(state.certificate_valid_from) <= context.play.now:
-            remedy = _synchronization(host)
+            remedy = clock_remedy(host)
         else:
             remedy = "A manager's clock was ahead when it issued the certificate. Correct that clock, then fix engine_cannot_start"
         yield Finding("certificate_not_yet_valid", "error", what, host, remedy=remedy)

@@ -6,11 +6,18 @@
 from __future__ import annotations
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import quorum
-from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks.engines import start_obstacles
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.blocked_links import cut_off_hosts
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
-from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings, from_reasons
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.engine_trouble import described_state
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import (
+    Finding,
+    Findings,
+    from_reasons,
+    module_command,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.settling import disagreements
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import describe_states, identity_reasons
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import identity_reasons
 
 
 def check_agreement(context: Context) -> Findings:
@@ -27,20 +34,36 @@ def check_agreement(context: Context) -> Findings:
 def check_leader(context: Context) -> Findings:
     if context.swarm.host:
         return
-    infos = context.swarm.infos
-    managers = {host: info for host, info in infos.items() if info.state_directory.role != "worker"}
-    actions = "start the engines"
-    if any(info.state == "locked" for info in infos.values()):
-        actions = f"unlock the locked managers with quorate.swarm.unlock, {actions}"
-    unstartable = ", ".join(host for host, info in sorted(managers.items()) if start_obstacles(info))
-    if unstartable:
-        actions = f"fix engine_cannot_start on {unstartable}, then {actions}"
-    remedy = (
-        f"Bring the managers back: {actions}. If too few are left, run quorate.swarm.recover_quorum, which "
-        "forces nothing at first; see the runbook quorum_lost"
-    )
-    yield Finding(
-        "quorum_lost", "error", f"no queried manager sees a leader ({describe_states(managers)})", remedy=remedy
+    infos = sorted(context.swarm.infos.items())
+    managers = {host: info for host, info in infos if info.state_directory.role != "worker"}
+    states = "; ".join(f"{host}: {described_state(info)}" for host, info in managers.items())
+    what = f"no queried manager sees a leader ({states or 'no manager of this swarm was found'})"
+    yield Finding("quorum_lost", "error", what, remedy=_quorum_remedy(context, managers))
+
+
+def _quorum_remedy(context: Context, managers: HostInfos) -> str:
+    """Name only what can work: a start needs an intact state, and a recovery an intact manager that has peers."""
+    broken = {host: finding for host in managers if (finding := context.troubles.to_fix(host))}
+    intact = {host: info for host, info in managers.items() if host not in broken and not info.is_silent}
+    if not broken and not intact:
+        return "Bring the managers back. If all are lost, run quorate.swarm.restore; see the runbook restore"
+    is_cut = not cut_off_hosts(context).isdisjoint(managers)
+    steps = [f"fix {finding.id} on {host}" for host, finding in broken.items()]
+    if is_cut:
+        steps.append("fix cluster_port_blocked")
+    stopped = ",".join(host for host, info in intact.items() if info.state == "daemon_down")
+    if stopped:
+        steps.append(f"start the engines: {module_command(stopped, 'swarm_engine', 'state=started')}")
+    sealed = [info.state for info in intact.values() if info.state == "locked" or info.state_directory.key == "sealed"]
+    if {"locked", "daemon_down"}.intersection(sealed):
+        steps.append("unlock the locked managers with quorate.swarm.unlock")
+    remedy = ", then ".join(steps) or "bring the other managers back"
+    remedy = remedy[0].upper() + remedy[1:]
+    if broken or is_cut or all(len(info.state_directory.managers) == 1 for info in intact.values()):
+        return remedy
+    return (
+        f"{remedy}. If too few are left, run quorate.swarm.recover_quorum, which forces nothing at first; "
+        "see the runbook quorum_lost"
     )
 
 

@@ -10,22 +10,11 @@ import collections
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.releases import defects_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings, module_command
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
-
-#: Replaces any remedy that involves a restart.
-FIX_ENGINE_FIRST = "Fix engine_cannot_start first: a restart will not help"
-
-
-def start_obstacles(info: HostInfo | None) -> str:
-    """Return why a host's engine would not start. Empty if no reason is known."""
-    return "; ".join(problem.message for problem in info.facts.start_problems or ()) if info else ""
 
 
 def check_startable(context: Context) -> Findings:
-    for host, info in sorted(context.swarm.infos.items()):
-        for problem in info.facts.start_problems or ():
-            what = f"its engine would fail at the next start: {problem.message}"
-            yield Finding("engine_cannot_start", "error", what, host, remedy=problem.remedy)
+    for host in sorted(context.swarm.infos):
+        yield from context.troubles.findings(host)
 
 
 def check_stopped_containers(context: Context) -> Findings:

@@ -6,11 +6,8 @@
 from __future__ import annotations
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import quorum
-from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks.engines import (
-    FIX_ENGINE_FIRST,
-    start_obstacles,
-)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.engine_trouble import described_state
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings, from_reasons
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_addresses import addresses_of
@@ -23,14 +20,13 @@ def check_reachable(context: Context) -> Findings:
         info = context.info_of(node)
         if node.is_reachable or (info and info.state == "locked"):  # see check_locked
             continue
-        what = f"the swarm cannot reach this manager ({info.why if info else 'it is not a host of this play'})"
-        remedy = _unreachable_remedy(context.hosts.get(node.id) or node.id, info)
+        state = described_state(info) if info else "it is not a host of this play"
+        what = f"the swarm cannot reach this manager ({state})"
+        remedy = context.fix_first(node) or _unreachable_remedy(context.hosts.get(node.id) or node.id, info)
         yield Finding("manager_unreachable", "error", what, context.name_of(node), remedy=remedy)
 
 
 def _unreachable_remedy(name: str, info: HostInfo | None) -> str:
-    if start_obstacles(info):
-        return FIX_ENGINE_FIRST
     if info is None or info.state == "unreachable":
         first = "Check that the host is running and can reach the other managers" if info else "Start its host"
         remove = f"quorate.swarm.remove_node -e remove_node_node={name} -e remove_node_confirmed=true"
@@ -69,7 +65,7 @@ def check_stays_down(context: Context) -> Findings:
     for node in context.nodes:
         if node.is_reachable and node.state == "down":
             what = "this manager is reachable, but the swarm lists its node as down and gives it no tasks"
-            remedy = FIX_ENGINE_FIRST if start_obstacles(context.info_of(node)) else f"Restart its engine: {_RESTART}"
+            remedy = context.fix_first(node) or f"Restart its engine: {_RESTART}"
             yield Finding("manager_stays_down", "error", what, context.name_of(node), remedy=remedy)
 
 

@@ -8,11 +8,9 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
-from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks.engines import (
-    FIX_ENGINE_FIRST,
-    start_obstacles,
-)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.blocked_links import cut_off_hosts
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.engine_trouble import described_state
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings, module_command
 
 
@@ -25,7 +23,7 @@ def check_hostnames(context: Context) -> Findings:
 
 
 def check_states(context: Context) -> Findings:
-    live = _live_ids_by_hostname(context.nodes)
+    live, cut_off = _live_ids_by_hostname(context.nodes), cut_off_hosts(context)
     for node in context.nodes:
         name = context.name_of(node)
         if node.manager and context.options.managers_drained and node.availability != "drain":
@@ -35,10 +33,10 @@ def check_states(context: Context) -> Findings:
             remedy = "Check that its engine is running and can reach the managers, or remove it with quorate.swarm.remove_node"
             yield Finding("node_unknown", "warning", "the node is in state unknown", name, remedy=remedy)
         if node.state in ("down", "disconnected") and not node.manager:
-            yield _down_node(context, node, is_replaced=node.hostname in live)
+            yield _down_node(context, node, is_replaced=node.hostname in live, cut_off=cut_off)
 
 
-def _down_node(context: Context, node: Node, *, is_replaced: bool) -> Finding:
+def _down_node(context: Context, node: Node, *, is_replaced: bool, cut_off: t.Container[str]) -> Finding:
     what = f"this {node.role} is {node.state}"
     remove = f"quorate.swarm.remove_node -e remove_node_node={node.id} -e remove_node_confirmed=true"
     if is_replaced or node.role == "manager":
@@ -46,8 +44,14 @@ def _down_node(context: Context, node: Node, *, is_replaced: bool) -> Finding:
         what = f"{what}, and {evidence}: the entry is stale"
         return Finding("dead_entry", "warning", what, node.name, remedy=f"Remove it: {remove}")
     info = context.info_of(node)
-    if start_obstacles(info):
-        remedy = FIX_ENGINE_FIRST
+    if info and info.state == "pending":
+        what = f"{what} ({described_state(info)})"
+    if context.fix_first(node):
+        remedy = context.fix_first(node)
+    elif context.hosts.get(node.id) in cut_off:
+        remedy = "Fix cluster_port_blocked"
+    elif info and info.state == "pending":
+        remedy = "Run quorate.swarm.bring_nodes_back"
     elif info and info.state == "worker":
         restart = module_command(context.name_of(node), "swarm_engine", "state=restarted")
         remedy = f"Its engine is running. If it can reach the managers on TCP port 2377, restart it: {restart}"

@@ -466,7 +466,7 @@ def test_a_lost_quorum_of_locked_managers_is_to_be_unlocked_first(state: str) ->
     infos = {"m1": away("m1", "quorum_lost"), "m2": away("m2", state), "m3": {"unreachable": True}}
     finding = judge(infos)["swarms"][0]["findings"][0]
     assert finding["id"] == "quorum_lost"
-    assert ("unlock the locked managers" in finding["remedy"]) is (state == "locked")
+    assert ("unlock the locked managers" in finding["remedy"].lower()) is (state == "locked")
 
 
 def test_what_a_finding_advises_can_be_run_as_it_stands() -> None:
@@ -598,6 +598,7 @@ def test_what_counts_is_the_last_answer_of_those_that_are_asked_again() -> None:
         "awaited": [],
         "archives": ["m1", "m2", "m3"],
         "escrow": {},
+        "diagnose": {},
         "more": False,
     }
 

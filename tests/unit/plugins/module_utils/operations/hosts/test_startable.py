@@ -84,7 +84,7 @@ def test_damage_is_named_with_its_kind(machine, pattern, damage, kind):
     assert problem.startswith(kind)
     assert str(path) in problem
     assert machine.problems(kinds=[CONFIGURATION]) == []
-    with pytest.raises(Refused, match="would not start again.*rejoin_manager"):
+    with pytest.raises(Refused, match="would not start again.*quorate.swarm.repair"):
         require_startable(machine.as_seen())
 
 

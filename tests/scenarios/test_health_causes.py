@@ -325,6 +325,8 @@ class TestLoneManager:
         finding = lone.findings()["engine_cannot_start", "m1"]
         assert "bind: cannot assign requested address" in finding["what"]
         assert finding["remedy"] == "Run quorate.swarm.move_manager -e move_manager_confirmed=true"
+        lone.run_advised_playbook(finding["remedy"])
+        assert "config-0" in damage.config_names(lone["m1"])
 
 
 def test_a_worker_whose_certificate_has_expired(lab_factory: LabFactory, playbook: RunPlaybook) -> None:

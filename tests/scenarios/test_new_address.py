@@ -121,13 +121,17 @@ def assert_moved(site: Site, playbook: RunPlaybook) -> None:
 
 
 def test_restore_in_another_subnet(site: Site, playbook: RunPlaybook) -> None:
-    """The run is killed once the manager leads, before the worker has been told."""
+    """Without autolock the run is killed once the manager leads, before the worker has been told. With it, it goes back in time."""
+    point = {}
+    if site.keys:
+        late = site.manager.run(["docker", "config", "create", "late", "-"], input="not wanted").stdout.strip()
+        point = {"restore_at": str(ask(site.manager, "GET", f"/configs/{late}")["Version"]["Index"] - 1)}
     options = {"backup_method": "hot", "swarm_copies": str(site.directory / "archives"), **site.keys}
     playbook(site.lab, "backup", options, inventory=site.inventory())
     (archive,) = (site.directory / "archives").glob("*.tar.gz")
     site.lab.rm("m1")
     m1 = site.lab.add("m1", address=site.lab.network.addresses()[20])
-    inventory, variables = site.inventory(), {"restore_host": "m1", "swarm_archive": str(archive), **site.keys}
+    inventory, variables = site.inventory(), {"restore_host": "m1", "swarm_archive": str(archive), **site.keys, **point}
     m1.run("mkdir -p /var/lib/docker/disk && mount --bind /var/lib/docker/disk /var/lib/docker/swarm")
     first = text_of(playbook(site.lab, "restore", variables, inventory=inventory, check_rc=False))
     for remedy in ("mount its parent", "Set restore_move_address", "its address in restore_lost_managers"):

@@ -317,7 +317,11 @@ def _intent(play: Play, checked: RestoreResult) -> str:
     if checked.moved_from:
         steps.append(f"change the manager's address from {checked.moved_from} to {checked.address}")
     others = "bring the managers and workers of the inventory back" if options.join else "join no further host"
-    return f"{', '.join(steps)}, and {others}."
+    workers = [info for info in play.latest("swarm_workers_group").values() if info.cluster_id == checked.cluster_id]
+    restarts = (
+        " Surviving workers may need an engine restart to learn that address." if checked.moved_from and workers else ""
+    )
+    return f"{', '.join(steps)}, and {others}.{restarts}"
 
 
 def _trust_lines(play: Play, restored: RestoreResult) -> list[str]:

@@ -5,16 +5,20 @@
 
 from __future__ import annotations
 
+import base64
+import os
 import re
+from contextlib import suppress
 
 import pytest
 from helpers import damage
-from helpers.backup import archives, engine_started, nodes
+from helpers.backup import LARGE_CONFIG, archives, ask, engine_started, nodes
 from helpers.damage import Application, config_names, create_config, keys, state
 from helpers.restore import engine_off, engine_on, entries, local, switch, unlock
 from helpers.runner import STATS, Runner
 
 from quorate_lab.process import wait_until
+from quorate_lab.slots import borrowed_lab
 
 CONFIRMED = ["-e", "repair_confirmed=true"]
 
@@ -205,4 +209,50 @@ def test_a_working_engine_gets_its_files_back_without_a_restart(lab_factory, pla
         for host in lab.hosts.values():
             engine_off(host)
             damage.try_to_start(host)
+        application.check()
+
+
+def test_a_disk_that_filled_up_loses_no_acknowledged_write(engine, playbook):
+    with borrowed_lab(engine, disks=True) as lab:
+        lab.up(1, 0)
+        m1 = lab.hosts["m1"]
+        application = Application.deploy(m1)
+        m1.run("free=$(df --output=avail -B1 /var/lib/docker | tail -1); fallocate -l $free /var/lib/docker/ballast")
+        m1.run("cat /dev/zero >/var/lib/docker/rest", check=False)
+        acknowledged, data = set(), base64.b64encode(os.urandom(LARGE_CONFIG)).decode()
+        with suppress(AssertionError, OSError):
+            for number in range(200):
+                ask(m1, "POST", "/configs/create", {"Name": f"large-{number}", "Data": data})
+                acknowledged.add(f"large-{number}")
+        assert 0 < len(acknowledged) < 200
+        m1.kill()
+        for name in ("ballast", "rest"):
+            (m1.docker_directory / name).unlink()
+        m1.start()
+        assert local(m1)["LocalNodeState"] == "error"
+
+        playbook(lab, "repair", args=CONFIRMED)
+
+        assert config_names(m1) >= acknowledged
+        application.identity["configs"] = damage.identity(m1)["configs"]
+        application.check()
+
+
+def test_a_lost_rotation_brings_the_earlier_unlock_key_back(lab_factory, playbook):
+    with lab_factory(1, 0, autolock=True) as lab:
+        m1 = lab.hosts["m1"]
+        application = Application.deploy(m1)
+        place = len(damage.entry_frames(damage.segments(state(m1))[-1]))
+        newer = m1.docker("swarm", "unlock-key", "--quiet", "--rotate").strip()
+        m1.docker("node", "update", "--label-add", "padding=last", "m1")
+        engine_off(m1)
+        damage.garble_entry(m1, place)
+
+        allowed = ["-e", "repair_allow_dropping_committed=true"]
+        run = playbook(lab, "repair", {"swarm_unlock_keys": [newer]}, [*CONFIRMED, *allowed])
+
+        assert any("the earlier unlock key" in line for line in run.told("Plan the repair"))
+        engine_off(m1)
+        engine_on(m1)
+        unlock(m1, lab.unlock_key)
         application.check()

@@ -50,15 +50,13 @@ def read_stored_state(host: Host, *, is_manager: bool) -> StoredState:
 
 
 def engine_state(host: Host) -> tuple[str, str]:
-    """The state of the engine, and its own error message."""
-    if not host.daemon.active_for():
-        return "daemon_down", ""
+    """The state of the engine, and its own error message. The socket of one that keeps crashing may hang."""
     try:
         local = host.engine.local_state(timeout=PATIENT)
     except Unreachable:
         return "daemon_down", ""
     except Unsettled:
-        return "unsettled", ""
+        return "unsettled" if host.daemon.active_for() else "daemon_down", ""
     return local.state, local.error
 
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 import base64
 import os
 import re
+import shutil
 from contextlib import suppress
 
 import pytest
@@ -217,19 +218,20 @@ def test_a_disk_that_filled_up_loses_no_acknowledged_write(engine, playbook):
         lab.up(1, 0)
         m1 = lab.hosts["m1"]
         application = Application.deploy(m1)
-        m1.run("free=$(df --output=avail -B1 /var/lib/docker | tail -1); fallocate -l $free /var/lib/docker/ballast")
-        m1.run("cat /dev/zero >/var/lib/docker/rest", check=False)
+        m1.run(
+            "mkdir /var/lib/docker/ballast; cd /var/lib/docker/ballast; "
+            "for size in 8G 512M 32M 1M; do while fallocate -l $size $(mktemp -p .); do :; done; done"
+        )
         acknowledged, data = set(), base64.b64encode(os.urandom(LARGE_CONFIG)).decode()
         with suppress(AssertionError, OSError):
             for number in range(200):
                 ask(m1, "POST", "/configs/create", {"Name": f"large-{number}", "Data": data})
                 acknowledged.add(f"large-{number}")
         assert 0 < len(acknowledged) < 200
-        m1.kill()
-        for name in ("ballast", "rest"):
-            (m1.docker_directory / name).unlink()
-        m1.start()
-        assert local(m1)["LocalNodeState"] == "error"
+        engine_off(m1)
+        damage.try_to_start(m1)
+        shutil.rmtree(m1.docker_directory / "ballast")
+        assert m1.run("timeout 30 docker secret ls", check=False).returncode != 0
 
         playbook(lab, "repair", args=CONFIRMED)
 

@@ -128,6 +128,8 @@ class TestRunningSwarm:
             running["w1"].run("systemctl reset-failed; systemctl restart docker")
             found = running.findings(health_ask_timeout=20, health_settle_timeout=20)
         assert "2377/tcp is blocked from w1 to m1" in found["cluster_port_blocked", "w1"]["what"]
+        (down,) = (finding for finding in found.values() if finding["id"] == "node_down")
+        assert ("connection refused" in down["what"], down["remedy"]) == (True, "Fix cluster_port_blocked")
         wait_until(lambda: "Down" not in running["m1"].docker("node", "ls"), timeout=60, what="w1 to reconnect")
         running.wait_for_peers()
 

@@ -106,17 +106,18 @@ def _raft_listeners(context: Context) -> dict[str, Peer]:
 def _members(context: Context, purpose: str) -> dict[str, Peer]:
     """The running nodes by the address that they advertise. Behind NAT, the node list has another one."""
     peers = _gossip_peers(context.swarm.view)
-    outside = [node for node in _ready_linux_nodes(context) if node.id not in context.hosts]
-    known = [node for node in outside if not node.places.isdisjoint(peers)]
+    known = [node for node in _ready_outside(context) if not node.places.isdisjoint(peers)]
     members = [_outside_peer(node) for node in (*known, *(_absent_nodes(context) if purpose == GOSSIP else ()))]
     members += [_peer(host, info, purpose) for host, info in context.swarm.infos.items() if info.state in _MEMBER]
     return {peer.address: peer for peer in members}
 
 
-def _ready_linux_nodes(context: Context) -> list[Node]:
-    """The ingress endpoint of a Windows node need not answer."""
-    windows = {place.node.id for place in context.workloads.places if place.facts.get("node.platform.os") == "windows"}
-    return [node for node in context.nodes if node.state == "ready" and node.id not in windows]
+def _ready_outside(context: Context) -> list[Node]:
+    """The ready nodes that are no hosts of the play. Without Windows nodes, whose ingress endpoint need not answer."""
+    outside = [node for node in context.nodes if node.state == "ready" and node.id not in context.hosts]
+    places = context.workloads.places if outside else ()
+    windows = {place.node.id for place in places if place.facts.get("node.platform.os") == "windows"}
+    return [node for node in outside if node.id not in windows]
 
 
 def _gossip_peers(info: HostInfo) -> set[str]:
@@ -129,8 +130,7 @@ def _absent_nodes(context: Context) -> list[Node]:
     known = {info.address for info in context.swarm.infos.values()}.union(*(node.places for node in context.nodes))
     if not peers or peers - known:
         return []
-    outside = (node for node in _ready_linux_nodes(context) if node.id not in context.hosts)
-    return [node for node in outside if node.places.isdisjoint(peers)]
+    return [node for node in _ready_outside(context) if node.places.isdisjoint(peers)]
 
 
 def _missing_from_gossip(context: Context) -> t.Iterator[Link]:

@@ -199,11 +199,11 @@ def test_a_leader_that_was_cut_off_is_found(scene: Scene) -> None:
     swarm = cluster_id(scene["m1"])
     scene.lab.partition([cut])
     try:
-        assert scene.found() == {"manager_unreachable": {cut}, "fault_tolerance_too_low": {swarm}}
+        found = scene.found()
     finally:
         scene.lab.heal()
-    manager = scene.another(cut)
-    wait_until_healthy(manager, timeout=300)
+    wait_until_healthy(scene.another(cut), timeout=300)
+    assert found == {"cluster_port_blocked": {cut}, "manager_unreachable": {cut}, "fault_tolerance_too_low": {swarm}}
 
 
 def test_metrics_of_all_runs_are_what_prometheus_reads(scene: Scene, playbook: RunPlaybook, tmp_path: Path) -> None:

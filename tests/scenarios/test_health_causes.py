@@ -320,15 +320,22 @@ class TestLoneManager:
         assert "failed to start daemon" in finding["what"]
         assert "repair" not in finding["remedy"]
 
-    def test_a_listen_address_that_is_gone(self, lone: Scene) -> None:
-        gone = f"{lone['m1'].address.rpartition('.')[0]}.201"
-        lone["m1"].run(f"""sed -i 's/"ListenAddr":"[^"]*"/"ListenAddr":"{gone}:2377"/' {STATE}/docker-state.json""")
-        damage.try_to_start(lone["m1"])
+    @pytest.mark.parametrize("is_raft_address", [True, False])
+    def test_a_listen_address_that_is_gone(self, lone: Scene, is_raft_address: bool) -> None:
+        manager = lone["m1"]
+        gone = f"{manager.address.rpartition('.')[0]}.201"
+        advertised = gone if is_raft_address else manager.address
+        manager.run(f"rm -r {STATE}; ip address add {gone}/32 dev eth0; systemctl start docker")
+        manager.docker("swarm", "init", "--advertise-addr", advertised, "--listen-addr", gone)
+        damage.create_config(manager, "kept")
+        lone.stop("m1")
+        manager.run(f"ip address del {gone}/32 dev eth0")
+        damage.try_to_start(manager)
         finding = lone.findings()["engine_cannot_start", "m1"]
         assert "bind: cannot assign requested address" in finding["what"]
-        assert finding["remedy"] == "Run quorate.swarm.move_manager -e move_manager_confirmed=true"
+        assert "quorate.swarm.move_manager -e move_manager_confirmed=true" in finding["remedy"]
         lone.run_advised_playbook(finding["remedy"])
-        assert "config-0" in damage.config_names(lone["m1"])
+        assert damage.config_names(manager) == {"kept"}
 
 
 def test_a_worker_whose_certificate_has_expired(lab_factory: LabFactory, playbook: RunPlaybook) -> None:

@@ -98,11 +98,18 @@ def _state_problems(host: Host, *, with_raft: bool) -> t.Iterator[StartProblem]:
         yield _as_problem(error, directory, _REPAIR_MANAGER if is_manager else _REPAIR)
     listen_address = str(facts.docker_state.get("ListenAddr") or "")
     if is_manager and _is_gone(host, listen_address):
-        if len(facts.known_managers) == 1:
-            remedy = "Run quorate.swarm.move_manager -e move_manager_confirmed=true"
-        else:
-            remedy = f"Add {host_of(listen_address)} to this host again, or run quorate.swarm.move_manager"
-        yield StartProblem(ADDRESS, f"the listen address {listen_address} of the manager is not on this host", remedy)
+        message = f"the listen address {listen_address} of the manager is not on this host"
+        yield StartProblem(ADDRESS, message, _address_remedy(facts, host_of(listen_address)))
+
+
+def _address_remedy(facts: StateFacts, listen_address: str) -> str:
+    """A move changes the listen address along with the raft address. A separate one needs a new value."""
+    move = "quorate.swarm.move_manager -e move_manager_confirmed=true"
+    if len(facts.known_managers) != 1:
+        return f"Add {listen_address} to this host again, or run quorate.swarm.move_manager"
+    if listen_address == host_of(facts.address or ""):
+        return f"Run {move}"
+    return f"Add {listen_address} to this host again. Or, to listen on all addresses, run {move} -e swarm_listen_address=0.0.0.0"
 
 
 def _has_state(host: Host) -> bool:

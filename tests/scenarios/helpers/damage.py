@@ -8,16 +8,21 @@ from __future__ import annotations
 import functools
 import os
 import struct
+import sys
 import time
 from dataclasses import dataclass
 from pathlib import Path
 
-from ansible_collections.quorate.swarm.plugins.module_utils.state import certificates, facts, node_keys
 from quorate_lab import Host, Lab
 from quorate_lab.process import wait_until
 
 from .backup import ask, create_service, wait_until_healthy
 from .restore import identity, local
+from .runner import collections_path
+
+sys.path.extend(collections_path().split(":"))
+
+from ansible_collections.quorate.swarm.plugins.module_utils.state import certificates, facts, node_keys
 
 SECRET_VALUE = "not for everybody"
 CERTIFICATE = "certificates/swarm-node.crt"

@@ -20,7 +20,7 @@ from helpers.backup import meanwhile
 from helpers.damage import Application, keys, state
 from helpers.power import prepared
 from helpers.restore import engine_off, engine_on, entries, switch
-from helpers.runner import Runner, collections_path, kill_ansible
+from helpers.runner import Runner, collections_path
 
 from quorate_lab.process import wait_until
 from quorate_lab.slots import borrowed_lab
@@ -48,22 +48,18 @@ def playbook(tmp_path_factory):
     return functools.partial(runner.playbook, env={"ANSIBLE_COLLECTIONS_PATH": str(hooked)})
 
 
-def interrupt(playbook, host, point, fault, directory):
-    inventory = host.lab.write_inventory(directory / "inventory")
+def interrupt(playbook, host, point, fault):
     host.run(f"mkdir {HALT}; sync")
     host.run(["tee", "/etc/environment"], input=f"QUORATE_SWARM_HALT_AT={point}\nQUORATE_SWARM_HALT_IN={HALT}\n")
-    with meanwhile(
-        lambda: playbook(host.lab, "repair", keys(host.lab), CONFIRMED, False, inventory=inventory)
-    ) as result:
-        pid = wait_until(
-            lambda: host.run(f"cat {HALT}/halted", check=False).stdout, timeout=180, what=point, interval=1
-        )
+    with meanwhile(lambda: playbook(host.lab, "repair", keys(host.lab), CONFIRMED, False)) as result:
+        halted = host.disk / HALT.lstrip("/") / "halted"
+        wait_until(halted.exists, timeout=180, what=point)
+        pid = halted.read_text()
         host.run(": > /etc/environment; sync /etc/environment")
         if fault == "kill":
             host.run(["kill", "-KILL", pid])
         else:
             host.kill(lose_unsynced=True)
-            kill_ansible(inventory)  # its connection would hang until TCP gives up
             host.start()
         assert result().rc != 0
     wait_until(lambda: not switch(host), timeout=90, what="the end of the rollback")
@@ -76,7 +72,7 @@ def test_every_step_of_a_repair_is_interrupted():
 
 @pytest.mark.parametrize("fault", FAULTS)
 @pytest.mark.parametrize("point", ALONE)
-def test_the_only_manager(engine, playbook, point, fault, tmp_path):
+def test_the_only_manager(engine, playbook, point, fault):
     with borrowed_lab(engine, disks=True) as lab:
         lab.up(1, 0, autolock=True)
         m1 = lab.hosts["m1"]
@@ -87,7 +83,7 @@ def test_the_only_manager(engine, playbook, point, fault, tmp_path):
             (state(m1) / damage.CERTIFICATE).unlink()
         log = entries(state(m1) / "raft")
 
-        interrupt(playbook, m1, point, fault, tmp_path)
+        interrupt(playbook, m1, point, fault)
         playbook(lab, "repair", keys(lab), CONFIRMED)
 
         application.check()
@@ -115,7 +111,7 @@ def test_a_power_cut_between_the_two_renames(lab_factory, playbook):
 
 @pytest.mark.parametrize("fault", FAULTS)
 @pytest.mark.parametrize("point", MEMBER)
-def test_a_member_of_a_quorum(engine, playbook, point, fault, tmp_path):
+def test_a_member_of_a_quorum(engine, playbook, point, fault):
     with borrowed_lab(engine, disks=True) as lab:
         lab.up(3, 0)
         m1, dummy, m3 = prepared(lab, debug=False).hosts.values()
@@ -123,7 +119,7 @@ def test_a_member_of_a_quorum(engine, playbook, point, fault, tmp_path):
         engine_off(m3)
         damage.remove_certificates(m3)
 
-        interrupt(playbook, m3, point, fault, tmp_path)
+        interrupt(playbook, m3, point, fault)
         playbook(lab, "repair", args=CONFIRMED)
 
         application.check()

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The only manager gets another address, by a restore or a move, and a manager behind NAT keeps its address."""
+"""A manager gets another address by a restore, a move or a recovery, and a manager behind NAT keeps its address."""
 
 from __future__ import annotations
 
@@ -216,3 +216,16 @@ def test_a_manager_behind_nat(
         rejoin = {"rejoin_manager_host": "m1", "rejoin_manager_even_if_healthy": True, "rejoin_manager_confirmed": True}
         playbook(lab, "rejoin_manager", rejoin, inventory=inventory)
         assert ask(m2, "GET", f"/nodes/{node_id(m1)}")["ManagerStatus"]["Addr"] == f"{public}:2377"
+
+
+def test_the_survivor_of_a_lost_quorum_moves(site: Site, playbook: RunPlaybook) -> None:
+    m1, lost = site.manager, site.lab.add("lost")
+    lost.run("ip address add 172.29.0.12/24 dev eth0")
+    join(lost, m1, "manager", OLD)
+    wait_until(lambda: managers(m1) == {"m1", "lost"}, timeout=60, what="the second manager")
+    site.lab.rm("lost")
+    m1.run(f"ip address del {OLD}/24 dev eth0")
+    wait_until(lambda: knows_of_loss(m1), timeout=90, what="the loss of the quorum")
+    variables = {"recover_quorum_lost_managers": [lost.address], "recover_quorum_move_address": True, **site.keys}
+    playbook(site.lab, "recover_quorum", {**variables, "recover_quorum_confirmed": True}, inventory=site.inventory())
+    assert_moved(site, playbook)

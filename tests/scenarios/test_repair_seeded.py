@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import base64
+import dataclasses
 import os
 import random
 import shutil
@@ -39,13 +40,13 @@ class Store:
             data = base64.b64encode(rng.randbytes(LARGE_CONFIG if number % 3 == 2 else 50)).decode()
             ask(host, "POST", "/configs/create", {"Name": f"config-{number}", "Data": data})
             self.acknowledged.append(f"config-{number}")
-        first = ask(host, "GET", "/configs/config-30")["Version"]["Index"]
         engine_off(host)
         subprocess.run(["cp", "-a", state(host), self.path], check=True)
         self.frames = {path.name: entry_frames(path) for path in segments(self.path)}
-        ends = [(name, offset + 8 + length) for name, frames in self.frames.items() for offset, length in frames]
-        # From the snapshot on, each config is one entry, and the entries are numbered from 1.
-        self.ends = ends[first - 1 : first - 1 + 370]
+        frames = [(name, *frame) for name, found in self.frames.items() for frame in found]
+        # Behind the snapshot each config is one entry. The eleventh large one is config-32.
+        first = [place for place, frame in enumerate(frames) if frame[2] > LARGE_CONFIG][10] - 2
+        self.ends = [(name, offset + 8 + length) for name, offset, length in frames[first : first + 370]]
 
     def damaged(self, seed, target):
         """Make a damaged copy. Returns the number of configs that lie before the damage or in the snapshot."""
@@ -116,7 +117,7 @@ def test_every_result_is_a_prefix_or_a_refusal(intact):
         else:
             rebuild(stored.saved, stored.member, target)
             configs = store.contents(target, node_keys.raft_keys(stored.key.value)).of_kind("configs")
-            loss = {**vars(loss_of(stored)), "readable": [vars(change) for change in loss_of(stored).readable]}
+            loss = dataclasses.asdict(loss_of(stored))
             outcomes[intact.judge(seed, {config.name for config in configs}, least, loss)] += 1
         shutil.rmtree(copy)
         shutil.rmtree(target)

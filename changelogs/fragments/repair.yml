@@ -6,5 +6,6 @@ major_changes:
     whose disk is damaged.
 bugfixes:
   - recover_quorum - do not start or unlock a manager with a damaged raft log, because its engine may drop entries.
+  - swarm_engine - do not start a manager without a node certificate, because its engine would delete the raft store.
 minor_changes:
   - backup - the new variable ``backup_cluster_id`` limits a run to one swarm.

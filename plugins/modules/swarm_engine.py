@@ -14,6 +14,7 @@ description:
   - A stopped engine starts automatically after O(dead_man_timeout), even if the controller is lost.
   - Refuses to stop an engine that could not start again as a member of its swarm. It checks the daemon configuration, the
     listen address, the state files, the certificates and the raft store.
+  - Refuses to start a manager without a node certificate, because its engine would delete the raft store.
   - Records the running standalone containers on the host before a stop, and starts them again afterwards. A container on an
     overlay network has to wait while the node is locked or drained; O(state=ready) starts it later.
   - A swarm occasionally lists a node as permanently down after its engine has restarted. The module detects this on an
@@ -46,6 +47,7 @@ options:
   allow_unstartable:
     description:
       - Stop the engine even if it could not start again, for example to fence a manager whose state will be replaced.
+      - Also start one that would delete its raft store.
     type: bool
     default: false
   drained:
@@ -120,7 +122,7 @@ from ..module_utils.host.critical import uninterrupted
 from ..module_utils.module import Host, run
 from ..module_utils.operations.hosts.restart import heal_down_node, restart_engine
 from ..module_utils.operations.hosts.standalone import recorded_containers, remember_containers, start_containers
-from ..module_utils.operations.hosts.startable import require_startable
+from ..module_utils.operations.hosts.startable import require_harmless_start, require_startable
 from ..module_utils.results.engine import EngineResult
 
 ARGUMENTS: dict[str, t.Any] = {
@@ -164,6 +166,8 @@ def start(host: Host) -> EngineResult:
     starts = restarts or host.daemon.active_for() == 0
     if restarts:
         check_before_stop(host)
+    if starts and not host.params["allow_unstartable"]:
+        require_harmless_start(host)
     if host.check and starts:
         return EngineResult(changed=True)
     if restarts:

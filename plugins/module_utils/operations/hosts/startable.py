@@ -62,6 +62,18 @@ def require_startable(host: Host, *, kinds: t.Collection[str] = KINDS, attempted
         )
 
 
+def require_harmless_start(host: Host) -> None:
+    """Refuse to start an engine that would delete a raft store, because the node certificate is missing."""
+    try:
+        directory = host.state.path
+        has_store = (directory / DOCKER_STATE).exists() and any((directory / WAL).glob("*.wal"))
+    except (Refused, PermissionError):  # then nothing is known against it
+        return
+    if has_store and not (directory / NODE_CERTIFICATE).exists():
+        cause = f"{directory / NODE_CERTIFICATE} is missing, so the engine would delete the raft store"
+        raise Refused("start the engine", cause, "Run: ansible-playbook quorate.swarm.repair")
+
+
 def _configuration_problems(host: Host) -> t.Iterator[StartProblem]:
     unsupported = unsupported_engine(host.params.get("docker_host") or "")
     if unsupported and host.params.get("service_name", "docker") == "docker":  # else the user has named its service

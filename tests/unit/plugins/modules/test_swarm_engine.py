@@ -76,3 +76,12 @@ def test_an_engine_that_does_not_stop_is_started_again(host: FakeHost, run_modul
     host.refuse["stop"] = 1
     assert run_module(module.main, state="restarted")["error"] == "daemon_failed"
     assert (host.effects, host.running) == (["arm", "stop", "start"], True)
+
+
+@pytest.mark.parametrize("state", ["started", "restarted", "ready"])
+def test_an_engine_that_would_delete_its_raft_store_is_not_started(host, run_module, tmp_path, state):
+    run_module(module.main, state="stopped")
+    (tmp_path / "docker/swarm/certificates/swarm-node.crt").unlink()
+    result = run_module(module.main, state=state, state_directory=str(tmp_path / "docker/swarm"))
+    assert (result["error"], host.running) == ("refused", False)
+    assert "quorate.swarm.repair" in result["msg"]

@@ -258,3 +258,24 @@ def test_a_lost_rotation_brings_the_earlier_unlock_key_back(lab_factory, playboo
         engine_on(m1)
         unlock(m1, lab.unlock_key)
         application.check()
+
+
+def test_a_damaged_manager_that_has_also_lost_its_listen_address(lab_factory, playbook):
+    with lab_factory(1, 0, form_swarm=False) as lab:
+        m1 = lab.hosts["m1"]
+        gone = f"{m1.address.rpartition('.')[0]}.201"
+        m1.run(f"ip address add {gone}/32 dev eth0; docker swarm init --advertise-addr {gone} --listen-addr {gone}")
+        application = Application.deploy(m1)
+        engine_off(m1)
+        m1.run(f"ip address del {gone}/32 dev eth0")
+        damage.garble_entry(m1, -1)
+
+        for name in ("health", "repair"):
+            said = " ".join(playbook(lab, name, check_rc=False).stdout.split())
+            assert f"ip address add {gone} dev lo" in said
+        m1.run(f"ip address add {gone} dev lo")
+        playbook(lab, "repair", args=CONFIRMED)
+        m1.run(f"ip address del {gone} dev lo")
+        playbook(lab, "move_manager", args=["-e", "move_manager_confirmed=true"])
+
+        application.check()

@@ -114,6 +114,8 @@ class Troubles:
         if diagnosis is None or not damage:
             return found
         of_host = [problem for problem in found if problem.kind in _OF_HOST]
+        if diagnosis.obstacle == "host":  # the diagnosis has the remedy for a lost address, since a move would refuse
+            of_host = [problem for problem in of_host if problem.kind != "address"]
         if abs(diagnosis.clock - self.play.now) > _CLOCK_TOLERANCE and any(
             each.kind == "certificate" for each in damage
         ):

@@ -218,7 +218,14 @@ class Diagnosis:
     def _require_startable(self) -> None:
         files.require_clock(self.stored)
         for problem in start_problems(self._host, kinds=[CONFIGURATION, ADDRESS]):
-            raise Refused(ATTEMPTED, problem.message, problem.remedy, of_host=True)
+            remedy = problem.remedy
+            if problem.kind == ADDRESS and any(damage.kind != "engine" for damage in self.damage):
+                address = host_of(str((self.stored.docker_state.value or {}).get("ListenAddr")))
+                remedy = (
+                    f"A move needs an intact state, so run 'ip address add {address} dev lo' there for the time of the "
+                    "repair. Afterwards remove that address, and run quorate.swarm.move_manager"
+                )
+            raise Refused(ATTEMPTED, problem.message, remedy, of_host=True)
 
     def _own_source(self) -> files.Source:
         saved = self.stored.saved

@@ -12,7 +12,6 @@ import collections
 import dataclasses
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.encoding import OMIT_NONE
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchiveInfo, BackupInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.repair import RepairResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock_key import UnlockKeyResult
@@ -56,8 +55,8 @@ class QueryPlan(Plan):
     #: The hosts whose swarm state is diagnosed, each with the swarm whose unlock keys it gets, or an empty string.
     diagnose: dict[str, str] = dataclasses.field(default_factory=dict)
     more: bool = False  #: whether C(again), C(escrow) or C(diagnose) names a host
-    pause: int | None = dataclasses.field(default=None, metadata=OMIT_NONE)  #: seconds before the second query
-    settle_timeout: int | None = dataclasses.field(default=None, metadata=OMIT_NONE)  #: of the second query
+    pause: int = 0  #: seconds before the second query
+    settle_timeout: int = 0  #: of the second query
 
 
 @dataclasses.dataclass(kw_only=True)

@@ -594,6 +594,8 @@ def test_what_counts_is_the_last_answer_of_those_that_are_asked_again() -> None:
     later = {"plan": {"m1": asked}, "again": {host: seen.raw for host, seen in played(healthy()).infos.items()}}
     assert named(judge(infos, said=later)) == []
     assert health.plan(played(healthy())).result_fields() == {
+        "pause": 0,
+        "settle_timeout": 0,
         "again": [],
         "awaited": [],
         "archives": ["m1", "m2", "m3"],
@@ -943,7 +945,7 @@ def test_the_limits_for_the_root_ca_and_the_snapshot_are_options():
     assert [finding[0][:7] for finding in named(judge(infos, root_ca_days=20 * 365))] == ["root_ca"]
 
 
-@pytest.mark.parametrize(("seconds", "waits"), [(60, (15, 45)), (5, (5, 0)), (0, (None, None))])
+@pytest.mark.parametrize(("seconds", "waits"), [(60, (15, 45)), (5, (5, 0)), (0, (0, 0))])
 def test_the_settle_timeout_limits_the_second_look(seconds, waits):
     infos = everywhere(lambda nodes: nodes["w1"].update(state="unknown"))
     facts = health.plan(played(infos, settle_timeout=seconds)).result_fields()

@@ -26,6 +26,10 @@ def test_never_refuses_the_archive(tmp_path, api, monkeypatch):
         unlock_keys=[key],
         allow_missing_manifest=False,
         reissue_certificate="never",
+        replace_state=False,
+        allow_other_cluster=False,
+        allow_engine_downgrade=True,
+        move_address=True,
         wait_timeout=0,
     )
     with pytest.raises(BadArchive, match=r"certificate expired at 202.*set reissue_certificate to auto"):

@@ -6,8 +6,10 @@
 from __future__ import annotations
 
 import dataclasses
+import errno
 import importlib
 import json
+import socket
 import sys
 from typing import Any, Callable, Dict
 
@@ -37,6 +39,19 @@ def pytest_make_parametrize_id(val: object, argname: str) -> str | None:
     Several workers collect the tests, and all must see the same names.
     """
     return argname if isinstance(val, (bytes, str)) and len(val) > 60 else None
+
+
+@pytest.fixture(autouse=True)
+def only_loopback(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Recorded states name real addresses, which the code probes. No such connection leaves this process."""
+    connect = socket.create_connection
+
+    def guarded(address: tuple[str, int], *args: Any, **options: Any) -> socket.socket:
+        if address[0] not in ("localhost", "::1") and not address[0].startswith("127."):
+            raise OSError(errno.ENETUNREACH, "Network is unreachable")
+        return connect(address, *args, **options)
+
+    monkeypatch.setattr(socket, "create_connection", guarded)
 
 
 def masked(value: Any) -> Any:

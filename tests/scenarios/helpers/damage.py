@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import functools
 import os
 import struct
@@ -20,7 +21,8 @@ from .backup import ask, create_service, wait_until_healthy
 from .restore import identity, local
 from .runner import collections_path
 
-sys.path.extend(collections_path().split(":"))
+with contextlib.suppress(AssertionError):  # the benchmarks have put the collection on the path themselves
+    sys.path.extend(collections_path().split(":"))
 
 from ansible_collections.quorate.swarm.plugins.module_utils.state import certificates, facts, node_keys
 

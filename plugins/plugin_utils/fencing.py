@@ -12,8 +12,10 @@ import dataclasses
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.address import host_of
+from ansible_collections.quorate.swarm.plugins.module_utils.argspec import DEAD_MAN
 from ansible_collections.quorate.swarm.plugins.plugin_utils import host_names
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
 
 _IF_LOST = "if it is permanently powered off or wiped, name"
 
@@ -101,6 +103,20 @@ def fence_plan(
     names = set(infos).union(*(info.aliases for info in infos.values()), *(manager.aliases for manager in managers))
     _accept_lost(fence, unverified, lost, names, variable)
     return fence
+
+
+def restart_after(dead_man_timeout: int | None) -> int:
+    """Seconds until a fenced engine starts by itself.
+
+    A frozen takeover is killed after three times the timeout (host/daemon.py), and then rolled back.
+    """
+    return 4 * (DEAD_MAN["dead_man_timeout"]["default"] if dead_man_timeout is None else dead_man_timeout)
+
+
+def stop_failures(hosts: t.Iterable[str], outcomes: t.Mapping[str, Outcome[object]]) -> dict[str, str]:
+    """The cause for each host whose engine has not stopped."""
+    causes = {host: outcomes[host].cause if host in outcomes else "the host did not answer" for host in hosts}
+    return {host: cause for host, cause in causes.items() if cause}
 
 
 def _runs_no_manager(info: HostInfo) -> bool:

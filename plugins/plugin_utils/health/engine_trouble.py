@@ -11,7 +11,6 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import StartProblem
 from ansible_collections.quorate.swarm.plugins.module_utils.results.repair import RepairResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils.escrowed_call import ANY_SWARM
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import (
     Finding,
     Findings,
@@ -23,26 +22,25 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outco
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.advice import REPAIR, remedy_for
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.choice import Diagnoses
+from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.diagnosing import (
+    diagnoses_in,
+    has_wrong_clock,
+    swarms_of_keys,
+)
 
 CANNOT_START, FAILED = "engine_cannot_start", "engine_failed"
 _FAILING = ("daemon_down", "pending", "error", "unsettled")
 #: Start problems that lie outside the state directory, so that a repair refuses until they are fixed.
 _OF_HOST = ("configuration", "address")
-#: Seconds by which a clock may be off before a repair refuses to judge certificates by it.
-_CLOCK_TOLERANCE = 3600
 #: A crash with another message has nothing to do with the swarm state.
 _OF_SWARM = re.compile(r"^panic|^fatal error|cluster|swarm")
 
 
 def hosts_to_diagnose(play: Play) -> dict[str, str]:
     """Return the hosts for swarm_repair, each with the swarm whose unlock keys it gets. Only managers get any."""
-    clusters = {info.cluster_id for info in play.infos.values()} - {""}
-    likely = clusters.pop() if len(clusters) == 1 else ANY_SWARM
-    managers = set(play.members("swarm_managers_group"))
+    keys_of = swarms_of_keys(play)
     return {
-        host: (info.cluster_id or likely) if host in managers else ""
-        for host, info in play.infos.items()
-        if info.state_directory.exists and _is_suspect(info)
+        host: keys_of[host] for host, info in play.infos.items() if info.state_directory.exists and _is_suspect(info)
     }
 
 
@@ -69,7 +67,7 @@ class Troubles:
 
     @property
     def diagnoses(self) -> Diagnoses:
-        return {host: outcome.value for host, outcome in self.outcomes.items() if outcome.value and outcome.value.role}
+        return diagnoses_in(self.outcomes)
 
     def _diagnosis(self, host: str) -> RepairResult | None:
         return self.outcomes[host].value if host in self.outcomes else None
@@ -116,9 +114,7 @@ class Troubles:
         of_host = [problem for problem in found if problem.kind in _OF_HOST]
         if diagnosis.obstacle == "host":  # the diagnosis has the remedy for a lost address, since a move would refuse
             of_host = [problem for problem in of_host if problem.kind != "address"]
-        if abs(diagnosis.clock - self.play.now) > _CLOCK_TOLERANCE and any(
-            each.kind == "certificate" for each in damage
-        ):
+        if has_wrong_clock(self.play, diagnosis) and any(each.kind == "certificate" for each in damage):
             remedy = clock_remedy(host)
         elif of_host:
             remedy = f"After the other remedy for {host}, run: {REPAIR}"

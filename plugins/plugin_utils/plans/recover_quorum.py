@@ -8,7 +8,6 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.argspec import DEAD_MAN
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import majority
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts.startable import CONFIGURATION
@@ -234,9 +233,7 @@ def _add_fencing(recovery: RecoveryPlan, play: Play, infos: HostInfos) -> None:
     recovery.stop, recovery.lost, recovery.fenced = fence.running, fence.lost, list(survivor.known_managers)
     recovery.skip_start = [host for host in recovery.skip_start if host not in fence.running]
     recovery.lines += [f"{host}: no manager of this swarm runs there" for host in fence.stopped]
-    limit = play.site.swarm_dead_man_timeout
-    # A frozen recovery is killed after three times the limit (host/daemon.py), and then rolled back.
-    recovery.restart_after = 4 * (DEAD_MAN["dead_man_timeout"]["default"] if limit is None else limit)
+    recovery.restart_after = fencing.restart_after(play.site.swarm_dead_man_timeout)
 
 
 def _require_startable(infos: HostInfos, hosts: t.Iterable[str]) -> None:
@@ -282,9 +279,9 @@ def _intent(recovery: RecoveryPlan, *, joins: bool) -> str:
 
 def stopped(play: Play) -> Plan:
     """Verify that the engines of the other survivors have stopped, before a new cluster is forced."""
-    hosts, outcomes = play.required("plan", RecoveryPlan).stop, play.outcomes("stopped", object)
-    causes = {host: outcomes[host].cause if host in outcomes else "the host did not answer" for host in hosts}
-    failed = [f"{host} did not stop: {cause}" for host, cause in causes.items() if cause]
+    hosts = play.required("plan", RecoveryPlan).stop
+    causes = fencing.stop_failures(hosts, play.outcomes("stopped", object))
+    failed = [f"{host} did not stop: {cause}" for host, cause in causes.items()]
     if failed:
         raise _refused("; ".join(failed))
     return Plan(lines=[f"stopped: {', '.join(hosts)}"])

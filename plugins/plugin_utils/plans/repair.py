@@ -8,12 +8,10 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.argspec import DEAD_MAN
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.results.repair import RepairResult, WorkerIdentities
 from ansible_collections.quorate.swarm.plugins.plugin_utils import fencing, host_names, joining, node_changes, parking
-from ansible_collections.quorate.swarm.plugins.plugin_utils.escrowed_call import ANY_SWARM
 from ansible_collections.quorate.swarm.plugins.plugin_utils.node_changes import NodeRef
 from ansible_collections.quorate.swarm.plugins.plugin_utils.node_steps import JoinStep
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.repair import RepairOptions
@@ -31,12 +29,15 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.choice import
     progress,
     swarm_of,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.diagnosing import (
+    diagnoses_in,
+    has_wrong_clock,
+    swarms_of_keys,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.successor_data import is_parked
 from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import JoinEndpoint, describe_states, split_reason
 from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import shared_volumes, workloads_of
 
-#: Seconds by which a host's clock may differ when certificates are judged and issued. They are backdated by as much.
-_CLOCK_TOLERANCE = 3600
 _RECOVER = "Bring the other managers back, or run: ansible-playbook quorate.swarm.recover_quorum"
 
 
@@ -99,13 +100,11 @@ class RepairReport(Plan):
 
 def begin(play: Play) -> DiagnosisPlan:
     """Decide which hosts are diagnosed, and with which swarm's keys."""
-    clusters = {info.cluster_id for info in play.infos.values()} - {""}
-    likely = clusters.pop() if len(clusters) == 1 else ANY_SWARM
-    managers, hosts = play.members("swarm_managers_group"), {}
+    keys_of, hosts = swarms_of_keys(play), {}
     for host, info in play.infos.items():
         if not info.is_silent:
             network = joining.inventory_network(play, host, play.address_of(host))
-            hosts[host] = HostOptions((info.cluster_id or likely) if host in managers else "", **vars(network))
+            hosts[host] = HostOptions(keys_of[host], **vars(network))
     return DiagnosisPlan(hosts=hosts)
 
 
@@ -148,7 +147,7 @@ def _diagnoses(play: Play) -> Diagnoses:
     failed = [f"{host}: {outcome.cause}" for host, outcome in outcomes.items() if outcome.failed]
     if failed:
         raise Refused("diagnose every host", ". ".join(failed), UNCHANGED)
-    return {host: outcome.value for host, outcome in outcomes.items() if outcome.value and outcome.value.role}
+    return diagnoses_in(outcomes)
 
 
 def _damaged_swarm(play: Play) -> tuple[str, Diagnoses]:
@@ -169,9 +168,7 @@ def _require_clocks(play: Play, diagnoses: Diagnoses) -> None:
     """A wrong clock makes a good certificate look expired, and a new one useless."""
     if any(damage.kind == "certificate" for found in diagnoses.values() for damage in found.damage):
         wrong = [
-            f"{host} ({moment_text(found.clock)})"
-            for host, found in diagnoses.items()
-            if abs(found.clock - play.now) > _CLOCK_TOLERANCE
+            f"{host} ({moment_text(found.clock)})" for host, found in diagnoses.items() if has_wrong_clock(play, found)
         ]
         if wrong:
             cause = f"the controller's time is {moment_text(play.now)}, which differs from that of {', '.join(wrong)}"
@@ -325,9 +322,7 @@ def _add_fencing(result: RepairPlan, play: Play, diagnoses: Diagnoses) -> None:
     if fence.reasons:
         cause = ". ".join(["a manager that does not answer may have a more complete raft store", *fence.reasons])
         raise Refused(ATTEMPTED, cause, UNCHANGED)
-    limit = play.site.swarm_dead_man_timeout
-    # A frozen repair is killed after three times the limit (host/daemon.py), and then rolled back.
-    seconds = 4 * (DEAD_MAN["dead_man_timeout"]["default"] if limit is None else limit)
+    seconds = fencing.restart_after(play.site.swarm_dead_man_timeout)
     result.stop = {host: 0 if diagnoses[host].damage else seconds for host in others}
     result.fenced = [node.id for node in known]
     if fence.lost:
@@ -364,9 +359,8 @@ def _planned(play: Play) -> RepairPlan:
 
 def stopped(play: Play) -> Plan:
     """Verify that the other managers have stopped."""
-    hosts, outcomes = _planned(play).stop, play.outcomes("stopped", object)
-    causes = {host: outcomes[host].cause if host in outcomes else "the host did not answer" for host in hosts}
-    return Plan(failures=[f"Could not stop the engine of {host}: {cause}." for host, cause in causes.items() if cause])
+    causes = fencing.stop_failures(_planned(play).stop, play.outcomes("stopped", object))
+    return Plan(failures=[f"Could not stop the engine of {host}: {cause}." for host, cause in causes.items()])
 
 
 def joined(play: Play) -> Plan:

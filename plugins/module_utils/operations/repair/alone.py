@@ -10,13 +10,15 @@ import dataclasses
 from ...address import host_of
 from ...errors import Refused
 from ...module import Host
+from ...results.repair import Loss
 from ...state import suspension
 from ...state.facts import StateFacts
 from ...state.node_keys import unlock_key_text
 from ..recovery.force_new_cluster import ForceNewCluster
 from ..recovery.recover import require_down
-from .diagnosis import ATTEMPTED, Diagnosis
+from .diagnosis import Diagnosis
 from .protection import protected
+from .stored import ATTEMPTED
 from .trial import boot, trial_copy, write_copy
 
 
@@ -38,10 +40,10 @@ class RepairAlone(ForceNewCluster):
         with trial_copy(self.host, self._diagnosis) as (copy, facts):
             self.plan_workloads(copy, facts)
 
-    def run(self) -> str | None:
+    def run(self, loss: Loss | None) -> str | None:
         """Repair the manager, and return where its old state is kept."""
         self.require_replaceable()
-        self._require_consent()
+        self._require_consent(loss)
         with protected(self.host, self._diagnosis), trial_copy(self.host, self._diagnosis) as (copy, facts):
             with self.steps.step("fence the other managers"):
                 require_down(facts, self.peers_of(facts), down=self.params["down_managers"])
@@ -54,8 +56,7 @@ class RepairAlone(ForceNewCluster):
         finally:
             suspension.resume(self.aside)
 
-    def _require_consent(self) -> None:
-        loss = self._diagnosis.result().loss
+    def _require_consent(self, loss: Loss | None) -> None:
         if loss is not None and loss.drops_committed and not self.params["allow_dropping_committed"]:
             cause = f"the damage is in the middle of its raft log. {'. '.join(loss.summary)}"
             remedy = "Set allow_dropping_committed to accept this loss"

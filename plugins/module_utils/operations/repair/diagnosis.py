@@ -26,9 +26,8 @@ from ...state.task_database import task_database_damage
 from ..hosts.startable import ADDRESS, CONFIGURATION, start_problems
 from . import files
 from .loss import loss_of
-from .stored import StoredState
+from .stored import ATTEMPTED, StoredState
 
-ATTEMPTED = "repair this node"
 #: States of an engine that has loaded its swarm, and keeps it in memory.
 _LOADED = ("manager", "worker", "quorum_lost", "unsettled", "pending")
 #: Seconds between two readings of a running manager's store. A write in progress looks like damage.

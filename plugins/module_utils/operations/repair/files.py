@@ -21,13 +21,12 @@ from ...raft.store import RaftMember
 from ...results.repair import Damage
 from ...state import certificates
 from ...state.network_settings import NetworkSettings
-from .stored import StoredState
+from .stored import ATTEMPTED, StoredState
 
 #: The content of each file to write, by its name in the state directory. docker-state.json comes last.
 Replacements = t.Dict[str, bytes]
 
 _REISSUE = "issue a new certificate for the same node and key"
-_ATTEMPTED = "repair this node"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -61,8 +60,8 @@ class Source:
             if is_own and certificates.is_issued_by(certificate, root_ca):
                 return source
         except (KeyError, TypeError, ValueError, BadArchive):
-            raise Refused(_ATTEMPTED, "worker_identity is incomplete or malformed", remedy) from None
-        raise Refused(_ATTEMPTED, "the certificate in worker_identity is not for this node", remedy)
+            raise Refused(ATTEMPTED, "worker_identity is incomplete or malformed", remedy) from None
+        raise Refused(ATTEMPTED, "the certificate in worker_identity is not for this node", remedy)
 
 
 def issue_certificate(stored: StoredState, node_id: str, role: str, public_key: bytes) -> bytes:
@@ -96,7 +95,7 @@ def require_clock(stored: StoredState) -> None:
     certificate, now = stored.certificate.value, moment_text(time.time())
     if certificate is not None and now < certificate.not_before:
         cause = f"its certificate is not valid before {certificate.not_before}, and its time is {now}"
-        raise Refused(_ATTEMPTED, cause, "Set the clock of this host", of_host=True)
+        raise Refused(ATTEMPTED, cause, "Set the clock of this host", of_host=True)
 
 
 def file_damage(stored: StoredState) -> t.Iterator[Damage]:

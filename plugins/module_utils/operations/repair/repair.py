@@ -15,9 +15,10 @@ from ...state.node_keys import unlock_key_text
 from ...state.suspension import suspended_quarantines
 from ..recovery.changed_settings import put_back
 from .alone import RepairAlone
-from .diagnosis import ATTEMPTED, Diagnosis, engine_state
+from .diagnosis import Diagnosis, engine_state
 from .in_place import repair_in_place
 from .protection import settle_interrupted_swap
+from .stored import ATTEMPTED
 from .trial import require_room_for_copy
 
 
@@ -90,7 +91,7 @@ def _carry_out(host: Host, diagnosis: Diagnosis, result: RepairResult) -> Repair
         return dataclasses.replace(result, quarantine=str(kept) if kept else None)
     operation = RepairAlone(host, diagnosis)
     try:
-        quarantine = operation.run()
+        quarantine = operation.run(result.loss)
     finally:
         operation.cleanup()
     return dataclasses.replace(result, quarantine=quarantine, impact=operation.findings.impact or [])

@@ -21,6 +21,7 @@ from ...state.facts import parse_docker_state, parse_known_managers
 from ...state.suspension import SUSPENDED
 
 T = t.TypeVar("T")
+ATTEMPTED = "repair this node"
 
 _LARGEST = 1 << 20
 

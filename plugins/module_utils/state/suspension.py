@@ -13,7 +13,7 @@ from __future__ import annotations
 import contextlib
 from pathlib import Path
 
-from ..file_names import DOCKER_STATE, NODE_KEY
+from ..file_names import DOCKER_STATE, NODE_KEY, RAFT
 from ..host.disk import sync_directory
 
 SUSPENDED = f"{DOCKER_STATE}.suspended"
@@ -41,6 +41,10 @@ def suspended_quarantines(directory: Path) -> list[Path]:
 
 
 def current_state(directory: Path) -> Path:
-    """Where the state is. After a power cut between the two renames of a swap, it is still in its quarantine."""
-    moved = [] if (directory / NODE_KEY).exists() else suspended_quarantines(directory)
+    """Where the state is. After a power cut between the two renames of a swap, it is still in its quarantine.
+
+    A directory with a node key or a raft store is newer than any quarantine, however damaged it is.
+    """
+    has_state = (directory / NODE_KEY).exists() or any(path.is_file() for path in (directory / RAFT).rglob("*"))
+    moved = [] if has_state else suspended_quarantines(directory)
     return moved[-1] if moved else directory

@@ -6,12 +6,12 @@
 from __future__ import annotations
 
 import contextlib
-import shutil
 import typing as t
 
 from ...host.disk import sync_directory
 from ...module import Host
 from ...state import suspension
+from ...state.directory import utc_stamp
 from .diagnosis import Diagnosis
 
 
@@ -20,8 +20,9 @@ def settle_interrupted_swap(host: Host) -> None:
     path = host.state.path
     original = suspension.current_state(path)
     if original != path:
-        shutil.rmtree(path, ignore_errors=True)  # an engine has made it again, empty
-        original.rename(path)
+        if host.state.exists:  # not named like a quarantine, which could be taken for the original
+            path.rename(path.with_name(f"{path.name}.displaced-{utc_stamp()}"))
+        original.rename(path)  # replaces the empty directory that an engine may have made
         sync_directory(path.parent)
     for quarantine in suspension.suspended_quarantines(path):
         suspension.resume(quarantine)

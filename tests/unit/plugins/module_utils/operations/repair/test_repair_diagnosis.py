@@ -12,9 +12,11 @@ from __future__ import annotations
 import base64
 import json
 import os
+import shutil
 import tarfile
 import time
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 from cryptography import x509
@@ -24,12 +26,14 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Daemon
 from ansible_collections.quorate.swarm.plugins.module_utils.host.addresses import HostAddress
 from ansible_collections.quorate.swarm.plugins.module_utils.module import Host
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.repair import diagnosis, in_place, repair
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.repair.protection import settle_interrupted_swap
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.repair.stored import StoredState
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.repair.worker_identity import identity_of
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import wal
 from ansible_collections.quorate.swarm.plugins.module_utils.results.repair import IdentityRequest
 from ansible_collections.quorate.swarm.plugins.module_utils.state.directory import StateDir
 from ansible_collections.quorate.swarm.plugins.module_utils.state.facts import check_state
+from ansible_collections.quorate.swarm.plugins.module_utils.state.suspension import suspend
 from ansible_collections.quorate.swarm.plugins.module_utils.state.task_database import task_database_damage
 from ansible_collections.quorate.swarm.plugins.modules import swarm_repair
 from ansible_collections.quorate.swarm.tests.unit import real_states
@@ -63,6 +67,7 @@ def run(monkeypatch):
 
     def operation(directory: Path, state="daemon_down", *, check=True, **options):
         monkeypatch.setattr(diagnosis, "engine_state", lambda host: (state, "no space left on device"))
+        monkeypatch.setattr(repair, "engine_state", diagnosis.engine_state)
         monkeypatch.setattr(diagnosis, "read_stored_state", lambda host, is_manager: StoredState(directory, []))
         defaults = {name: option.get("default") for name, option in swarm_repair.ARGUMENTS.items()}
         params = {**defaults, "service_name": "docker", **options}
@@ -214,6 +219,44 @@ def test_without_key_or_history_the_refusal_is_final(nodes, run, name):
     else:
         (nodes[0] / name).unlink()
     assert run(nodes[0]).obstacle == "state"
+
+
+def quarantine_of(directory):
+    """The original, as a repair leaves it when it is interrupted during or after the swap."""
+    quarantine = shutil.copytree(directory, directory.with_name("swarm.quarantine-20260101T000000Z"))
+    suspend(quarantine)
+    return quarantine
+
+
+def test_a_swapped_in_raft_store_stays_although_its_key_is_lost(nodes, run):
+    manager = nodes[0]
+    original = files(manager)
+    quarantine = quarantine_of(manager)
+    (manager / "certificates/swarm-node.key").unlink()
+    newer = files(manager)
+
+    with pytest.raises(Refused, match="without its key"):
+        run(manager, check=False)
+
+    assert (files(manager), files(quarantine)) == (newer, original)
+
+
+@pytest.mark.parametrize("content", ["no directory", "nothing", "state.json", "docker-state.json.suspended"])
+def test_an_interrupted_swap_is_undone_without_deleting_a_file(nodes, content):
+    manager = nodes[0]
+    quarantine = quarantine_of(manager)
+    original = files(quarantine)  # it stays suspended until it is repaired
+    shutil.rmtree(manager)
+    if content != "no directory":
+        manager.mkdir()
+    expected = [{Path(content): b"newer"}] if "json" in content else []
+    if expected:
+        (manager / content).write_bytes(b"newer")
+
+    settle_interrupted_swap(SimpleNamespace(state=StateDir(manager)))
+
+    assert files(manager) == original and not quarantine.exists()
+    assert [files(aside) for aside in manager.parent.glob("swarm.*")] == expected
 
 
 def test_a_truncated_or_overwritten_tasks_db_is_found(nodes):

@@ -100,6 +100,25 @@ def test_the_next_run_demotes_the_worker_of_an_interrupted_rescue(site: Site) ->
 
 
 @pytest.mark.thorough
+def test_a_worker_is_cleaned_up_without_unlock_keys(site: Site) -> None:
+    site.world.add_swarm(RED, ["m1"], ["w1"], key=KEY)
+    site.world.hosts["w1"]["unfinished"] = True
+    assert repair(site, swarm_unlock_keys=[KEY]) == set()
+    assert not site.world.hosts["w1"]["unfinished"]
+
+
+@pytest.mark.thorough
+def test_a_host_that_misses_the_final_check_fails_the_run_unless_it_is_declared_lost(site: Site) -> None:
+    site.world.add_swarm(RED, MANAGERS, ["w1"])
+    site.world.hosts["m1"].update(unfinished=True, disconnects=True)
+    site.world.hosts["w1"]["unreachable"] = "it is off"
+    run = site.play("repair", "repair_confirmed=true")
+    assert run.status == 2 and "Could not check m1 for remaining damage" in run.output, run.output
+    assert "Could not check w1" not in run.output
+    assert repair(site, "repair_lost_managers=m1") == set()
+
+
+@pytest.mark.thorough
 @pytest.mark.parametrize(
     ("facts", "expected"),
     [

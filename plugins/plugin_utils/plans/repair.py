@@ -400,16 +400,23 @@ def _repaired_lines(host: str, result: RepairResult) -> t.Iterator[str]:
         yield f"{host}: the engine uses the old tasks.db until it restarts, for example in quorate.swarm.maintain"
 
 
+def _final_check_failures(play: Play, planned: RepairPlan) -> t.Iterator[str]:
+    for host, outcome in play.outcomes("checked", RepairResult).items():
+        if host not in (*planned.tidy, planned.choice.rescue):  # a host that has left the play cannot skip the task
+            continue
+        if outcome.value and outcome.value.damage:
+            left = "; ".join(damage.message for damage in outcome.value.damage)
+            yield f"{host} is still damaged: {left}. Do not restart it, and run again."
+        elif outcome.cause and not (outcome.unreachable and host in _lost_hosts(play)):
+            yield f"Could not check {host} for remaining damage: {outcome.cause}. Do not restart it, and run again."
+
+
 def report(play: Play) -> RepairReport:
-    """Report the swarm's status, and fail if nodes are missing."""
+    """Report the swarm's status, and fail if nodes are missing, damaged or unchecked."""
     planned, alone = _planned(play), play.outcome("alone", RepairResult).value
     choice = planned.choice
     rejoins = report_rejoins(play, Baseline(), play.options_for(RepairOptions).lost_managers)
-    failures = rejoins.failures
-    for host, outcome in play.outcomes("checked", RepairResult).items():
-        left = [damage.message for damage in outcome.value.damage] if outcome.value else [outcome.cause]
-        if left and not outcome.unreachable:
-            failures.append(f"{host} is still damaged: {'; '.join(left)}. Do not restart it, and run again.")
+    failures = [*rejoins.failures, *_final_check_failures(play, planned)]
     stats = RepairStats(
         good=not failures,
         cluster_id=choice.cluster_id,

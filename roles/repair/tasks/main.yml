@@ -25,7 +25,9 @@
       quorate.swarm.swarm_repair:
         task_database_limit: 0
         escrow_cluster_id: "{{ __repair_begin.hosts[inventory_hostname].keys_of }}"
+        unlock_keys: "{{ omit if __repair_begin.hosts[inventory_hostname].keys_of else [] }}"
       register: __repair_checked
+      ignore_unreachable: true
       ignore_errors: true # noqa ignore-errors -- the report fails
       when: inventory_hostname in __repair_plan.tidy or inventory_hostname == __repair_plan.choice.rescue
 

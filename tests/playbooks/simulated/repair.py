@@ -4,7 +4,8 @@
 """Simulated swarm_repair and swarm_worker_identity.
 
 A host may have C(damage), a list of kinds. C(lost) is the number of entries that its raft log has lost, C(readable) the
-names of the configs that are behind the damage, and C(obstacle) the kind of a refusal.
+names of the configs that are behind the damage, and C(obstacle) the kind of a refusal. C(unfinished) stands for the
+leftovers of an interrupted repair, and with C(disconnects) the connection fails when they are to be removed.
 """
 
 from __future__ import annotations
@@ -12,6 +13,7 @@ from __future__ import annotations
 import dataclasses
 import time
 
+from ansible.errors import AnsibleConnectionFailure
 from simulated_swarm import Json
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
@@ -23,7 +25,13 @@ from simulated.call import Call, Failed
 def swarm_repair(call: Call) -> Json:
     found, world, host, options = diagnosis(call), call.world, call.host, call.options
     assert found.role != "worker" or not options["unlock_keys"], "a worker was given unlock keys"
-    if call.check or options["preview"] or found.method == "none":
+    if call.check or options["preview"]:
+        return encode(found)
+    if found.unfinished:
+        if host.get("disconnects"):
+            raise AnsibleConnectionFailure("Failed to connect to the host via ssh: Connection reset")
+        host["unfinished"] = False
+    if found.method == "none":
         return encode(found)
     if found.refusal or found.method == "replicate":
         raise Failed(f"Could not repair this node: {found.refusal or 'another manager must send the store'}.")
@@ -71,6 +79,7 @@ def diagnosis(call: Call) -> repair.RepairResult:
         refusal=f"the obstacle is its {obstacle}" if obstacle else "",
         obstacle=obstacle or "",
         clock=clock,
+        unfinished=host.get("unfinished", False),
         managers=managers,
         log_end=repair.LogEnd(1, swarm["index"] - lost) if role == "manager" and not obstacle else None,
         loss=repair.Loss(lost, False, bool(readable), readable, summary) if is_store and not obstacle else None,

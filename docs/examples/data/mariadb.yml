@@ -1,6 +1,6 @@
 ---
 # MariaDB with a physical backup, which includes users and passwords. Commits wait briefly at the end of the dump.
-# Without the labels .dump and .restore, the container is paused while its volume is copied. The check suits both methods.
+# Without .dump and .restore, the container is paused while its volume is copied. The check suits both methods.
 # In a stack file, $$ stands for $.
 version: "3.8"
 

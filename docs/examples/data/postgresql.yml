@@ -1,6 +1,6 @@
 ---
 # PostgreSQL with a physical backup, which includes roles, passwords and pg_hba.conf, and does not pause the server.
-# Without the labels .dump and .restore, the container is paused while its volume is copied. The check suits both methods.
+# Without .dump and .restore, the container is paused while its volume is copied. The check suits both methods.
 # Restore and check do not get the service's environment: if you change PGDATA, set it in both commands too.
 # In a stack file, $$ stands for $.
 version: "3.8"
@@ -40,7 +40,8 @@ services:
             gosu postgres postgres --single -c exit_on_error=on template1
           if pg_controldata | grep 'checksum version: *1'; then pg_checksums --check; fi
           echo 'local all all trust' > /tmp/hba.conf
-          gosu postgres pg_ctl start --options='-c hba_file=/tmp/hba.conf -c listen_addresses= -c ssl=off -c archive_mode=off'
+          gosu postgres pg_ctl start \
+            --options='-c hba_file=/tmp/hba.conf -c listen_addresses= -c ssl=off -c archive_mode=off'
           pg_amcheck --username="$$role" --all --install-missing --heapallindexed
           gosu postgres pg_ctl stop
 

@@ -21,7 +21,8 @@ services:
           copy=$$(mktemp)
           trap 'rm -f "$$copy"' EXIT
           # Without the read transaction, every write of the application would restart the copy.
-          sqlite3 -bail /data/app.db '.timeout 60000' 'BEGIN' 'SELECT count(*) FROM sqlite_master' ".backup $$copy" >/dev/null
+          sqlite3 -bail /data/app.db '.timeout 60000' \
+            'BEGIN' 'SELECT count(*) FROM sqlite_master' ".backup $$copy" >/dev/null
           cat "$$copy"
         quorate.swarm.backup.restore: |
           cat > /data/app.db

@@ -11,7 +11,7 @@ import typing as t
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic import without_credentials
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import without_credentials
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.retention import KEEP, keep_rules
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import OMIT_NONE
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused

@@ -14,7 +14,8 @@ import typing as t
 from pathlib import Path
 
 from ..host.files import chunks_of, new_file, sha256_of
-from .restic import Restic, environment_of
+from .restic import Restic
+from .restic_program import environment_of
 from .retention import archive_copies
 
 #: doc_fragments/place.py. Ansible masks a value with no_log wherever it sees it, also where C(20) is a part of a path;

@@ -9,7 +9,8 @@ import os
 import typing as t
 
 from .places import PLACE_ARGUMENTS
-from .restic import Restic, environment_of
+from .restic import Restic
+from .restic_program import environment_of
 
 #: doc_fragments/restic.py
 RESTIC_ARGUMENTS: dict[str, t.Any] = {

@@ -73,11 +73,16 @@ def superseded_copies(paths: t.Iterable[str], like: str, keep: t.Mapping[str, t.
     rules, name = keep_rules(keep), posixpath.basename(like)
     older = [path for path in paths if series(path) == series(name) and "" < time_of_name(path) <= time_of_name(name)]
     mine = sorted(older, key=lambda path: (time_of_name(path), path), reverse=True)
-    kept = {path for path in mine if posixpath.basename(path) == name}
+    kept = kept_by(rules, {path: time_of_name(path) for path in mine})
+    return [path for path in mine if path not in kept and posixpath.basename(path) != name]
+
+
+def kept_by(rules: t.Mapping[str, int], created: t.Mapping[str, str]) -> set[str]:
+    """The names that any rule keeps; all if there is no rule. C(created) has the time of each name, newest first."""
+    kept = set() if rules else set(created)
     for rule, number in rules.items():
         newest: dict[str, str] = {}
-        for path in mine:
-            created = time.gmtime(moment(time_of_name(path)))
-            newest.setdefault(time.strftime(KEEP[rule], created) or path, path)
+        for name, text in created.items():
+            newest.setdefault(time.strftime(KEEP[rule], time.gmtime(moment(text))) or name, name)
         kept.update(list(newest.values())[:number])
-    return [path for path in mine if path not in kept] if rules else []
+    return kept

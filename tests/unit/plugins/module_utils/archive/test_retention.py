@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive import restic
+from ansible_collections.quorate.swarm.plugins.module_utils.archive import restic_program as restic
 from ansible_collections.quorate.swarm.plugins.module_utils.archive import retention as module
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment, moment_text

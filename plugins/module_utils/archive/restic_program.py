@@ -1,0 +1,194 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Run restic. No other file does.
+
+The repository, its password and the credentials of its backend are in the environment of restic, never in its arguments.
+"""
+
+from __future__ import annotations
+
+import io
+import json
+import os
+import re
+import signal
+import subprocess
+import tempfile
+import typing as t
+from pathlib import Path
+
+from ..errors import CopyFailed, Refused, SwarmError
+from ..host.files import chunks_of, sha256_of
+from ..host.time_limit import TimeLimit
+from ..wait import wait_for
+
+#: A command that only opens the repository.
+READ_CONFIG = ("cat", "config", "--no-lock")
+#: Seconds to wait while another restic holds the lock. Several swarms may be stored at the same time.
+_LOCK_WAIT = 300
+#: The exit status of restic backup when it has stored a snapshot without some files.
+_INCOMPLETE = 3
+_CREDENTIALS = re.compile(r"(\w[\w+.-]*://[^/\s:@]*):[^/\s@]+@")
+#: Names of variables whose values nobody may see, such as C(AWS_SECRET_ACCESS_KEY).
+_SECRET = re.compile(r"(KEY|PASS|PASSWORD|SAS|SECRET|TOKEN)$")
+_VARIABLES = {
+    "repository": "RESTIC_REPOSITORY",
+    "repository_file": "RESTIC_REPOSITORY_FILE",
+    "password": "RESTIC_PASSWORD",
+    "password_file": "RESTIC_PASSWORD_FILE",
+}
+
+
+class RepositoryInUse(SwarmError):
+    """Another restic holds the lock of the repository; it is worth waiting for."""
+
+
+class FilesVanished(CopyFailed):
+    """restic has stored a snapshot without some files, which were removed while it ran."""
+
+
+def without_credentials(text: str) -> str:
+    """The text with the password taken out of every address of the form C(https://user:password@host)."""
+    return _CREDENTIALS.sub(r"\1:***@", text)
+
+
+def environment_of(params: t.Mapping[str, t.Any], environment: t.Mapping[str, str]) -> dict[str, str]:
+    """The environment of restic, by the options in PLACE_ARGUMENTS of places.py and the environment of this process."""
+    attempted, repository = "use the restic repository", params["repository"] or ""
+    if not all("=" in variable for variable in params["environment"]):
+        raise Refused(attempted, "an entry of environment is not of the form NAME=value", "Correct it")
+    if without_credentials(repository) != repository:
+        remedy = "Give the address in repository_file, or as RESTIC_REPOSITORY in environment"
+        raise Refused(attempted, "its address contains a password, which would appear in logs", remedy)
+    given = {variable: params[option] for option, variable in _VARIABLES.items() if params[option]}
+    more = dict(variable.split("=", 1) for variable in params["environment"])
+    # restic keeps the time zone of a snapshot, and its rules of retention go by it.
+    return {**environment, "LC_ALL": "C.UTF-8", "TZ": "UTC", **given, **more}
+
+
+def _masked(message: str, environment: t.Mapping[str, str]) -> str:
+    """A message of restic on one line, without the secrets of its environment."""
+    for name, value in environment.items():
+        if value and _SECRET.search(name):
+            message = message.replace(value, "***")
+    return without_credentials(" ".join(message.split()))
+
+
+def _timed_out(verb: str, status: int, text: str, timeout: float) -> SwarmError:
+    cause = f"it did not finish within {timeout:g} s"
+    remedy = "Check that the backend answers without prompting, or raise timeout"
+    if status == -signal.SIGKILL:
+        remedy += ". restic had to be killed; to remove any lock that it has left, run: restic unlock"
+    return CopyFailed(f"run restic {verb}", f"{cause}: {text[-800:]}" if text else cause, remedy)
+
+
+def failure(verb: str, status: int, text: str) -> SwarmError:
+    """The error for C(restic VERB) that ended with this status and this masked message."""
+    low = text.lower()
+    if "already locked" in low or status == 11:
+        return RepositoryInUse(f"run restic {verb}", text)
+    remedy = "Correct it, and run again"
+    if "wrong password" in low or status == 12:
+        remedy = "Use the password of this repository"
+    elif "unable to create lock" in low:
+        remedy = "A backup needs write access to the repository"
+    elif "unable to open config file" in low or status == 10:
+        remedy = "Correct the repository, or create it: run restic init, or set initialize to true"
+    kind = FilesVanished if status == _INCOMPLETE and _only_vanished(text) else CopyFailed
+    return kind(f"run restic {verb}", f"it exited with status {status}: {text[-800:]}", remedy, status=status)
+
+
+def _only_vanished(text: str) -> bool:
+    """Whether every file that restic backup --json could not read no longer existed. Some versions give only ENOENT."""
+    problems = text.split('"message_type":"error"')[1:]
+    return bool(problems) and all(re.search(r'no such file|"Err":2\b', problem) for problem in problems)
+
+
+class ResticProgram:
+    """restic with the environment of one repository. Each command may take C(timeout) seconds."""
+
+    def __init__(self, environment: t.Mapping[str, str], *, timeout: float) -> None:
+        self._environment = dict(environment)
+        self._timeout = timeout
+
+    def with_timeout(self, seconds: float) -> ResticProgram:
+        """The same repository, with at most so many seconds for each command."""
+        return ResticProgram(self._environment, timeout=min(seconds, self._timeout))
+
+    def prepare(self, *, initialize: bool, check_mode: bool, probe: t.Sequence[str] = READ_CONFIG) -> bool:
+        """See that the repository opens, or create it if that is allowed. Returns whether it was created, or would be."""
+        try:
+            self.run(probe)
+        except CopyFailed as error:
+            if not initialize or "config file" not in error.cause:
+                raise
+            if not check_mode:
+                self.run(["init"])
+            return True
+        return False
+
+    def read(self, command: t.Sequence[str]) -> bytes:
+        """Return what a command prints."""
+        printed = io.BytesIO()
+        self.run(command, output=printed)
+        return printed.getvalue()
+
+    def snapshots(self, *options: str) -> list[dict[str, t.Any]]:
+        """The snapshots that these options of restic snapshots select, oldest first."""
+        return list(json.loads(self.read(["snapshots", "--json", *options])) or ())
+
+    def run(self, command: t.Sequence[str], *, directory: Path | None = None, output: t.IO[bytes] | None = None) -> str:
+        """Run restic, waiting while the repository is locked. Writes what it prints to C(output), and returns its SHA-256."""
+        return wait_for(
+            lambda: self.run_once(command, directory=directory, output=output),
+            lambda answer: True,
+            attempted=f"run restic {command[0]}",
+            timeout=min(self._timeout, _LOCK_WAIT),
+            sleep=5,
+            tolerate=(RepositoryInUse,),
+            remedy="If no other restic is running, run restic unlock",
+        )
+
+    def run_once(
+        self,
+        command: t.Sequence[str],
+        *,
+        directory: Path | None = None,
+        output: t.IO[bytes] | None = None,
+        source: t.IO[bytes] | None = None,
+    ) -> str:
+        """Run restic with C(source) as its input. Raises RepositoryInUse instead of waiting."""
+        with tempfile.TemporaryFile() as errors, self._start(command, source, errors, directory) as process:
+            with TimeLimit(process, self._timeout) as limit:  # restic removes its lock on SIGINT
+                checksum = sha256_of(chunks_of(t.cast("t.IO[bytes]", process.stdout)), output)
+                status = process.wait()
+            errors.seek(0)
+            text = _masked(errors.read().decode(errors="replace"), self._environment)
+        if limit.has_expired:
+            raise _timed_out(command[0], status, text, self._timeout)
+        if status:
+            error = failure(command[0], status, text)
+            if output and output.seekable() and isinstance(error, RepositoryInUse):  # the next attempt starts afresh
+                output.seek(0)
+                output.truncate()
+            raise error
+        return checksum
+
+    def _start(
+        self, command: t.Sequence[str], source: t.IO[bytes] | None, stderr: t.IO[bytes], directory: Path | None
+    ) -> subprocess.Popen[bytes]:
+        try:
+            # run_command() waits for the end.
+            return subprocess.Popen(  # pylint: disable=ansible-bad-function
+                ["restic", *command],
+                cwd=directory or os.sep,
+                env=self._environment,
+                stdin=source or subprocess.DEVNULL,
+                stdout=subprocess.PIPE,
+                stderr=stderr,
+            )
+        except OSError as error:
+            raise CopyFailed(
+                f"run restic {command[0]}", str(error), "Install restic on this host, or run quorate.swarm.prepare"
+            ) from error

@@ -14,6 +14,10 @@ action_groups:
     - swarm_backup_info
     - swarm_bring_back
     - swarm_ca
+    - swarm_data_adopt
+    - swarm_data_backup
+    - swarm_data_restore
+    - swarm_data_services
     - swarm_engine
     - swarm_history
     - swarm_hold
@@ -57,6 +61,12 @@ plugin_routing:
     swarm_bring_back:
       action_plugin: quorate.swarm.swarm_info
     swarm_ca:
+      action_plugin: quorate.swarm.swarm_info
+    swarm_data_adopt:
+      action_plugin: quorate.swarm.swarm_info
+    swarm_data_restore:
+      action_plugin: quorate.swarm.swarm_data_backup # which adds the repository
+    swarm_data_services:
       action_plugin: quorate.swarm.swarm_info
     swarm_engine:
       action_plugin: quorate.swarm.swarm_info

@@ -37,10 +37,11 @@ options:
         connections and, as root, sends ICMP echo requests through the ingress network. A blocked port costs 2.5 seconds.
       - V(clock) reads the clocks of the host and the controller.
       - V(workloads) is used by the roles to predict how a restart or a drain affects applications.
+      - V(data) is used by the roles to plan data backups. It includes the backup commands in service labels.
     type: list
     elements: str
     choices: [nodes, services, networks, secrets, configs, disk, identity, containers, addresses, packages, reboot, workloads, volumes, start, tasks,
-              errors, ports, clock]
+              errors, ports, clock, data]
     default: [nodes, services, networks, secrets, configs, disk]
   await_nodes:
     description:
@@ -263,6 +264,15 @@ volumes:
   returned: success
   type: list
   elements: str
+data:
+  description: What data backups are planned from, with O(gather=data). Null when it cannot be read.
+  returned: success
+  type: dict
+  contains:
+    volumes: {description: "The volumes of this engine, and why any cannot be backed up.", type: list, elements: dict}
+    images: {description: The images of this engine., type: list, elements: dict}
+    keeps_digests: {description: Whether a saved image keeps its registry digest., type: bool}
+    services: {description: "On a manager, the image, backup labels and replicas of each service.", type: list, elements: dict}
 start_problems:
   description: Why the engine would not start as a member of its swarm, with O(gather=start). Null when that cannot be checked.
   returned: success
@@ -448,6 +458,7 @@ ARGUMENTS: dict[str, t.Any] = {
             "errors",
             "ports",
             "clock",
+            "data",
         ],
         "default": GATHER,
     },

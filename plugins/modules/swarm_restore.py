@@ -91,6 +91,13 @@ options:
     type: bool
     default: false
     version_added: 1.0.0
+  hostnames:
+    description:
+      - New host names for the nodes that hosts of other names replace, by node ID. Constraints on C(node.hostname) are changed
+        too, and parked tasks wait for their data under the new name.
+    type: dict
+    default: {}
+    version_added: 1.0.0
   lend_address:
     description: Deprecated. It has the effect of O(move_address), and no address is added to the host.
     type: bool
@@ -245,6 +252,7 @@ ARGUMENTS: dict[str, t.Any] = {
     "reissue_certificate": {"type": "str", "choices": ["auto", "never"], "default": "auto"},
     **ADDRESS_OPTIONS,
     "move_address": {"type": "bool", "default": False},
+    "hostnames": {"type": "dict", "default": {}},
     "lend_address": {"type": "bool", "default": False},
     "interface": {"type": "str"},
     "prefix": {"type": "int"},

@@ -30,6 +30,8 @@ class JoinStep:
     address: str  #: the address to advertise; empty for that of its previous node
     availability: str | None = dataclasses.field(default=None, metadata=OMIT_NONE)
     inherits: InheritedSettings | None = dataclasses.field(default=None, metadata=OMIT_NONE)
+    #: IDs of the former nodes after which restored volumes of the host are named.
+    adopts: list[str] | None = dataclasses.field(default=None, metadata=OMIT_NONE)
 
 
 @dataclasses.dataclass(frozen=True)

@@ -20,8 +20,14 @@ class StoragePlan(Plan):
 
 def collect_storage(play: Play) -> StoragePlan:
     """Collect the results of swarm_storage_info from the hosts that answered."""
-    outcomes = play.outcomes("storage", StorageInfo).values()
-    return StoragePlan(storage=[outcome.value.storage for outcome in outcomes if outcome.value])
+    return StoragePlan(storage=list(storage_of(play).values()))
+
+
+def storage_of(play: Play) -> dict[str, HostStorage]:
+    """Return the storage of each host that answered."""
+    return {
+        host: outcome.value.storage for host, outcome in play.outcomes("storage", StorageInfo).items() if outcome.value
+    }
 
 
 def still_parked(play: Play) -> list[str]:

@@ -14,9 +14,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.bring_back i
     Entry,
     SwarmObject,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.lost_swarm import DataPlan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import NO_ANSWER, Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import quorate_swarms
+from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import Swarm, quorate_swarms
 
 RUN_AGAIN = "Run again to finish."
 #: By the reasons that swarm_bring_back returns.
@@ -36,20 +37,30 @@ class RecreationPlan(Plan):
     cluster_id: str  #: its swarm
     keys_of: str  #: the swarm whose unlock keys it needs, or C(any)
     volumes: dict[str, list[str]]  #: the volume names on each node that responded, by node ID
+    has_archive: bool = False  #: whether the objects come from an archive, and not from the manager's log
+    nodes: dict[str, str] = dataclasses.field(default_factory=dict)  #: new host names by former ones
+    data: DataPlan = dataclasses.field(default_factory=DataPlan)  #: what is restored before services are created
 
 
 @dataclasses.dataclass(kw_only=True)
 class Preview(Plan):
-    missing: bool = False  #: whether there is anything to do
+    missing: bool = False  #: whether there are objects to create or change
+    restore_data: bool = False
 
 
-def choose_manager(play: Play, attempted: str) -> RecreationPlan:
-    """Prefer the manager that holds the archive, which saves a transfer."""
+def only_swarm(play: Play, attempted: str) -> Swarm:
+    """The swarm of the play. Raises Refused unless exactly one has a quorum."""
     swarm, *others = quorate_swarms(attempted, play.infos).values()
     if others:
         hosts = ", ".join(str(found.host) for found in (swarm, *others))
         remedy = f"Choose the swarm: add --limit with one of {hosts}, and the other hosts of its swarm"
         raise Refused(attempted, f"this play has {len(others) + 1} swarms", remedy)
+    return swarm
+
+
+def choose_manager(play: Play, attempted: str) -> RecreationPlan:
+    """Prefer the manager that holds the archive, which saves a transfer."""
+    swarm = only_swarm(play, attempted)
     volumes = {
         info.node_id: info.facts.volumes
         for info in play.infos.values()
@@ -57,7 +68,7 @@ def choose_manager(play: Play, attempted: str) -> RecreationPlan:
     }
     plan = RecreationPlan(host=str(swarm.host), cluster_id=swarm.cluster_id, keys_of=swarm.cluster_id, volumes=volumes)
     if play.site.swarm_archive:
-        plan.keys_of = "any"
+        plan.keys_of, plan.has_archive = "any", True
         archive_host = play.site.swarm_archive_on or ""
         if archive_host in swarm.infos and swarm.infos[archive_host].state == "manager":
             plan.host = archive_host
@@ -70,9 +81,13 @@ def manager_outcome(play: Play, name: str) -> Outcome[BringBackResult]:
     return play.outcomes(name, BringBackResult).get(host, Outcome(BringBackResult, NO_ANSWER))
 
 
+def _has_archive(play: Play) -> bool:
+    return bool(play.site.swarm_archive or play.site.swarm_recovery_point)
+
+
 def dry_run(play: Play) -> Outcome[BringBackResult]:
     """The outcome of the module in check mode, or the failure that kept the archive from reaching its host."""
-    if play.site.swarm_archive:
+    if _has_archive(play):
         for name in ("archive_taken", "archive_here"):
             transfer = manager_outcome(play, name)
             if transfer.failed:
@@ -83,7 +98,7 @@ def dry_run(play: Play) -> Outcome[BringBackResult]:
 def source_lines(play: Play, result: BringBackResult) -> list[str]:
     """Name the archive and its swarm. Empty if the source is a manager's log."""
     source = result.source_cluster_id
-    if not play.site.swarm_archive or not source:
+    if not _has_archive(play) or not source:
         return []
     plan = play.required("plan", RecreationPlan)
     fetched = play.outcome("archive_taken", FetchedArchive, plan.host).value

@@ -160,10 +160,10 @@ class ParkedService:
             return same
         successors = [
             node
-            for node in with_data
-            if (node.id == slot.node or node.hostname == slot.hostname)
-            # A volume that is named after its node would be another one now.
-            and self.data(dataclasses.replace(slot, node=node.id, hostname=node.hostname)) == data
+            for key, node in nodes.items()
+            if key in self.hosts and (key == slot.node or node.hostname == slot.hostname)
+            # A volume that is named after its node has another name now.
+            if self.hosts[key].has(self.data(dataclasses.replace(slot, node=key, hostname=node.hostname)))
         ]
         return successors[0] if len(successors) == 1 else None
 

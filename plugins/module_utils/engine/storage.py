@@ -18,6 +18,8 @@ from .model import Json
 
 #: Service label with the volumes and bind mounts whose content may be lost, separated by commas. C(*) or C(true) is all.
 DISPOSABLE = "quorate.swarm.disposable"
+#: Service label that selects data for backups. Labels that begin with it and a dot configure them.
+BACKUP = "quorate.swarm.backup"
 
 _NETWORK_FILE_SYSTEMS = re.compile(
     r"(fuse\.)?(nfs4?|cifs|smb3|ceph(-fuse)?|glusterfs|gfs2|ocfs2|lustre|beegfs|gpfs|efs|juicefs|seaweedfs|mfs|sshfs|s3fs|rclone)"
@@ -30,6 +32,7 @@ _SYSTEM_PATHS = re.compile(
     r"|/(proc|sys|dev|lib/modules|usr/bin|usr/local/bin|usr/share/zoneinfo|etc/ssl/certs)(/.*)?|(/var)?/run(/(?!media/).*)?"
     r"|/etc/(localtime|timezone|hostname|hosts|machine-id|os-release|resolv\.conf)"
 )
+TEMPLATE = re.compile(r"\{\{\s*\.([\w.]+)\s*\}\}")
 _PER_TASK = re.compile(r"\.Task\.(ID|Name)\b")
 
 
@@ -68,6 +71,10 @@ def is_network_file_system(name: str) -> bool:
     return _NETWORK_FILE_SYSTEMS.fullmatch(name) is not None
 
 
+def is_system_path(path: str) -> bool:
+    return _SYSTEM_PATHS.fullmatch(posixpath.normpath(path)) is not None
+
+
 def bound_path(options: Json) -> str:
     """The host directory behind a volume of the local driver with the option C(o=bind); empty for any other volume."""
     is_bind = {"bind", "rbind"}.intersection((options.get("o") or "").split(","))
@@ -79,7 +86,7 @@ def is_shared_volume(driver: str, options: Json, shared_paths: t.Iterable[str]) 
     return (
         not _LOCAL_DRIVERS.fullmatch(driver)
         or is_network_file_system(options.get("type") or "")
-        or _matches(bound_path(options), shared_paths)
+        or is_named(bound_path(options), shared_paths)
     )
 
 
@@ -118,8 +125,8 @@ def local_data(
     found = []
     for mount in mounts_of(spec):
         written = mount.get("Source") or ""
-        source = _rendered(written, {"Service.Name": name, **(values or {})})
-        if _is_local(mount, harmless) and not _matches(source, harmless) and written not in harmless:
+        source = rendered(written, {"Service.Name": name, **(values or {})})
+        if _is_local(mount, harmless) and not is_named(source, harmless) and written not in harmless:
             found.append(LocalData("volume" if mount.get("Type") == "volume" else "bind mount", source))
     return tuple(found)
 
@@ -133,7 +140,7 @@ def writes_to_storage(spec: Json) -> bool:
 def _is_local(mount: Json, harmless: t.Iterable[str]) -> bool:
     kind = mount.get("Type") or "bind"
     if kind == "bind":
-        return not mount.get("ReadOnly") and not _SYSTEM_PATHS.fullmatch(posixpath.normpath(mount.get("Source") or "/"))
+        return not mount.get("ReadOnly") and not is_system_path(mount.get("Source") or "/")
     driver, options = driver_of(mount)
     is_temporary = is_anonymous(mount) or options.get("type") == "tmpfs"
     return kind == "volume" and not is_temporary and not is_shared_volume(driver, options, harmless)
@@ -149,12 +156,13 @@ def _patterns_for(service: str, declared: t.Iterable[str]) -> list[str]:
     return patterns
 
 
-def _matches(source: str, patterns: t.Iterable[str]) -> bool:
+def is_named(source: str, patterns: t.Iterable[str]) -> bool:
     """Whether a pattern names a volume, a path, or a directory above that path."""
     return bool(source) and any(
         fnmatch.fnmatchcase(f"{source}/", f"{pattern.rstrip('/')}/*") for pattern in patterns if pattern
     )
 
 
-def _rendered(source: str, values: t.Mapping[str, str]) -> str:
-    return re.sub(r"\{\{\s*\.([\w.]+)\s*\}\}", lambda match: values.get(match[1], match[0]), source)
+def rendered(source: str, values: t.Mapping[str, str]) -> str:
+    """The name of a volume with these values for its templates, such as C(Task.Slot). Others stay as they are."""
+    return TEMPLATE.sub(lambda match: values.get(match[1], match[0]), source)

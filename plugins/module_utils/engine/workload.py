@@ -16,6 +16,7 @@ from .hold_label import Hold, without_hold
 from .model import Json, Node, Task
 from .placement import Place, is_active
 from .storage import (
+    BACKUP,
     LocalData,
     Policy,
     bound_path,
@@ -125,7 +126,7 @@ def without_secrets(service: Json) -> dict[str, t.Any]:
         "UpdateStatus": _only(service.get("UpdateStatus") or {}, "State"),
         "Spec": {
             **_only(spec, "Name", "Mode", "EndpointSpec", "UpdateConfig"),
-            "Labels": {name: value for name, value in labels.items() if name.startswith("quorate.swarm.")},
+            "Labels": {name: value for name, value in labels.items() if _is_public(name)},
             "TaskTemplate": {
                 **_only(template, "Placement", "RestartPolicy", "Resources"),
                 "LogDriver": _only(template.get("LogDriver") or {}, "Name"),
@@ -133,6 +134,11 @@ def without_secrets(service: Json) -> dict[str, t.Any]:
             },
         },
     }
+
+
+def _is_public(label: str) -> bool:
+    """Whether a label is one of ours, and no command."""
+    return label.startswith("quorate.swarm.") and not label.startswith(f"{BACKUP}.")
 
 
 def _mount_without_secrets(mount: Json) -> dict[str, t.Any]:

@@ -6,7 +6,10 @@
 from __future__ import annotations
 
 import contextlib
+import os
+import select
 import signal
+import threading
 import time
 import typing as t
 
@@ -21,6 +24,38 @@ def uninterrupted() -> t.Iterator[None]:
     try:
         yield
     finally:
+        for name, handler in held.items():
+            signal.signal(name, handler)
+
+
+@contextlib.contextmanager
+def ended_with_controller() -> t.Iterator[None]:
+    """Raise SystemExit when the controller disconnects or cancels, so that long work cleans up instead of going on.
+
+    Without a terminal no signal arrives; the only sign is that nobody reads the standard output any more.
+    """
+    is_over = threading.Event()
+
+    def leave(*dummy: object) -> None:
+        if not is_over.is_set():  # a second signal must not interrupt the cleanup
+            is_over.set()
+            raise SystemExit(1)
+
+    def watch_output() -> None:
+        closed = select.poll()
+        closed.register(1, select.POLLERR | select.POLLHUP)
+        while not is_over.wait(0.5):
+            if closed.poll(0):
+                os.kill(os.getpid(), signal.SIGHUP)
+
+    watcher = threading.Thread(target=watch_output, daemon=True)
+    held = {name: signal.signal(name, leave) for name in (signal.SIGHUP, signal.SIGTERM)}
+    watcher.start()
+    try:
+        yield
+    finally:
+        is_over.set()
+        watcher.join()
         for name, handler in held.items():
             signal.signal(name, handler)
 

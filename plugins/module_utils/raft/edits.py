@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Build log entries that change services and tasks in ways that the Engine API does not offer. Pure.
+"""Build log entries that change nodes, services and tasks in ways that the Engine API does not offer. Pure.
 
 Field numbers are those of moby/swarmkit api/raft.proto, api/objects.proto, api/specs.proto and api/types.proto.
 """
@@ -15,7 +15,7 @@ from .protobuf import Region, message
 Json = t.Mapping[str, t.Any]
 
 _CREATE, _UPDATE, _REMOVE = 1, 2, 3
-_SERVICE, _TASK = 3, 4
+_NODE, _SERVICE, _TASK = 2, 3, 4
 _UPDATE_PAUSED = 2
 _RUNNING, _COMPLETE = 512, 576
 
@@ -25,6 +25,23 @@ def changed_spec(service: Region, *, labels: t.Mapping[str, str], placement: Jso
     spec = service.part(3)
     pairs = [message((1, name.encode()), (2, value.encode())) for name, value in labels.items()]
     return spec.replaced({1: [spec.part(1).replaced({2: pairs})], 2: [_placed(spec.part(2), placement)]})
+
+
+def with_spec(service: Region, spec: bytes) -> bytes:
+    """A service with another spec. That has no version, so Swarm compares it with the spec of each task."""
+    return service.replaced({3: [spec], 10: []})
+
+
+def renamed_node(node: Region, hostname: str) -> bytes:
+    return node.replaced({4: [node.part(4).replaced({1: [hostname.encode()]})]})
+
+
+def update_service(service: bytes) -> bytes:
+    return _entry(_UPDATE, _SERVICE, service)
+
+
+def update_node(node: bytes) -> bytes:
+    return _entry(_UPDATE, _NODE, node)
 
 
 def pause_service(service: Region, spec: bytes, *, previous: bytes | None, reason: str, now: int) -> bytes:

@@ -18,6 +18,7 @@ from ..engine.quorum import QuorumHealth
 from ..engine.task_problems import TaskProblem
 from ..engine.workload import Workloads, without_secrets
 from ..state.network_settings import NetworkSettings
+from .data_info import DataInfo
 
 #: What the swarm uses a port for.
 CLUSTER, GOSSIP, OVERLAY = "cluster", "gossip", "overlay"
@@ -287,6 +288,7 @@ class SwarmInfo:
     containers: list[str] | None = None
     workloads: WorkloadInfo | None = None
     volumes: list[str] | None = None
+    data: DataInfo | None = None
     start_problems: list[StartProblem] | None = None
     stopped_containers: list[str] | None = None
     state_directory: StateDirectoryInfo | None = None

@@ -19,4 +19,5 @@ class BringNodesBackOptions:
     before: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     known: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     lost_managers: list[str] = dataclasses.field(default_factory=list)
+    successors: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     former: list[dict[str, t.Any]] = dataclasses.field(default_factory=list)

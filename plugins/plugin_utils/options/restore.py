@@ -12,6 +12,7 @@ import typing as t
 @dataclasses.dataclass(frozen=True)
 class RestoreOptions:
     host: str = ""
+    nodes: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     at: str = ""
     rotate_unlock_key: bool = True
     confirmed: bool = False

@@ -35,3 +35,9 @@ class SwarmOptions:
     swarm_copies: list[t.Any] = dataclasses.field(default_factory=list)
     swarm_archive_restic: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     swarm_archive_age_identity: str = ""
+    swarm_data_repository: t.Any = ""
+    swarm_data_select: list[str] = dataclasses.field(default_factory=list)
+    swarm_data_bind_mounts: bool = False
+    swarm_data_images: list[str] = dataclasses.field(default_factory=list)
+    swarm_data_services: dict[str, t.Any] = dataclasses.field(default_factory=dict)
+    swarm_recovery_point: t.Any = ""

@@ -9,12 +9,24 @@ import itertools
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.object_names import (
+    ObjectName,
+    names_of,
+    parse_object_names,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.results.bring_back import BringBackResult, Entry
 from ansible_collections.quorate.swarm.plugins.plugin_utils import recreation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.lost_swarm import DataPlan, chosen_point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import has_work
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.succession import Succession
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.replay import ReplayOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recreation import Preview, RecreationPlan, name_of
 
+SETTINGS = ("data",)
+_ATTEMPTED = "replay an archive"
 _STUCK = (
     "Provide what the service needs (for a missing node, see replay_nodes) and run again, or list it in replay_except."
 )
@@ -22,14 +34,68 @@ _STUCK = (
 
 def plan(play: Play) -> RecreationPlan:
     """Choose the manager that creates the objects."""
-    attempted = "replay an archive"
-    if not play.site.swarm_archive:
-        raise Refused(attempted, "no archive is named", "Set swarm_archive")
-    return recreation.choose_manager(play, attempted)
+    chosen = chosen_point(play)
+    if not play.site.swarm_archive and not chosen:
+        raise Refused(_ATTEMPTED, "no archive is named", "Set swarm_archive, or swarm_recovery_point for the data too")
+    decided = recreation.choose_manager(play, _ATTEMPTED)
+    decided.nodes = play.options_for(ReplayOptions).nodes
+    if chosen:
+        _add_data(decided, play, chosen)
+    return decided
+
+
+def _add_data(decided: RecreationPlan, play: Play, chosen: ChosenPoint) -> None:
+    """Plan the data of the services that are replayed, and let their tasks be placed as if it were there."""
+    point, options, infos = chosen.point, play.options_for(ReplayOptions), recreation.only_swarm(play, _ATTEMPTED).infos
+    succession = Succession.of(point.nodes, infos, options.nodes, "replay_nodes")
+    if len(point.nodes) == len(infos) == 1 and not succession.given:
+        succession.hosts[point.nodes[0].id] = decided.host
+    replayed = _replayed_services(point, options)
+    for use in (use for copy in point.copies for use in copy.uses if use.service in replayed):
+        if ".Service.ID" in use.template:
+            cause = f"a volume of service {use.service} is named after its ID, which a new service does not have yet"
+            remedy = f"Add -e replay_except=service/{use.service}, deploy it, and run quorate.swarm.restore_data for it"
+            raise Refused(_ATTEMPTED, cause, remedy)
+
+    def is_wanted(services: t.Collection[str]) -> bool:
+        return not replayed.isdisjoint(services) if services else not options.only
+
+    node_ids = {host: info.node_id for host, info in infos.items() if info.node_id}
+    decided.keys_of, decided.has_archive = "any", True
+    decided.data = DataPlan.of(play, chosen, succession, node_ids, is_wanted)
+    decided.nodes = {point.hostname(key): name for key, name in succession.renamed().items()}
+    for host in decided.data.hosts.keys() & node_ids.keys():
+        known = decided.volumes.get(node_ids[host], [])
+        decided.volumes[node_ids[host]] = sorted({*known, *decided.data.sources(host, "volume")})
+
+
+def _replayed_services(point: Point, options: ReplayOptions) -> set[str]:
+    only, but = parse_object_names(options.only), parse_object_names(options.except_)
+
+    def is_among(name: str, words: t.Iterable[ObjectName]) -> bool:
+        own = names_of("services", name, point.services[name].stack)
+        return any(word.selects(each, ignore_case=True) for word in words for each in own)
+
+    return {name for name in point.services if (not only or is_among(name, only)) and not is_among(name, but)}
 
 
 def ask(play: Play) -> Preview:
-    """List what will be created, changed and left out, and ask for confirmation."""
+    """List what will be restored, created, changed and left out, and ask for confirmation."""
+    preview, data = _preview(play), play.required("plan", RecreationPlan).data
+    checked = data.checked(play)
+    preview.lines, preview.failures = [*checked.lines, *preview.lines], [*preview.failures, *checked.failures]
+    if data.hosts and has_work(play, "data_checked"):
+        preview.restore_data = not play.check
+        preview.intent = f"{preview.intent} The data above will be restored first.".strip()
+    return preview
+
+
+def data_restored(play: Play) -> Plan:
+    """Report the restored data. No service is created unless every host has all of it."""
+    return play.required("plan", RecreationPlan).data.restored(play)
+
+
+def _preview(play: Play) -> Preview:
     outcome, options = recreation.dry_run(play), play.options_for(ReplayOptions)
     found = outcome.value
     if found is None:

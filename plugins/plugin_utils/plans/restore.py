@@ -10,6 +10,7 @@ import os
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import OMIT_NONE
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import (
     ArchiveInfo,
@@ -17,6 +18,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info 
     ReachedPoint,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.results.history import HistoryResult
+from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest import Manifest
 from ansible_collections.quorate.swarm.plugins.module_utils.results.restore import (
     ArchivedSwarm,
     CompletedRestore,
@@ -26,11 +28,14 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.restore impo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.steps import Step
 from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settings import NetworkSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils import delegation, fencing, host_names, joining, parking
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.lost_swarm import DataPlan, chosen_point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import has_work
 from ansible_collections.quorate.swarm.plugins.plugin_utils.expectation import unmet_expectations
 from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_addresses import kind_of, recorded_address
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.restore import RestoreOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import replacements
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.engine_starts import running_managers
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import rejoin_phases
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import final_view, report_rejoins
@@ -39,12 +44,18 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_opti
 from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import LEADERLESS, swarms_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.timeline import Phase, timeline
 
+SETTINGS = ("data",)
 #: Stands for the ID of a swarm where all keys of the escrow are tried.
 ANY = "any"
 #: Fields of a service that a restore changes itself, to keep tasks on their nodes.
 _PLACEMENT_FIELDS = ("constraints", "platforms", "force_update", "order")
 #: The labels that mark a temporary placement, which changes the update settings too.
 _OWN_LABELS = "labels.quorate.swarm."
+
+
+@dataclasses.dataclass(kw_only=True)
+class LostSwarms(Plan):
+    swarms: list[str]  #: the cluster IDs that a recovery point may have; empty for any
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -58,6 +69,7 @@ class RestoreRequest(Plan):
     tries: int  #: how often the expectations are polled
     lost_swarms: list[str]  #: the cluster IDs that C(latest) may refer to
     network: NetworkSettings  #: what the inventory gives the host
+    recovery_point: str = ""  #: its ID
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -68,6 +80,10 @@ class Comparison(Plan):
     verify: bool = True  #: false if the host already runs the archived swarm
     unlock: bool = False  #: whether the host is locked, and an earlier run may have restored it
     tidy: bool = False  #: whether to clean up after an earlier run
+    successors: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: the nodes that each host replaces
+    hostnames: dict[str, str] = dataclasses.field(default_factory=dict)  #: their new host names, by node ID
+    data: DataPlan = dataclasses.field(default_factory=DataPlan)
+    storage: list[HostStorage] = dataclasses.field(default_factory=list)  #: what the hosts will have with that data
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -75,6 +91,7 @@ class RestorePlan(Plan):
     cluster_id: str
     through: str  #: the manager that the other nodes join; empty if check mode leaves it unrestored
     restore: bool = False  #: whether the archive is applied now
+    restore_data: bool = False  #: whether data is restored before that
     tidy: bool  #: whether to clean up after an earlier run
     check_point: bool = False  #: whether to compare the running swarm with restore_at
     rotate: dict[str, str | None]  #: the fingerprint of the unlock key to replace, by cluster ID
@@ -92,6 +109,7 @@ class RestoreStats:
     host: str
     archive: str
     point: ReachedPoint | None = dataclasses.field(default=None, metadata=OMIT_NONE)
+    recovery_point: str | None = dataclasses.field(default=None, metadata=OMIT_NONE)
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -105,10 +123,14 @@ def _options(play: Play) -> RestoreOptions:
 
 
 def _host(play: Play) -> str:
-    """The host to restore on: restore_host, or the only host of the play."""
+    """The host to restore on: restore_host, the only host of the play, or the one that replaces the archived manager."""
+    if request := play.outcome("begin", RestoreRequest).value:
+        return request.host
     in_play = [host for host in play.hosts if host not in delegation.delegates_of(play)]
     if not _options(play).host and len(in_play) == 1:
         return in_play[0]
+    if not _options(play).host and (chosen := chosen_point(play)):
+        return replacements.first_manager(play, chosen.point)
     return host_names.matching([_options(play).host.strip()], in_play)[0]
 
 
@@ -117,14 +139,21 @@ def mark(play: Play) -> Plan:
     return Plan()
 
 
+def lost(play: Play) -> LostSwarms:
+    """Name the swarms that the recovery point may belong to."""
+    return LostSwarms(swarms=_lost_swarms(play))
+
+
 def begin(play: Play) -> RestoreRequest:
     """Validate the options before the archive is fetched."""
     options, site, host = _options(play), play.site, _host(play)
     if problem := _host_problem(play, host):
         remedy = "Set restore_host to the inventory host that will be the first manager"
         raise Refused("restore a swarm", problem, remedy)
-    if not site.swarm_archive:
-        raise Refused("restore a swarm", "no archive is named", "Set swarm_archive")
+    chosen = chosen_point(play)
+    if not site.swarm_archive and not chosen:
+        remedy = "Set swarm_archive, or swarm_recovery_point to restore the data too"
+        raise Refused("restore a swarm", "no archive is named", remedy)
     unmet_expectations({}, site.swarm_expect)  # raises if they are malformed
     request = RestoreRequest(
         host=host,
@@ -132,6 +161,7 @@ def begin(play: Play) -> RestoreRequest:
         tries=max(1, (site.swarm_wait_timeout or 120) // 3),
         lost_swarms=_lost_swarms(play),
         network=joining.inventory_network(play, host, play.address_of(host)),
+        recovery_point=chosen.point.id if chosen else "",
     )
     if options.allow_missing_manifest:  # the raft store has the same facts, but its swarm is not known yet
         request.level, request.keys_of = "raft", ANY
@@ -148,7 +178,7 @@ def _host_problem(play: Play, host: str) -> str:
 
 def _lost_swarms(play: Play) -> list[str]:
     """The swarms that C(latest) may refer to: that of restore_host, else those of other hosts that have no quorum."""
-    own = play.infos[_host(play)].cluster_id
+    own = play.infos[_host(play)].cluster_id if _host(play) in play.infos else ""
     if own and not _options(play).allow_other_cluster:
         return [own]
     return [swarm.cluster_id for swarm in swarms_of(play.infos) if not swarm.host and swarm.cluster_id != own]
@@ -164,6 +194,7 @@ def compare(play: Play) -> Comparison:
         return Comparison()
     cluster = manifest.cluster.id
     comparison = Comparison(cluster_id=cluster, lines=[f"Archive {_archive_name(play)} of swarm {cluster}"])
+    _add_replacements(comparison, play, manifest)
     if options.replace_state:
         return comparison
     info = play.everybody()[host]
@@ -177,6 +208,20 @@ def compare(play: Play) -> Comparison:
         comparison.failures += _address_failures(play, host)
     comparison.unlock = info.state == "locked" and is_same
     return comparison
+
+
+def _add_replacements(comparison: Comparison, play: Play, manifest: Manifest) -> None:
+    """Decide which hosts replace lost nodes, and which data they get."""
+    chosen = chosen_point(play)
+    if not chosen and not _options(play).nodes:
+        return
+    succession = replacements.succession_of(play, _host(play), manifest, chosen.point if chosen else None)
+    comparison.successors, comparison.hostnames = succession.replaced_by(), succession.renamed()
+    comparison.lines += succession.lines()
+    if chosen:
+        node_ids = {host: info.node_id for host, info in play.infos.items() if info.cluster_id == manifest.cluster.id}
+        comparison.data = DataPlan.of(play, chosen, succession, {**node_ids, _host(play): manifest.node.id})
+        comparison.storage = [comparison.data.added_to(host, each) for host, each in parking.storage_of(play).items()]
 
 
 def _address_failures(play: Play, host: str) -> list[str]:
@@ -201,7 +246,7 @@ def _archive(play: Play) -> ArchiveInfo:
 def _archive_name(play: Play) -> str:
     """The archive as the operator named it, with C(latest) resolved."""
     given = play.site.swarm_archive
-    return os.path.basename(_archive(play).path) if given == "latest" else given
+    return os.path.basename(_archive(play).path) if given in ("", "latest") else given
 
 
 def plan(play: Play) -> RestorePlan:
@@ -221,7 +266,22 @@ def plan(play: Play) -> RestorePlan:
         else:
             _add_restore(restore, play, checked.value)
     restore.check_point = restore.tidy and bool(_options(play).at)
+    _add_data(restore, play, comparison.data)
     return restore
+
+
+def _add_data(restore: RestorePlan, play: Play, data: DataPlan) -> None:
+    checked = data.checked(play)
+    restore.lines = [*checked.lines, *restore.lines]
+    restore.failures += checked.failures
+    if data.hosts and has_work(play, "data_checked"):
+        restore.restore_data = not play.check
+        restore.intent = f"{restore.intent} The data above will be restored first.".strip()
+
+
+def data_restored(play: Play) -> Plan:
+    """Report the restored data. The swarm does not start unless every host has all of it."""
+    return play.required("compare", Comparison).data.restored(play)
 
 
 def _keys_to_rotate(play: Play, comparison: Comparison) -> dict[str, str | None]:
@@ -382,6 +442,9 @@ def report(play: Play) -> RestoreReport:
         lines += result.point.summary if result.point else []
         lines += restore.trust
     lines += _caveats(play, restore)
+    request, comparison = play.outcome("begin", RestoreRequest).value, play.outcome("compare", Comparison).value
+    if comparison and not play.check:
+        failures += replacements.unstarted(play, comparison.data)
     stats = RestoreStats(
         good=not failures,
         parked=parking.still_parked(play),
@@ -390,6 +453,7 @@ def report(play: Play) -> RestoreReport:
         host=_host(play),
         archive=_archive_name(play),
         point=result.point if result else None,
+        recovery_point=(request.recovery_point if request else "") or None,
     )
     return RestoreReport(lines=lines, failures=failures, stats=stats, rotate=bool(restore.rotate) and not failures)
 
@@ -436,11 +500,12 @@ def times(play: Play) -> Plan:
         return Phase(title, play.required(name, Plan).decided_at, steps)
 
     result = play.outcome("result", CompletedRestore).value
+    has_data = play.required("plan", RestorePlan).restore_data
     phases = [
         after("start", "inspect the hosts"),
         after("begin", "fetch the archive"),
         after("compare", "verify the archive and fence the other managers"),
-        after("plan", "restore the manager", result.steps if result else ()),
+        after("plan", f"restore the {'data and the ' if has_data else ''}manager", result.steps if result else ()),
         *rejoin_phases(play),
     ]
     if not play.outcome("expecting", Plan).skipped:

@@ -11,10 +11,12 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import SwarmInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils import host_names, joining, node_changes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.node_steps import JoinStep
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.bring_nodes_back import BringNodesBackOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import JoinsPlan
@@ -39,6 +41,7 @@ def add_joins(plan: JoinsPlan, play: Play, role: Role, view: HostInfo) -> None:
         if host in lost or info.is_silent or info.cluster_id not in ("", cluster_id):
             continue
         former = node_changes.former_nodes(info, view.nodes) or _wiped_workers(info, view.nodes)
+        former += _replaced_nodes(options.successors.get(host), view.nodes, former)
         is_member = info.node_id in members
         is_unfinished = (
             former or joining.unfinished_rejoin(info, cluster_id) or joining.predecessor(info, view, options.former)
@@ -87,9 +90,24 @@ def _add_join(plan: JoinsPlan, play: Play, candidate: _Candidate, view: HostInfo
         plan.kept_out[host] = str(error).rstrip(".")
         plan.lines.append(f"{host}: {error}")
         return
+    _add_adoption(join.step, candidate, play.options_for(BringNodesBackOptions).successors.get(host))
     plan.joining[host] = join.step
     plan.holds += join.holds
     plan.lines += [candidate.describe(), *join.lines]
+
+
+def _replaced_nodes(node_ids: t.Any, nodes: t.Iterable[Node], known: t.Container[Node]) -> list[Node]:
+    """Return the absent nodes that bring_nodes_back_successors gives a host, beyond those that it is known to replace."""
+    named = (node for node in nodes if node.id in parse_list(node_ids) and node not in known)
+    return [node for node in named if not node.manager and node.state != "ready"]
+
+
+def _add_adoption(step: JoinStep, candidate: _Candidate, node_ids: t.Any) -> None:
+    """Keep tasks off a successor until it has renamed the volumes that are named after its former nodes."""
+    volumes = candidate.info.facts.volumes or ()
+    named = [key for key in step.replaces if key in parse_list(node_ids) and any(key in name for name in volumes)]
+    if named:
+        step.adopts, step.availability = named, None if candidate.is_member else "pause"
 
 
 def _with_known_hosts(play: Play) -> Play:

@@ -25,14 +25,14 @@ SITE_OPTIONS: dict[str, tuple[str, frozenset[str]]] = {
         "swarm_engine_service",
         frozenset(
             "address backup backup_info bring_back engine history info maintenance member move reconnect recover "
-            "repair restore unlock unlock_key storage_info unpark worker_identity".split()
+            "repair restore unlock unlock_key storage_info unpark worker_identity data_adopt data_backup data_restore".split()
         ),
     ),
     "wait_timeout": (
         "swarm_wait_timeout",
         frozenset(
             "backup backup_info bring_back ca hold maintenance member move node rebalance reconnect recover "
-            "repair restore unlock unlock_key storage_info unpark".split()
+            "repair restore unlock unlock_key storage_info unpark data_backup data_restore data_services".split()
         ),
     ),
     "unlock_keys": (
@@ -47,7 +47,7 @@ SITE_OPTIONS: dict[str, tuple[str, frozenset[str]]] = {
     "directory": ("swarm_backup_directory", frozenset({"backup", "backup_info"})),
     "dead_man_timeout": (
         "swarm_dead_man_timeout",
-        frozenset("backup engine move reconnect recover repair restore unlock".split()),
+        frozenset("backup data_backup engine move reconnect recover repair restore unlock".split()),
     ),
 }
 

@@ -66,6 +66,12 @@ argument_specs:
         type: list
         elements: str
         default: []
+      bring_nodes_back_successors:
+        description:
+          - For each host, the IDs of the lost nodes that it replaces although its name or address differs. It gets their
+            labels and availability, and takes over restored volumes that are named after them.
+        type: dict
+        default: {}
       bring_nodes_back_former:
         description:
           - Removed nodes, as M(quorate.swarm.swarm_info) listed them. A host that joins under the name of one gets its

@@ -4,7 +4,8 @@ argument_specs:
     short_description: Recreate another swarm's services, networks, secrets and configs
     description:
       - Recreates the networks, secrets, configs, services, node labels, node availability and swarm settings of
-        C(swarm_archive). Existing objects are not changed.
+        C(swarm_archive). Existing objects are not changed. With C(swarm_recovery_point) instead, the volumes and
+        images of these services are restored first.
       - The new swarm has its own root CA and addresses, and may run other engine versions. The old swarm may keep
         running.
       - Run it on all hosts of the new swarm. It only prints the plan unless O(replay_confirmed=true).
@@ -28,7 +29,9 @@ argument_specs:
         type: bool
         default: false
       replay_nodes:
-        description: Maps old host names to new ones, such as C({"old-worker1":"worker1"}).
+        description:
+          - Maps old host names to new ones, such as C({"old-worker1":"worker1"}). With C(swarm_recovery_point), the
+            new name V(none) leaves the data of a node out.
         type: dict
         default: {}
       replay_confirmed:

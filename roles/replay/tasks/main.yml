@@ -11,4 +11,4 @@
       allow_other_swarm: true
       but: "{{ replay_except }}"
       start: "{{ replay_start }}"
-      nodes: "{{ replay_nodes }}"
+      with_data: true

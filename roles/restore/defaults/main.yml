@@ -1,5 +1,6 @@
 --- # written from meta/argument_specs.yml by make generate
 restore_host: ""
+restore_nodes: {}
 restore_at: ""
 restore_rotate_unlock_key: true
 restore_confirmed: false

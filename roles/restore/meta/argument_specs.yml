@@ -5,7 +5,8 @@ argument_specs:
     description:
       - Verifies that all other managers are stopped or declared lost, restores the archived manager on one host, and
         rejoins the managers and workers of the inventory.
-      - Run it on all managers and workers in one play, and name the archive in C(swarm_archive).
+      - Run it on all managers and workers in one play, and name the archive in C(swarm_archive). With
+        C(swarm_recovery_point) instead, volumes and images are restored before any task starts.
       - Without O(restore_confirmed=true), it only runs the checks and prints the plan. A second run only completes the
         remaining steps.
     options:
@@ -52,9 +53,18 @@ argument_specs:
         type: raw
       # End of the deprecated names
       restore_host:
-        description: The host that becomes the first manager. Required unless the play has one host.
+        description:
+          - The host that becomes the first manager. Required unless the play has one host, or a host replaces the
+            archived manager of C(swarm_recovery_point).
         type: str
         default: ""
+      restore_nodes:
+        description:
+          - Maps lost nodes to the hosts that replace them, such as V(worker1=new1,worker2=new2). A host gets the data,
+            the labels and the placement constraints of its node. The host V(none) leaves the data of a node out.
+          - Other nodes are matched by host name or inventory name.
+        type: dict
+        default: {}
       restore_at:
         description:
           - Restore to a point in time before the backup. Give a time with its zone, such as V(2026-01-31 03:03 +01:00),

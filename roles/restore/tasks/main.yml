@@ -28,11 +28,29 @@
     tasks_from: delegated/look.yml
   when: __swarm_delegates | length > 0
 
+- name: Find out which swarm the recovery point must belong to
+  quorate.swarm.swarm_plan:
+    operation: restore
+    phase: lost
+    seen: [__restore_info]
+  register: __restore_lost
+  run_once: true
+  when: lookup('quorate.swarm.setting', 'swarm_recovery_point') != ''
+
+- name: Read the recovery point
+  quorate.swarm.swarm_recovery_point:
+    step: read
+    cluster_ids: "{{ __restore_lost.swarms }}"
+    with_archive: true
+  register: __restore_point
+  run_once: true
+  when: lookup('quorate.swarm.setting', 'swarm_recovery_point') != ''
+
 - name: Check the options
   quorate.swarm.swarm_plan:
     operation: restore
     phase: begin
-    seen: [__restore_info]
+    seen: [__restore_info, __restore_point]
   register: __restore_begin
   run_once: true
 
@@ -44,6 +62,7 @@
         tasks_from: fetch
       vars:
         swarm_fetched_for: "{{ __restore_begin.lost_swarms }}"
+        swarm_fetched_point: "{{ __restore_point.archive | default('') }}"
       when: inventory_hostname == __restore_begin.host
 
     - name: Locate the application data
@@ -62,6 +81,7 @@
         tasks_from: bring_nodes_back
       vars: # noqa var-naming[no-role-prefix] -- likewise
         bring_nodes_back_host: "{{ __restore_begin.host }}"
+        bring_nodes_back_successors: "{{ __restore_compare.successors }}"
         bring_nodes_back_join: "{{ restore_join }}"
         bring_nodes_back_worker_timeout: "{{ restore_worker_timeout }}"
       when: __restore_plan.through | length > 0
@@ -91,7 +111,8 @@
         phase: report
         seen: [__swarm_info, __swarm_later, __swarm_managers, __swarm_joined, __swarm_after, __swarm_wake,
                __swarm_workers, __swarm_replaced, __swarm_released, __swarm_unparked,
-               __restore_archive, __restore_plan, __restore_result, __restore_expected]
+               __restore_begin, __restore_archive, __restore_compare, __restore_plan, __restore_result,
+               __restore_expected]
       register: __restore_report
       run_once: true
       when: __restore_plan.through | length > 0

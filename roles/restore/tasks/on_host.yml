@@ -1,8 +1,8 @@
 ---
-- name: Restore on restore_host # once for all hosts, so that a failure ends the run
+- name: Verify the archive on restore_host # once for all hosts, so that a failure ends the run
   delegate_to: "{{ __restore_begin.host }}"
   run_once: true
-  vars:
+  vars: &archive
     __restore_path: "{{ hostvars[__restore_begin.host].swarm_archive_here.path }}"
   block:
     - name: Stop all hosts if the archive did not arrive
@@ -21,7 +21,7 @@
       quorate.swarm.swarm_plan:
         operation: restore
         phase: compare
-        seen: [__restore_info, __restore_archive]
+        seen: [__restore_info, __restore_point, __restore_begin, __restore_archive, __swarm_storage]
       register: __restore_compare
 
     - name: Unlock the manager of an earlier run that a power failure interrupted
@@ -40,7 +40,8 @@
         allow_missing_manifest: "{{ restore_allow_missing_manifest }}"
         allow_engine_downgrade: "{{ restore_allow_engine_downgrade }}"
         reissue_certificate: "{{ restore_reissue_certificate }}"
-        host_storage: "{{ __swarm_hosts.storage }}"
+        host_storage: "{{ __restore_compare.storage or __swarm_hosts.storage }}"
+        hostnames: "{{ __restore_compare.hostnames }}"
         keep_parked: true # until the other nodes are back
         move_address: "{{ restore_move_address }}"
         advertise_address: "{{ __restore_begin.network.advertise_address }}"
@@ -52,12 +53,37 @@
       failed_when: false
       when: __restore_compare.verify
 
-    - name: Check that no other manager is alive # fails here before a restore that is not restore_confirmed
-      quorate.swarm.swarm_plan:
-        operation: restore
-        seen: [__restore_info, __restore_archive, __restore_compare, __restore_checked]
-      register: __restore_plan
+- name: Check that the hosts can restore the data
+  ansible.builtin.include_role:
+    name: quorate.swarm.swarm
+    tasks_from: data/check.yml
+  vars:
+    swarm_data_plan: "{{ __restore_compare.data }}"
+  when: __restore_compare.data.hosts | length > 0
 
+- name: Check that no other manager is alive # fails here before a restore that is not restore_confirmed
+  quorate.swarm.swarm_plan:
+    operation: restore
+    seen: [__restore_info, __restore_begin, __restore_archive, __restore_compare, __restore_checked,
+           __swarm_data_checked]
+  register: __restore_plan
+  run_once: true
+
+- name: Restore the data before any task starts
+  ansible.builtin.include_role:
+    name: quorate.swarm.swarm
+    tasks_from: data/restore.yml
+  vars:
+    swarm_data_plan: "{{ __restore_compare.data }}"
+    swarm_operation: restore
+    swarm_seen: [__restore_compare]
+  when: __restore_plan.restore_data
+
+- name: Restore on restore_host
+  delegate_to: "{{ __restore_begin.host }}"
+  run_once: true
+  vars: *archive
+  block:
     - name: "Swap the state, start the engine, force a new cluster, compare"
       quorate.swarm.swarm_restore: *restore
       register: __restore_result
@@ -81,5 +107,5 @@
       quorate.swarm.swarm_plan:
         operation: restore
         phase: resume
-        seen: [__restore_differences]
+        seen: [__restore_begin, __restore_differences]
       when: __restore_differences.events is defined

@@ -21,3 +21,9 @@ swarm_unrelated_variables: []
 swarm_copies: []
 swarm_archive_restic: {}
 swarm_archive_age_identity: ""
+swarm_data_repository: ""
+swarm_data_select: []
+swarm_data_bind_mounts: false
+swarm_data_images: []
+swarm_data_services: {}
+swarm_recovery_point: ""

@@ -174,3 +174,52 @@ argument_specs:
         description: File on the controller with the age identity or SSH key that decrypts C(.age) archives.
         type: path
         default: ""
+  data:
+    short_description: Settings of data backups
+    description:
+      - The roles P(quorate.swarm.backup_data#role) and P(quorate.swarm.restore_data#role) read them, and so do
+        P(quorate.swarm.restore#role), P(quorate.swarm.replay#role), P(quorate.swarm.verify_backup#role) and
+        P(quorate.swarm.health#role).
+    options:
+      swarm_data_repository:
+        description:
+          - Where recovery points are kept. A path is a directory on the controller, which the nodes reach through ssh
+            and which keeps the newest 14 points of each swarm.
+          - Otherwise a dictionary with one of C(directory), C(repository) and C(repository_file), and with C(password)
+            or C(password_file), C(environment), C(initialize), C(timeout) and retention rules such as C(keep_daily).
+            Files are read on the controller.
+        type: raw
+        default: ""
+      swarm_data_select:
+        description:
+          - Data to back up, in addition to that of services with the label C(quorate.swarm.backup).
+          - Each entry is V(all) for all local volumes, C(stack/NAME), C(service/NAME), C(volume/NAME) or the host path
+            of a bind mount. V(*) matches any text.
+        type: list
+        elements: str
+        default: []
+      swarm_data_bind_mounts:
+        description: Also back up the writable bind mounts of the selected services.
+        type: bool
+        default: false
+      swarm_data_images:
+        description: The services whose images are saved too, as V(all), C(stack/NAME) or C(service/NAME).
+        type: list
+        elements: str
+        default: []
+      swarm_data_services:
+        description:
+          - Settings by service name, which override its labels C(quorate.swarm.backup.*). A service that is listed here
+            is backed up.
+          - The keys are C(method) (V(pause), V(dump) or V(live)), the commands C(dump), C(restore) and C(check),
+            C(dumped) and C(image).
+        type: dict
+        default: {}
+      swarm_recovery_point:
+        description:
+          - The recovery point to read. Set it with C(-e) for a single run. With it, C(restore) and C(replay) bring the
+            data back too, and use the archive of the point.
+          - V(latest) is the newest complete point, and a time such as V(2d ago) is the newest complete one before that
+            time. An ID such as V(20260131T020304Z) can also name an incomplete point.
+        type: raw
+        default: ""

@@ -14,10 +14,20 @@
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- one manager with a quorum is enough
 
+- name: Read the recovery point
+  quorate.swarm.swarm_recovery_point:
+    step: read
+    with_archive: true
+  register: __swarm_point
+  run_once: true
+  when:
+    - swarm_creation.with_data | default(false)
+    - lookup('quorate.swarm.setting', 'swarm_recovery_point') != ''
+
 - name: Choose the manager that creates the objects
   quorate.swarm.swarm_plan:
     operation: "{{ swarm_operation }}"
-    seen: [__swarm_info]
+    seen: [__swarm_info, __swarm_point]
   register: __swarm_plan
   run_once: true
 
@@ -27,9 +37,10 @@
       ansible.builtin.include_tasks: fetch.yml
       vars:
         swarm_fetched_for: "{{ [] if swarm_creation.allow_other_swarm | bool else [__swarm_plan.cluster_id] }}"
+        swarm_fetched_point: "{{ __swarm_point.archive | default('') }}"
       when:
         - inventory_hostname == __swarm_plan.host
-        - swarm_archive | length > 0
+        - __swarm_plan.has_archive
 
     - name: Read the old objects and check for conflicts
       quorate.swarm.swarm_bring_back: &create
@@ -37,8 +48,8 @@
         everything: "{{ swarm_creation.everything | default(false) }}"
         but: "{{ swarm_creation.but | default([]) }}"
         start: "{{ swarm_creation.start | default(true) }}"
-        nodes: "{{ swarm_creation.nodes | default({}) }}"
-        archive: "{{ swarm_archive_here.path if swarm_archive | length > 0 else omit }}"
+        nodes: "{{ __swarm_plan.nodes }}"
+        archive: "{{ swarm_archive_here.path if __swarm_plan.has_archive else omit }}"
         archive_name: "{{ __swarm_archive_taken.name | default(swarm_archive) }}"
         allow_other_swarm: "{{ swarm_creation.allow_other_swarm }}"
         volumes: "{{ __swarm_plan.volumes }}"
@@ -52,13 +63,26 @@
       ignore_errors: true # noqa ignore-errors -- the next task says it
       when: inventory_hostname == __swarm_plan.host
 
+    - name: Check that the hosts can restore the data
+      ansible.builtin.include_tasks: data/check.yml
+      vars:
+        swarm_data_plan: "{{ __swarm_plan.data }}"
+      when: __swarm_plan.data.hosts | length > 0
+
     - name: Report what would be created, and check that it was confirmed
       quorate.swarm.swarm_plan:
         operation: "{{ swarm_operation }}"
         phase: ask
-        seen: [__swarm_plan, __swarm_archive_taken, swarm_archive_here, __swarm_found]
+        seen: [__swarm_plan, __swarm_archive_taken, swarm_archive_here, __swarm_found, __swarm_data_checked]
       register: __swarm_asked
       run_once: true
+
+    - name: Restore the data before any task starts
+      ansible.builtin.include_tasks: data/restore.yml
+      vars:
+        swarm_data_plan: "{{ __swarm_plan.data }}"
+        swarm_seen: [__swarm_plan]
+      when: __swarm_asked.restore_data
 
     - name: Create the objects
       quorate.swarm.swarm_bring_back: *create
@@ -85,5 +109,5 @@
       vars:
         swarm_brought_to: "{{ __swarm_plan.host }}"
         swarm_archive_here: "{{ hostvars[__swarm_plan.host].swarm_archive_here | default({}) }}"
-      when: swarm_archive | length > 0
+      when: __swarm_plan.has_archive
       run_once: true

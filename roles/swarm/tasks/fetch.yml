@@ -3,6 +3,7 @@
 # path there; "latest" or a file name is in swarm_archive_restic, or else in swarm_backup_directory. It is then in
 # swarm_archive_here.path, until forget.yml removes it. A role may set
 #   swarm_fetched       another archive than swarm_archive
+#   swarm_fetched_point the archive of a recovery point, on the controller; it replaces all others
 #   swarm_fetched_from  another default for swarm_archive_on
 #   swarm_fetched_for   the cluster IDs that "latest" may refer to, [] for any; by default those of this host and of
 #                       swarm_archive_on. The operator's swarm_archive_cluster_id takes precedence
@@ -24,7 +25,8 @@
 
 - name: Fetch the archive from its source
   quorate.swarm.swarm_archive_fetch:
-    archive: "{{ swarm_fetched | default(lookup('quorate.swarm.setting', 'swarm_archive')) }}"
+    archive: >-
+      {{ swarm_fetched_point | default('') or swarm_fetched | default(lookup('quorate.swarm.setting', 'swarm_archive')) }}
     cluster_ids: >-
       {{ [swarm_archive_cluster_id] if swarm_archive_cluster_id | default('')
          else swarm_fetched_for if swarm_fetched_for is defined
@@ -32,8 +34,9 @@
               | select | unique | list }}
     to: "{{ inventory_hostname }}"
   delegate_to: >-
-    {{ lookup('quorate.swarm.setting', 'swarm_archive_on', default=swarm_fetched_from | default('localhost'))
-       or inventory_hostname }}
+    {{ 'localhost' if swarm_fetched_point | default('')
+       else lookup('quorate.swarm.setting', 'swarm_archive_on', default=swarm_fetched_from | default('localhost'))
+            or inventory_hostname }}
   register: __swarm_archive_taken
   check_mode: false
 

@@ -43,6 +43,15 @@
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the planner handles failures
 
+- name: Rename the restored volumes that are named after the former node
+  quorate.swarm.swarm_data_adopt:
+    former_nodes: "{{ __swarm_step.adopts }}"
+  vars: *step
+  delegate_to: "{{ swarm_joiner | default(inventory_hostname) }}"
+  when:
+    - __swarm_step.adopts is defined
+    - __swarm_joined.node_id | default('', true) | length > 0
+
 - name: Replace the former node, keeping its labels and availability
   quorate.swarm.swarm_node:
     node: "{{ __swarm_joined.node_id }}"

@@ -215,7 +215,14 @@ class ForceNewCluster:
             if self._here is None:  # while the engine still runs
                 self._here = read_storage(self.host, bind_paths(map(api_service, stored.services.values())))
             policy = Policy.from_options(self.params)
-            self.parking = ParkingPlan(stored, policy, node_id=facts.node_id or "", here=self._here, hosts=hosts)
+            self.parking = ParkingPlan(
+                stored,
+                policy,
+                node_id=facts.node_id or "",
+                here=self._here,
+                hosts=hosts,
+                hostnames=self.params.get("hostnames"),
+            )
         self.findings.impact = self.parking.lines() if self.parking else []
         self.host.report(self.findings)
 

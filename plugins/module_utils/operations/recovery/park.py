@@ -29,6 +29,7 @@ from ...engine.workload import Workloads
 from ...moment import moment
 from ...raft import edits
 from ...raft.workloads import StoredWorkloads, api_node, api_service, api_task, has_container, has_other_spec, is_plugin
+from .renaming import Renaming
 
 _REASON = "parked after a forced new cluster; the playbook quorate.swarm.bring_nodes_back releases it"
 _UNFINISHED = ("updating", "paused", "rollback_started", "rollback_paused")
@@ -49,6 +50,7 @@ class ParkingPlan:
         node_id: The node that this host will be.
         here: What this host has.
         hosts: What other hosts have.
+        hostnames: New host names for nodes that other hosts replace, by node ID.
     """
 
     def __init__(
@@ -59,7 +61,10 @@ class ParkingPlan:
         node_id: str,
         here: HostStorage,
         hosts: t.Sequence[HostStorage],
+        hostnames: t.Mapping[str, str] | None = None,
     ) -> None:
+        self._renaming = Renaming.of(stored, hostnames or {})
+        stored = self._renaming.stored
         self._stored, self._node_id, self._here, self._hosts = stored, node_id, here, [here, *hosts]
         self._services = {key: api_service(each) for key, each in stored.services.items() if not is_plugin(each)}
         self._workloads = Workloads(
@@ -134,9 +139,10 @@ class ParkingPlan:
 
     def lines(self) -> list[str]:
         """What will happen to the applications."""
-        lines = self.impact.lines()
+        lines = [*self._renaming.lines, *self.impact.lines()]
+        here = [host for host in self._hosts if host.hostname == self._here.hostname]  # also as it is about to be
         for effect in self.global_impact.effects:
-            if effect.node_id == self._node_id and not self._here.has(effect.data):
+            if effect.node_id == self._node_id and not any(host.has(effect.data) for host in here):
                 lines.append(f"Global {effect.where}; its task on {self._here.hostname} will start WITHOUT that data")
         for service, parking in self.parked:
             lines += [self._prospect(service, slot) for slot in parking.slots if self._data(service, slot)]
@@ -144,7 +150,8 @@ class ParkingPlan:
 
     def entries(self) -> list[bytes]:
         """The log entries that park the services."""
-        entries = [entry for service, parking in self.parked for entry in self._entries(service, parking)]
+        entries = list(self._renaming.entries)
+        entries += [entry for service, parking in self.parked for entry in self._entries(service, parking)]
         for service, slot in self._jobs:
             if self._is_pinned(service, slot):
                 node = (

@@ -1,0 +1,7 @@
+---
+- name: Restore data of a running swarm from a recovery point (quorate.swarm.restore_data)
+  hosts: "{{ lookup('quorate.swarm.play_hosts', 'restore_data', workers=true) }}"
+  gather_facts: false
+  become: true
+  roles:
+    - role: quorate.swarm.restore_data

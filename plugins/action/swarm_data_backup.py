@@ -1,0 +1,62 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs the modules that transfer data. meta/runtime.yml routes the others here too."""
+
+from __future__ import annotations
+
+import contextlib
+import typing as t
+
+from ansible.errors import AnsibleConnectionFailure
+
+from ansible_collections.quorate.swarm.plugins.module_utils.argspec import register_secret
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import VOLUMES, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.tunnel import served
+from ansible_collections.quorate.swarm.plugins.plugin_utils.module_action import Json, ModuleAction
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+
+#: A random port of the node may be taken.
+_FORWARD_ATTEMPTS = 3
+
+
+class ActionModule(ModuleAction):
+    """Gives the module access to the volumes of swarm_data_repository, unless the task names a repository."""
+
+    _supports_async = False
+
+    def _execute(self, options: Json, task_vars: t.Any) -> Json:
+        if options.keys() & {"repository", "environment"} or self._needs_no_repository(options):
+            result = super()._execute(options, task_vars)
+        else:
+            repository = Repository.parse(Settings.of(self, task_vars).get("swarm_data_repository"))
+            register_secret(repository.node_password)
+            result = self._execute_with(repository, options, task_vars)
+        result.pop("invocation", None)  # since ansible-core 2.22 it has the passwords
+        return result
+
+    def _needs_no_repository(self, options: Json) -> bool:
+        return options.get("state") == "cleaned" or (self._module == "data_backup" and bool(self._task.check_mode))
+
+    def _execute_with(self, repository: Repository, options: Json, task_vars: t.Any) -> Json:
+        execute, address = super()._execute, repository.address(VOLUMES)
+        if not repository.is_directory:
+            return execute({**repository.node_options(address), **options}, task_vars)
+        for dummy in range(_FORWARD_ATTEMPTS):
+            with _refused_forward_ignored(), served(address, self._connection) as url:
+                return execute({**repository.node_options(url), **options}, task_vars)
+        raise Refused(
+            "reach the directory of swarm_data_repository from this node",
+            "its sshd refuses to forward a port",
+            "Set AllowTcpForwarding to yes or remote there, or use a repository that the nodes reach by themselves",
+        )
+
+
+@contextlib.contextmanager
+def _refused_forward_ignored() -> t.Iterator[None]:
+    try:
+        yield
+    except AnsibleConnectionFailure as error:
+        if "remote port forwarding failed" not in str(error):
+            raise

@@ -1,0 +1,79 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The documentation of REPOSITORY_OPTIONS in data/repository.py, and of DOWNLOAD_OPTIONS in operations/data/download.py."""
+
+from __future__ import annotations
+
+
+class ModuleDocFragment:
+    DOCUMENTATION = r"""
+options:
+  repository:
+    description:
+      - Address of the restic repository with the volumes, as this host reaches it.
+      - Without this option and O(environment), the task uses the volumes of C(swarm_data_repository).
+    type: str
+  password:
+    description: Password of O(repository).
+    type: str
+  environment:
+    description: Environment variables of restic as C(NAME=value), such as the credentials of its backend.
+    type: list
+    elements: str
+    default: []
+  transfer_timeout:
+    description: Seconds that each upload, download or command in a container may take.
+    type: int
+    default: 21600
+requirements:
+  - restic 0.14 or newer
+  - the docker command
+notes:
+  - The engine must run on this host, because the module reads and writes the directories of its volumes.
+"""
+
+    SNAPSHOTS = r"""
+options:
+  snapshots:
+    description: The snapshots to read, with the values of the recovery point's manifest.
+    type: list
+    elements: dict
+    default: []
+    suboptions:
+      snapshot: {description: Its full ID., type: str, required: true}
+      entry: {description: The file or directory at its top., type: str, default: data}
+      restore:
+        description:
+          - For a dump, the shell script that builds the files. It runs in a new container without a network, with the dump as
+            its input and empty directories mounted.
+        type: str
+        default: ""
+      image: {description: The image of that container., type: str, default: ""}
+      user: {description: The user of that container., type: str, default: ""}
+      data:
+        description: The destination. A dump may have several.
+        type: list
+        elements: dict
+        required: true
+        suboptions:
+          kind: {description: What it is., type: str, choices: [volume, bind mount], default: volume}
+          source: {description: "The name of the volume, or the path on this host.", type: str, required: true}
+          size: {description: Bytes in the snapshot., type: int, default: 0}
+          allocated: {description: Bytes that the original took on its disk., type: int, default: 0}
+          target: {description: "For a dump, its path in the container.", type: str, default: ""}
+          owner: {description: "For a dump, C(UID:GID) of its root.", type: str, default: "0:0"}
+          mode: {description: "For a dump, the permissions of its root.", type: int, default: 493}
+          options: {description: Driver options for a volume that has to be created., type: dict, default: {}}
+          labels: {description: Labels for a volume that has to be created., type: dict, default: {}}
+  images:
+    description: The images to load first, unless the engine has them.
+    type: list
+    elements: dict
+    default: []
+    suboptions:
+      id: {description: Its ID., type: str, required: true}
+      snapshot: {description: The full ID of its snapshot., type: str, required: true}
+      size: {description: Bytes in the snapshot., type: int, default: 0}
+      tags: {description: Its tags. A tag that exists is not changed., type: list, elements: str, default: []}
+"""

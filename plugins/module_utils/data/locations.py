@@ -1,0 +1,145 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Where the content of a volume or a bind mount is on this host, and which containers use it."""
+
+from __future__ import annotations
+
+import dataclasses
+import functools
+import os
+import typing as t
+from pathlib import Path
+
+from ..engine.client import Engine
+from ..engine.model import Json
+from ..engine.storage import LocalData, bound_path, is_system_path
+from ..engine.workload import volumes_of
+from ..errors import Refused
+
+#: Label of the volumes that this collection creates: C(scratch) for temporary ones, C(set-aside) for replaced data.
+OWN_VOLUME = "quorate.swarm.volume"
+#: The suboptions that name data in the options of a module.
+DATA_OPTIONS: dict[str, t.Any] = {
+    "kind": {"type": "str", "choices": ["volume", "bind mount"], "default": "volume"},
+    "source": {"type": "str", "required": True},
+}
+
+
+@dataclasses.dataclass(frozen=True)
+class Location:
+    """A volume or a bind mount on this host. Neither needs to exist."""
+
+    data: LocalData
+    path: Path  #: of its content, without symbolic links
+    options: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
+    labels: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
+
+    def __str__(self) -> str:
+        return str(self.data)
+
+    @property
+    def is_in_data_root(self) -> bool:
+        """Whether the engine has the content, and not a path of the host."""
+        return self.data.kind == "volume" and not bound_path(self.options)
+
+    def is_mounted_by(self, mount: Json) -> bool:
+        """Whether a container's mount gives access to it. Tools that mount the whole host or all volumes do not count."""
+        if mount.get("Type") == "volume":
+            return self.data == LocalData("volume", mount.get("Name") or "")
+        if mount.get("Type") != "bind" or is_system_path(mount["Source"]):
+            return False
+        source = Path(os.path.realpath(mount["Source"]))
+        return source == self.path or self.path in source.parents or source in self.path.parents
+
+
+def obstacle_of(volume: Json, shared: t.Container[str]) -> str:
+    """Why the content of a volume cannot be backed up from its node; empty if it can."""
+    options = volume.get("Options") or {}
+    if volume["Driver"] != "local":
+        return f"volume of the plugin {volume['Driver']}"
+    if volume["Name"] in shared:
+        return "network volume"
+    if options.get("type") and not bound_path(options):
+        return f"volume that the engine mounts (type {options['type']})"
+    name = volume["Name"]
+    return "anonymous volume" if len(name) == 64 and set(name) <= set("0123456789abcdef") else ""
+
+
+class Volumes:
+    """The volumes of this host. C(root) is the engine's data root. While the engine is down, they can only be located."""
+
+    def __init__(self, engine: Engine, root: Path) -> None:
+        self._engine, self.root = engine, root
+
+    @functools.cached_property
+    def is_engine_up(self) -> bool:
+        return self._engine.answers()
+
+    def _find(self, name: str) -> Json | None:
+        listed = volumes_of(self._engine) if self.is_engine_up else ()
+        return next((volume for volume in listed if volume["Name"] == name), None)
+
+    def exists(self, name: str) -> bool:
+        return self._find(name) is not None
+
+    def locate(self, given: Json) -> Location:
+        """Locate data that is given by DATA_OPTIONS. A missing volume will get the given C(options) and C(labels)."""
+        data = LocalData(given["kind"], given["source"])
+        is_path = data.kind != "volume"
+        if is_path != os.path.isabs(data.source) or (not is_path and ("/" in data.source or data.source[:1] in ".")):
+            raise Refused(f"locate {data}", "its name is invalid", "Give the name of a volume, or an absolute path")
+        if is_path:
+            return Location(data, Path(os.path.realpath(data.source)))
+        volume = self._find(data.source) or {
+            "Name": data.source,
+            "Driver": "local",
+            "Mountpoint": self.root / "volumes" / data.source / "_data",
+            "Options": given.get("options"),
+            "Labels": given.get("labels"),
+        }
+        obstacle = obstacle_of(volume, ())
+        if obstacle:
+            raise Refused(f"use {data}", f"it is not a local volume ({obstacle})", "Use the tools of its storage")
+        options = volume.get("Options") or {}
+        path = Path(os.path.realpath(bound_path(options) or volume["Mountpoint"]))
+        return Location(data, path, options, volume.get("Labels") or {})
+
+    def create(self, name: str, *, labels: t.Mapping[str, str], options: t.Mapping[str, str] | None = None) -> Path:
+        """Create a volume unless it exists, and return its directory in the data root."""
+        body = {"Name": name, "Driver": "local", "DriverOpts": dict(options or {}), "Labels": dict(labels)}
+        made = self._engine.call("POST", "/volumes/create", attempted=f"create volume {name}", body=body)
+        return Path(made["Mountpoint"])
+
+    def remove(self, name: str) -> None:
+        """Remove a volume with its content, if it exists."""
+        params = {"force": "true"}
+        self._engine.call("DELETE", f"/volumes/{name}", attempted=f"remove volume {name}", params=params, timeout=3600)
+
+    def scratch_names(self) -> list[str]:
+        """The temporary volumes of this collection."""
+        own = (each for each in volumes_of(self._engine) if (each.get("Labels") or {}).get(OWN_VOLUME) == "scratch")
+        return [volume["Name"] for volume in own]
+
+
+def containers_using(engine: Engine, locations: t.Iterable[Location], *, writers: bool = False) -> list[Json]:
+    """The containers that mount any of these, including stopped ones; with C(writers), not those that only read."""
+    locations = list(locations)
+
+    def uses(mount: Json) -> bool:
+        return bool(mount.get("RW") or not writers) and any(each.is_mounted_by(mount) for each in locations)
+
+    return [container for container in engine.containers() if any(map(uses, container.get("Mounts") or ()))]
+
+
+def is_started(container: Json) -> bool:
+    return container["State"] in ("running", "paused", "restarting")
+
+
+def name_of(container: Json) -> str:
+    return str(container["Names"][0]).lstrip("/")
+
+
+def service_of(container: Json) -> str:
+    """The ID of the service; empty for a standalone container."""
+    return str((container.get("Labels") or {}).get("com.docker.swarm.service.id", ""))

@@ -1,0 +1,116 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private directories for temporary copies, on the file system of the data so that it can be cloned or renamed."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import fcntl
+import hashlib
+import os
+import typing as t
+from pathlib import Path
+
+from ..errors import Refused, TimedOut
+from ..wait import wait_for
+from .locations import OWN_VOLUME, Location, Volumes
+from .trees import OWN_PREFIX, is_mount_point, remove_tree
+
+#: Whoever uses workspaces holds a lock on this file.
+LOCK = Path("/run/quorate-swarm-data.lock")
+#: Seconds to wait for it. A module whose controller has died ends well within them.
+_PATIENCE = 60
+
+
+@dataclasses.dataclass(frozen=True)
+class Workspace:
+    """A scratch volume, or a hidden directory. Its name is always the same, so that a later run finds a leftover."""
+
+    volumes: Volumes
+    path: Path
+    volume: str = ""  #: its name, if it is a volume
+
+    @classmethod
+    def in_data_root(cls, volumes: Volumes, purpose: str, key: str) -> Workspace:
+        name = f"quorate-swarm-{purpose}-{_digest(key)}"
+        return cls(volumes, volumes.root / "volumes" / name / "_data", name)
+
+    @classmethod
+    def for_backup(cls, volumes: Volumes, location: Location) -> Workspace:
+        """Beside a path on another disk; else in the data root. A mount point cannot be copied into itself."""
+        is_elsewhere = location.path.stat().st_dev != (volumes.root / "volumes").stat().st_dev
+        if is_elsewhere and not is_mount_point(location.path):
+            return cls._hidden(volumes, location.path.parent, "backup", location)
+        return cls.in_data_root(volumes, "backup", str(location))
+
+    @classmethod
+    def for_restore(cls, volumes: Volumes, location: Location) -> Workspace:
+        """Where a rename reaches the data."""
+        if location.path.is_dir() and is_mount_point(location.path):
+            return cls._hidden(volumes, location.path, "restore", location)
+        if location.is_in_data_root:
+            return cls.in_data_root(volumes, "restore", str(location))
+        return cls._hidden(volumes, location.path.parent, "restore", location)
+
+    @classmethod
+    def _hidden(cls, volumes: Volumes, directory: Path, purpose: str, location: Location) -> Workspace:
+        return cls(volumes, directory / f"{OWN_PREFIX}{purpose}-{_digest(str(location))}")
+
+    @property
+    def disk(self) -> Path:
+        """An existing directory on its file system."""
+        return next(path for path in (self.path, *self.path.parents) if path.exists())
+
+    def create(self) -> Path:
+        """Create it empty."""
+        self.remove()
+        if self.volume:
+            self.volumes.create(self.volume, labels={OWN_VOLUME: "scratch"})
+        self.path.mkdir(mode=0o700, parents=True, exist_ok=True)
+        self.path.chmod(0o700)
+        return self.path
+
+    def remove(self) -> None:
+        if not self.volume:
+            remove_tree(self.path)
+        elif self.path.parent.exists():
+            self.volumes.remove(self.volume)
+
+    @contextlib.contextmanager
+    def temporary(self) -> t.Iterator[Path]:
+        try:
+            yield self.create()
+        finally:
+            self.remove()
+
+
+def remove_leftovers(volumes: Volumes, purpose: str) -> None:
+    """Remove the scratch volumes that killed runs have left. The caller holds the lock."""
+    for name in volumes.scratch_names():
+        if name.startswith(f"quorate-swarm-{purpose}-"):
+            volumes.remove(name)
+
+
+@contextlib.contextmanager
+def exclusive() -> t.Iterator[None]:
+    """Let no other backup, restore or verification of data run on this host. Raises Refused."""
+    with os.fdopen(os.open(LOCK, os.O_RDWR | os.O_CREAT, 0o600), "r+b") as lock:
+
+        def is_acquired() -> bool:
+            with contextlib.suppress(BlockingIOError):
+                fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+                return True
+            return False
+
+        try:
+            wait_for(is_acquired, bool, attempted="", timeout=_PATIENCE)
+        except TimedOut:
+            cause = "another backup, restore or verification of data is running on this host"
+            raise Refused("get the data lock", cause, "Run again when it has finished; lslocks shows it") from None
+        yield
+
+
+def _digest(text: str) -> str:
+    return hashlib.sha256(text.encode()).hexdigest()[:12]

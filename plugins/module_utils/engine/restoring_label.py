@@ -1,0 +1,72 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The label of a service that is stopped while its data is replaced. Pure; docs/data_format.md has the format."""
+
+from __future__ import annotations
+
+import json
+import typing as t
+
+from ..errors import Refused
+from .model import Json
+
+RESTORING = "quorate.swarm.restoring"
+_VERSION = 1
+
+
+def _record_of(spec: Json) -> Json | None:
+    text = (spec.get("Labels") or {}).get(RESTORING)
+    if text is None:
+        return None
+    try:
+        record: Json = json.loads(text)
+        if record["version"] == _VERSION and record.keys() >= {"point", "nodes"}:
+            return record
+    except (ValueError, TypeError, KeyError):
+        pass
+    raise Refused(
+        f"read the label {RESTORING} of service {spec['Name']}",
+        "it is damaged, or was written by a newer release of quorate.swarm",
+        f"Use that release, or correct the service and run docker service update --label-rm {RESTORING} {spec['Name']}",
+    )
+
+
+def restored_point(spec: Json) -> str:
+    """The ID of the recovery point that an unfinished run was restoring; empty if there is none."""
+    record = _record_of(spec)
+    return str(record["point"]) if record else ""
+
+
+def excluded_nodes(spec: Json) -> list[str]:
+    """The IDs of the nodes on which an unfinished run has stopped a global service."""
+    record = _record_of(spec)
+    return list(record["nodes"]) if record else []
+
+
+def with_restoring(spec: Json, point: str, nodes: t.Sequence[str] = ()) -> dict[str, t.Any]:
+    """A spec with the label, and without tasks on these nodes."""
+    free = without_restoring(spec)
+    label = json.dumps({"version": _VERSION, "point": point, "nodes": list(nodes)}, separators=(",", ":"))
+    labelled = {**free, "Labels": {**free["Labels"], RESTORING: label}}
+    return with_constraints(labelled, [*constraints_of(free), *(f"node.id!={node}" for node in nodes)])
+
+
+def without_restoring(spec: Json) -> dict[str, t.Any]:
+    constraints = constraints_of(spec)[::-1]
+    for added in (f"node.id!={node}" for node in excluded_nodes(spec)):
+        if added in constraints:
+            constraints.remove(added)
+    labels = {name: value for name, value in (spec.get("Labels") or {}).items() if name != RESTORING}
+    return with_constraints({**spec, "Labels": labels}, constraints[::-1])
+
+
+def constraints_of(spec: Json) -> list[str]:
+    return list((spec["TaskTemplate"].get("Placement") or {}).get("Constraints") or ())
+
+
+def with_constraints(spec: Json, constraints: t.Sequence[str]) -> dict[str, t.Any]:
+    if list(constraints) == constraints_of(spec):
+        return dict(spec)
+    placement = {**(spec["TaskTemplate"].get("Placement") or {}), "Constraints": list(constraints)}
+    return {**spec, "TaskTemplate": {**spec["TaskTemplate"], "Placement": placement}}

@@ -1,0 +1,165 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Copy data while every container that can write to it is paused.
+
+The copy is what a power failure would leave, which databases recover from. Nothing here uses the network.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import math
+import time
+import typing as t
+from pathlib import Path
+
+from ...data.docker_command import DockerCommand
+from ...data.locations import Location, containers_using, name_of
+from ...data.trees import copy_tree
+from ...engine.model import Json
+from ...errors import CopyFailed, DaemonFailed, EngineError, SwarmError
+from ...host.critical import uninterrupted
+from ...module import Host
+from ...wait import watch
+
+_ATTEMPTS = 3
+#: Seconds beyond the pause limit after which the dead man's switch takes this process for frozen.
+_FROZEN_AFTER = 15
+
+
+class _Disturbed(CopyFailed):
+    """A container started, stopped or was resumed during the copy."""
+
+
+class Pause:
+    """Makes consistent copies on one host.
+
+    Attributes:
+        longest: Seconds of the longest pause so far.
+    """
+
+    def __init__(self, host: Host) -> None:
+        self._host, self._engine, self._limit = host, host.engine, host.params["pause_limit"]
+        self._was_healthy: dict[str, str] = {}  # names by ID
+        self.longest = 0.0
+
+    def copy(self, targets: t.Sequence[tuple[Location, Path]], *, clear: t.Callable[[], None]) -> None:
+        """Copy each location to its path, all at one moment. C(clear) removes the result of a failed attempt.
+
+        Raises:
+            CopyFailed: The copy failed, took too long or was disturbed repeatedly. Nothing is paused any more.
+            DaemonFailed: A container is still paused. The dead man's switch unpauses it when this process ends.
+        """
+        for dummy in range(_ATTEMPTS - 1):
+            with contextlib.suppress(_Disturbed):
+                return self._attempt(targets)
+            clear()
+            time.sleep(2)
+        return self._attempt(targets)
+
+    def unhealthy(self, timeout: float) -> list[str]:
+        """Wait until the containers that were healthy before their pause are healthy again. Returns the others' names.
+
+        Swarm does not replace a task that stays unhealthy after a pause (docs/how_swarm_behaves.md, Pause).
+        """
+
+        def look() -> list[str]:
+            return [name for each, name in self._was_healthy.items() if _health(self._state(each)) == "unhealthy"]
+
+        return watch(look, lambda names: not names, first=[], timeout=timeout)
+
+    def _attempt(self, targets: t.Sequence[tuple[Location, Path]]) -> None:
+        locations = [location for location, dummy in targets]
+        attempted = f"copy {', '.join(map(str, locations))}"
+        writers = containers_using(self._engine, locations, writers=True)
+        with self._paused([each for each in writers if each["State"] == "running"], attempted) as deadline:
+            before = self._states(locations)
+            if any(status in ("running", "restarting") for status, dummy in before.values()):
+                raise _disturbed(attempted)
+            try:
+                for location, path in targets:
+                    copy_tree(location.path, path, attempted=attempted, timeout=deadline - time.monotonic())
+            except CopyFailed as error:
+                if error.details.get("expired"):
+                    remedy = "Raise pause_limit, use a dump command, or use a file system with reflinks, such as XFS"
+                    raise CopyFailed(attempted, f"the pause limit of {self._limit} s was reached", remedy) from None
+                self._require_undisturbed(locations, before, attempted)
+                raise
+            self._require_undisturbed(locations, before, attempted)
+
+    def _require_undisturbed(
+        self, locations: t.Sequence[Location], before: t.Mapping[str, tuple[str, str]], attempted: str
+    ) -> None:
+        after = self._states(locations)
+        paused = {each for each, (status, dummy) in before.items() if status == "paused"}
+        if not paused <= after.keys() or not after.items() <= before.items():
+            raise _disturbed(attempted)
+
+    @contextlib.contextmanager
+    def _paused(self, containers: t.Sequence[Json], attempted: str) -> t.Iterator[float]:
+        """Pause containers, and yield the time by which they must run again."""
+        if not containers:
+            yield time.monotonic() + self._host.params["transfer_timeout"]
+            return
+        ids = [container["Id"] for container in containers]
+        self._was_healthy.update(
+            (each["Id"], name_of(each)) for each in containers if _health(self._state(each["Id"])) == "healthy"
+        )
+        seconds = math.ceil((self._limit + _FROZEN_AFTER) / 3) if self._host.params["dead_man_timeout"] else 0
+        self._host.daemon.arm(seconds=seconds, undo=DockerCommand(self._host.params).unpause_commands(ids))
+        began = time.monotonic()
+        with uninterrupted():
+            try:
+                for each in ids:
+                    self._pause(each, attempted)
+                yield began + self._limit
+            finally:
+                self._unpause(containers)
+                self.longest = max(self.longest, round(time.monotonic() - began, 3))
+                self._host.daemon.release()
+
+    def _pause(self, container_id: str, attempted: str) -> None:
+        try:
+            self._engine.call("POST", f"/containers/{container_id}/pause", attempted="pause a container")
+        except EngineError:
+            if self._state(container_id).get("Status") == "running":
+                raise
+            raise _disturbed(attempted) from None
+
+    def _unpause(self, containers: t.Iterable[Json]) -> None:
+        failures = []
+        for container in containers:
+            try:
+                if self._state(container["Id"]).get("Paused"):
+                    self._engine.call("POST", f"/containers/{container['Id']}/unpause", attempted="unpause it")
+            except SwarmError as error:
+                failures.append(f"{name_of(container)}: {error}")
+        if failures:
+            remedy = "The host tries again by itself. Check with: docker ps --filter status=paused"
+            raise DaemonFailed("unpause all containers", " ".join(failures), remedy)
+
+    def _states(self, locations: t.Sequence[Location]) -> dict[str, tuple[str, str]]:
+        """The status and the start time of each writer that has ever run, by ID."""
+        writers = containers_using(self._engine, locations, writers=True)
+        states = {each["Id"]: self._state(each["Id"]) for each in writers}
+        started = {each: state for each, state in states.items() if state.get("Status", "created") != "created"}
+        return {each: (state["Status"], state["StartedAt"]) for each, state in started.items()}
+
+    def _state(self, container_id: str) -> Json:
+        """The state of a container; empty if it has been removed."""
+        try:
+            return dict(self._engine.call("GET", f"/containers/{container_id}/json", attempted="inspect it")["State"])
+        except EngineError as error:
+            if error.details.get("status") != 404:
+                raise
+            return {}
+
+
+def _health(state: Json) -> str:
+    return str((state.get("Health") or {}).get("Status", "")) if state.get("Running") else ""
+
+
+def _disturbed(attempted: str) -> _Disturbed:
+    cause = f"a container that uses the data started or stopped during each of {_ATTEMPTS} attempts"
+    return _Disturbed(attempted, cause, "Run again when the service is stable")

@@ -1,0 +1,88 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Gather what data backups are planned from."""
+
+from __future__ import annotations
+
+import collections
+import typing as t
+
+from ...data.locations import OWN_VOLUME, is_started, name_of, obstacle_of, service_of
+from ...engine.client import Engine
+from ...engine.model import Json, Task
+from ...engine.placement import REPLACED
+from ...engine.storage import BACKUP
+from ...engine.workload import shared_storage, volumes_of
+from ...results.data_info import DataInfo, ImageInfo, Replica, ServiceDataInfo, VolumeInfo
+
+#: States of a task that has had a container with its volumes.
+_HAS_STARTED = ("starting", "running", "complete", "shutdown", "failed", "orphaned")
+
+
+def data_facts(engine: Engine, is_manager: bool) -> DataInfo:
+    containers = engine.containers()
+    status = dict(engine.info().get("DriverStatus") or ())
+    return DataInfo(
+        volumes=_volumes(engine, containers),
+        images=_images(engine, containers),
+        keeps_digests="containerd" in status.get("driver-type", ""),
+        services=_services(engine) if is_manager else [],
+    )
+
+
+def _volumes(engine: Engine, containers: t.Iterable[Json]) -> list[VolumeInfo]:
+    users, shared = collections.defaultdict(list), shared_storage(engine)
+    for container in filter(is_started, containers):
+        for mount in container.get("Mounts") or ():
+            users[mount.get("Name")].append(name_of(container))
+    return [
+        VolumeInfo(volume["Name"], obstacle_of(volume, shared), sorted(users[volume["Name"]]))
+        for volume in sorted(volumes_of(engine), key=lambda volume: volume["Name"])
+        if OWN_VOLUME not in (volume.get("Labels") or {})
+    ]
+
+
+def _images(engine: Engine, containers: t.Iterable[Json]) -> list[ImageInfo]:
+    services = collections.defaultdict(set)
+    for container in filter(is_started, containers):
+        services[container["ImageID"]].add(service_of(container))
+    found = []
+    for image in engine.call("GET", "/images/json", attempted="read the images"):
+        names = [*(image.get("RepoTags") or ()), *(image.get("RepoDigests") or ())]
+        named = [name for name in names if not name.startswith("<none>")]
+        found.append(ImageInfo(image["Id"], named, sorted(services[image["Id"]] - {""})))
+    return found
+
+
+def _services(engine: Engine) -> list[ServiceDataInfo]:
+    tasks = collections.defaultdict(list)
+    for task in engine.tasks():
+        tasks[task.service_id].append(task)
+    return [service_data(service, tasks[service["ID"]]) for service in engine.services()]
+
+
+def service_data(service: Json, tasks: t.Iterable[Task]) -> ServiceDataInfo:
+    """Describe a service of the API, given its tasks with their history. Pure."""
+    labels, prefix = service["Spec"].get("Labels") or {}, f"{BACKUP}."
+    container = service["Spec"]["TaskTemplate"].get("ContainerSpec") or {}
+    positions = collections.defaultdict(list)
+    for task in tasks:
+        if task.desired != "remove":
+            positions[task.position].append(task)
+    return ServiceDataInfo(
+        id=service["ID"],
+        stack=labels.get("com.docker.stack.namespace", ""),
+        image=container.get("Image") or "",
+        user=container.get("User") or "",
+        settings={name[len(prefix) :]: value for name, value in labels.items() if name.startswith(prefix)},
+        replicas=sorted(map(_replica, positions.values()), key=lambda each: (each.slot, each.node_id)),
+    )
+
+
+def _replica(history: t.Sequence[Task]) -> Replica:
+    started = (task for task in history if task.node_id and task.state in _HAS_STARTED)
+    last = max(started, key=lambda task: (task.desired not in REPLACED, task.created), default=None)
+    if last is None:
+        return Replica(history[0].slot, "")
+    return Replica(last.slot, last.node_id, last.id if last.state == "running" and last.desired not in REPLACED else "")

@@ -1,0 +1,52 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Give nodes of a raft store the host names of the hosts that replace them, also in the constraints of services."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ...engine.restoring_label import constraints_of
+from ...engine.successors import Successors
+from ...raft import edits
+from ...raft.protobuf import Region
+from ...raft.workloads import StoredWorkloads, api_node, api_service
+
+
+@dataclasses.dataclass(frozen=True)
+class Renaming:
+    """A store with other host names. It does no I/O."""
+
+    stored: StoredWorkloads  #: as it is after the entries
+    entries: list[bytes]
+    lines: list[str]  #: one for each changed constraint
+
+    @classmethod
+    def of(cls, stored: StoredWorkloads, hostnames: t.Mapping[str, str]) -> Renaming:
+        """C(hostnames) has the new names by node ID."""
+        known = {key: name for key, name in hostnames.items() if key in stored.nodes}
+        nodes = {key: edits.renamed_node(stored.nodes[key], name) for key, name in known.items()}
+        successors = Successors(
+            {}, [], {api_node(stored.nodes[key])["Description"]["Hostname"]: known[key] for key in known}
+        )
+        services, lines = {}, []
+        for key, service in stored.services.items() if known else ():
+            before = api_service(service)["Spec"]
+            after = successors.carry_over(before)[0]
+            changes = [(old, new) for old, new in zip(constraints_of(before), constraints_of(after)) if old != new]
+            if changes:
+                spec = edits.changed_spec(service, labels=after["Labels"], placement=after["TaskTemplate"]["Placement"])
+                services[key] = edits.with_spec(service, spec)
+                lines += [
+                    f"service {before['Name']} will get the constraint {new} instead of {old}. Change your stack file too"
+                    for old, new in changes
+                ]
+        changed = dataclasses.replace(
+            stored,
+            nodes={**stored.nodes, **{key: Region.of(node) for key, node in nodes.items()}},
+            services={**stored.services, **{key: Region.of(service) for key, service in services.items()}},
+        )
+        entries = [*map(edits.update_node, nodes.values()), *map(edits.update_service, services.values())]
+        return cls(changed, entries, sorted(lines))

@@ -1,0 +1,48 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The result of swarm_data_backup."""
+
+from __future__ import annotations
+
+import dataclasses
+
+from .steps import Step
+
+
+@dataclasses.dataclass(frozen=True)
+class StoredData:
+    """A volume or a bind mount in the repository."""
+
+    kind: str
+    source: str
+    method: str
+    created: str
+    snapshot: str  #: restic before 0.17 reports only the beginning of an ID
+    entry: str  #: the file or directory at the top of the snapshot
+    size: int  #: bytes of content
+    allocated: int  #: bytes on the disk of the node
+    owner: str  #: C(UID:GID) of its root
+    mode: int  #: permissions of its root
+    options: dict[str, str]  #: of the volume
+    labels: dict[str, str]  #: of the volume
+
+
+@dataclasses.dataclass(frozen=True)
+class StoredImage:
+    id: str
+    snapshot: str
+    size: int
+
+
+@dataclasses.dataclass
+class DataBackupResult:
+    """It is also returned on failure, with what was stored."""
+
+    stored: list[StoredData] = dataclasses.field(default_factory=list)
+    images: list[StoredImage] = dataclasses.field(default_factory=list)
+    added: int = 0  #: bytes that were new to the repository, before compression
+    paused: float = 0.0  #: seconds of the longest pause
+    notes: list[str] = dataclasses.field(default_factory=list)
+    steps: list[Step] = dataclasses.field(default_factory=list)
+    changed: bool = True

@@ -1,0 +1,51 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The facts that swarm_info gathers for data backups."""
+
+from __future__ import annotations
+
+import dataclasses
+
+
+@dataclasses.dataclass(frozen=True)
+class VolumeInfo:
+    """A volume of one engine. Those that this collection has created for its own work are left out."""
+
+    name: str
+    obstacle: str = ""  #: why it cannot be backed up, such as C(network volume); empty if it can
+    containers: list[str] = dataclasses.field(default_factory=list)  #: names of the running containers that mount it
+
+
+@dataclasses.dataclass(frozen=True)
+class ImageInfo:
+    id: str
+    names: list[str]  #: its tags, and its C(name@digest) in registries
+    services: list[str]  #: IDs of the services whose containers on this host have it
+
+
+@dataclasses.dataclass(frozen=True)
+class Replica:
+    """Where a slot of a service runs, or ran last."""
+
+    slot: int  #: 0 in a global service
+    node_id: str  #: empty if it has never started
+    task: str = ""  #: ID of its task, if that is running
+
+
+@dataclasses.dataclass(frozen=True)
+class ServiceDataInfo:
+    id: str
+    stack: str
+    image: str
+    user: str
+    settings: dict[str, str]  #: the labels quorate.swarm.backup.NAME, by NAME
+    replicas: list[Replica]
+
+
+@dataclasses.dataclass(frozen=True)
+class DataInfo:
+    volumes: list[VolumeInfo]
+    images: list[ImageInfo]
+    keeps_digests: bool  #: whether the engine uses the containerd image store
+    services: list[ServiceDataInfo]  #: on a manager only

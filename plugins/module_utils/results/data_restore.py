@@ -1,0 +1,42 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The results of swarm_data_restore, swarm_data_adopt and swarm_data_services."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from .steps import Step
+
+
+@dataclasses.dataclass(frozen=True)
+class RestoredData:
+    """What happens to a volume or a bind mount."""
+
+    kind: str
+    source: str
+    #: C(kept): existing data stays. C(restored): there was none. C(replaced): existing data is set aside.
+    action: t.Literal["kept", "restored", "replaced"]
+    set_aside: str = ""  #: the volume or path with the previous data, once it has been moved
+
+
+@dataclasses.dataclass
+class DataRestoreResult:
+    data: list[RestoredData] = dataclasses.field(default_factory=list)
+    images: list[str] = dataclasses.field(default_factory=list)  #: the names of those that are loaded
+    steps: list[Step] = dataclasses.field(default_factory=list)
+    changed: bool = False
+
+
+@dataclasses.dataclass(frozen=True)
+class AdoptResult:
+    changed: bool
+    renamed: dict[str, str]  #: new volume names by former ones
+
+
+@dataclasses.dataclass(frozen=True)
+class DataServicesResult:
+    changed: bool
+    services: list[str]  #: names of those that were stopped or started

@@ -1,0 +1,151 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: swarm_data_backup
+short_description: Store the volumes, dumps and images of a Docker Swarm node in a restic repository
+version_added: 1.0.0
+description:
+  - Streams data from this host to the repository. P(quorate.swarm.backup_data#role) selects the data, and ties the snapshots
+    of all nodes into a recovery point.
+  - A group that fails does not keep the others from being stored. The module then fails, and still returns RV(stored).
+extends_documentation_fragment:
+  - quorate.swarm.docker
+  - quorate.swarm.daemon
+  - quorate.swarm.data_repository
+  - quorate.swarm.attributes
+attributes:
+  check_mode:
+    support: partial
+    details:
+      - It checks that the data exists, but not the repository or the free space.
+  idempotent:
+    support: none
+    details:
+      - Every run stores new snapshots.
+options:
+  groups:
+    description: The data to store.
+    type: list
+    elements: dict
+    default: []
+    suboptions:
+      method:
+        description:
+          - V(pause) pauses every container that can write to the group's data, makes a local copy, unpauses, and uploads the copy.
+          - V(dump) stores the output of O(groups[].dump).
+          - V(live) uploads the files while they change. The result may be inconsistent.
+        type: str
+        choices: [pause, dump, live]
+        default: pause
+      data:
+        description: The volumes and bind mounts of the group.
+        type: list
+        elements: dict
+        required: true
+        suboptions:
+          kind: {description: What it is., type: str, choices: [volume, bind mount], default: volume}
+          source: {description: "The name of the volume, or the path on this host.", type: str, required: true}
+      task: {description: ID of the task in whose container the dump runs., type: str, default: ""}
+      dump: {description: Shell script that writes the dump to standard output., type: str, default: ""}
+  images:
+    description: IDs of the images to store.
+    type: list
+    elements: str
+    default: []
+  tags:
+    description: Tags for the snapshots.
+    type: list
+    elements: str
+    default: []
+  pause_limit:
+    description: Seconds that containers may stay paused. A copy that takes longer is abandoned.
+    type: int
+    default: 60
+  wait_timeout:
+    description: Seconds to wait until containers that were paused pass their health checks again.
+    type: int
+    default: 120
+  dead_man_timeout:
+    description:
+      - If the module is killed or hangs, the host unpauses the containers by itself. That needs systemd, and V(0) disables it.
+        Any other value has no effect, because O(pause_limit) sets the time.
+    type: int
+    default: 300
+seealso:
+  - module: quorate.swarm.swarm_data_restore
+"""
+
+EXAMPLES = r"""
+- name: Store two volumes as they are at one moment
+  quorate.swarm.swarm_data_backup:
+    repository: s3:https://s3.example.org/volumes
+    password: "{{ vault_restic_password }}"
+    groups:
+      - data: [{source: shop_db}, {source: shop_uploads}]
+"""
+
+RETURN = r"""
+stored:
+  description: The volumes and bind mounts that were stored.
+  returned: always
+  type: list
+  elements: dict
+  contains:
+    kind: {description: V(volume) or V(bind mount)., type: str}
+    source: {description: Its name or path., type: str}
+    method: {description: How it was copied., type: str}
+    created: {description: When the copy began., type: str}
+    snapshot: {description: "The ID of its snapshot, or the beginning of it.", type: str}
+    entry: {description: The file or directory at the top of the snapshot., type: str}
+    size: {description: Bytes in the snapshot., type: int}
+    allocated: {description: Bytes that it takes on this host., type: int}
+    owner: {description: C(UID:GID) of its root., type: str}
+    mode: {description: Permissions of its root., type: int}
+    options: {description: Driver options of the volume., type: dict}
+    labels: {description: Labels of the volume., type: dict}
+images:
+  description: The C(id), C(snapshot) and C(size) of each image that was stored.
+  returned: always
+  type: list
+  elements: dict
+added: {description: "Bytes that were new to the repository, before compression.", returned: always, type: int}
+paused: {description: Seconds of the longest pause., returned: always, type: float}
+notes: {description: "Problems that did not fail the backup, such as an unhealthy container.", returned: always, type: list, elements: str}
+steps: {description: The C(step) and the C(seconds) of each phase., returned: always, type: list, elements: dict}
+"""
+
+import typing as t
+
+from ..module_utils.argspec import DAEMON, DEAD_MAN, DOCKER, WAIT
+from ..module_utils.data.locations import DATA_OPTIONS
+from ..module_utils.data.repository import REPOSITORY_OPTIONS
+from ..module_utils.module import run
+from ..module_utils.operations.data.backup import DataBackup
+
+GROUP: dict[str, t.Any] = {
+    "method": {"type": "str", "choices": ["pause", "dump", "live"], "default": "pause"},
+    "data": {"type": "list", "elements": "dict", "required": True, "options": DATA_OPTIONS},
+    "task": {"type": "str", "default": ""},
+    "dump": {"type": "str", "default": ""},
+}
+ARGUMENTS: dict[str, t.Any] = {
+    "groups": {"type": "list", "elements": "dict", "default": [], "options": GROUP},
+    "images": {"type": "list", "elements": "str", "default": []},
+    "tags": {"type": "list", "elements": "str", "default": []},
+    "pause_limit": {"type": "int", "default": 60},
+}
+
+
+def main() -> None:
+    run(
+        lambda host: DataBackup(host).run(), {**DOCKER, **DAEMON, **WAIT, **DEAD_MAN, **REPOSITORY_OPTIONS, **ARGUMENTS}
+    )
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,109 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: swarm_data_restore
+short_description: Restore volumes, bind mounts and images on a Docker Swarm node from a restic repository
+version_added: 1.0.0
+description:
+  - Downloads every snapshot beside its destination, and then moves the data into place. It never deletes existing data.
+  - A wrong password, a missing snapshot, a lack of space and data that is in use are refused before anything is changed.
+  - After an interruption, run it again. It keeps the downloads that were finished.
+extends_documentation_fragment:
+  - quorate.swarm.docker
+  - quorate.swarm.daemon
+  - quorate.swarm.data_repository
+  - quorate.swarm.data_repository.snapshots
+  - quorate.swarm.attributes
+attributes:
+  idempotent:
+    support: partial
+    details:
+      - With O(existing=set_aside), every run restores again unless O(resume=true).
+options:
+  state:
+    description:
+      - V(restored) downloads the data and moves it into place.
+      - V(downloaded) only downloads it, which is possible while it is in use.
+      - V(cleaned) removes the downloads and the records of the progress.
+    type: str
+    choices: [restored, downloaded, cleaned]
+    default: restored
+  existing:
+    description:
+      - What to do with a destination that has content. V(keep) leaves it as it is, and does not restore it.
+      - V(set_aside) moves the content to a new volume or path with the suffix C(.before-restore-TIME).
+    type: str
+    choices: [keep, set_aside]
+    default: keep
+  services:
+    description:
+      - IDs of the services that are stopped for the restore. Data that any other container uses is refused.
+    type: list
+    elements: str
+    default: []
+  resume:
+    description:
+      - Count data that an earlier run has moved into place as restored, and keep the record of it until O(state=cleaned).
+    type: bool
+    default: false
+  wait_timeout:
+    description: Seconds to wait until the containers of O(services) have stopped.
+    type: int
+    default: 120
+seealso:
+  - module: quorate.swarm.swarm_data_backup
+  - module: quorate.swarm.swarm_data_services
+"""
+
+EXAMPLES = r"""
+- name: Restore a volume unless it has content
+  quorate.swarm.swarm_data_restore:
+    snapshots:
+      - snapshot: "{{ copy.snapshot }}"
+        entry: "{{ copy.entry }}"
+        data: [{source: shop_db}]
+"""
+
+RETURN = r"""
+data:
+  description: The volumes and bind mounts.
+  returned: success
+  type: list
+  elements: dict
+  contains:
+    kind: {description: V(volume) or V(bind mount)., type: str}
+    source: {description: Its name or path., type: str}
+    action: {description: "V(restored), V(replaced) if it had content, or V(kept).", type: str}
+    set_aside: {description: The volume or path with the previous content. Empty if none was moved., type: str}
+images: {description: Names of the images that were missing., returned: success, type: list, elements: str}
+steps: {description: The C(step) and the C(seconds) of each phase., returned: success, type: list, elements: dict}
+"""
+
+import typing as t
+
+from ..module_utils.argspec import DAEMON, DOCKER, WAIT
+from ..module_utils.data.repository import REPOSITORY_OPTIONS
+from ..module_utils.module import run
+from ..module_utils.operations.data.download import DOWNLOAD_OPTIONS
+from ..module_utils.operations.data.restore import DataRestore
+
+ARGUMENTS: dict[str, t.Any] = {
+    "state": {"type": "str", "choices": ["restored", "downloaded", "cleaned"], "default": "restored"},
+    "existing": {"type": "str", "choices": ["keep", "set_aside"], "default": "keep"},
+    "services": {"type": "list", "elements": "str", "default": []},
+    "resume": {"type": "bool", "default": False},
+}
+
+
+def main() -> None:
+    options = {**DOCKER, **DAEMON, **WAIT, **REPOSITORY_OPTIONS, **DOWNLOAD_OPTIONS, **ARGUMENTS}
+    run(lambda host: DataRestore(host).run(), options)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,90 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: swarm_data_services
+short_description: Stop Docker Swarm services for a data restore, and start them on the nodes with their data
+version_added: 1.0.0
+description:
+  - Scaling a service to 0 and back can move its tasks away from their volumes. This module records a node for each task when
+    it stops a service, and starts the task there.
+  - The record is in labels of the service, so a later run can finish an interrupted one. It runs on a manager.
+extends_documentation_fragment:
+  - quorate.swarm.docker
+  - quorate.swarm.timeouts.wait
+  - quorate.swarm.attributes
+options:
+  state:
+    description:
+      - V(stopped) scales replicated services to 0, and takes global ones off O(services[].nodes). It does not wait.
+      - V(started) undoes that, and waits until the tasks run. A service whose tasks do not run stays confined to its nodes.
+    type: str
+    required: true
+    choices: [stopped, started]
+  services:
+    description: The services.
+    type: list
+    elements: dict
+    required: true
+    suboptions:
+      id: {description: Its ID., type: str, required: true}
+      nodes:
+        description: Node IDs. For a replicated service, one for each task, in the order of the slots.
+        type: list
+        elements: str
+        required: true
+      constraints: {description: Placement constraints that replace those of the service for good., type: list, elements: str}
+  recovery_point:
+    description: ID of the recovery point that is restored. It is recorded with O(state=stopped).
+    type: str
+seealso:
+  - module: quorate.swarm.swarm_data_restore
+"""
+
+EXAMPLES = r"""
+- name: Stop the database, to start it again on the worker
+  quorate.swarm.swarm_data_services:
+    state: stopped
+    recovery_point: 20260131T020304Z
+    services: [{id: "{{ database_id }}", nodes: ["{{ worker_id }}"]}]
+"""
+
+RETURN = r"""
+services: {description: Names of the services that were stopped or started., returned: success, type: list, elements: str}
+"""
+
+import typing as t
+
+from ..module_utils.argspec import DOCKER, WAIT
+from ..module_utils.engine.survey import survey
+from ..module_utils.module import Host, run
+from ..module_utils.operations.data import services
+from ..module_utils.results.data_restore import DataServicesResult
+
+SERVICE: dict[str, t.Any] = {
+    "id": {"type": "str", "required": True},
+    "nodes": {"type": "list", "elements": "str", "required": True},
+    "constraints": {"type": "list", "elements": "str"},
+}
+ARGUMENTS: dict[str, t.Any] = {
+    "state": {"type": "str", "required": True, "choices": ["stopped", "started"]},
+    "services": {"type": "list", "elements": "dict", "required": True, "options": SERVICE},
+    "recovery_point": {"type": "str"},
+}
+
+
+def change(host: Host) -> DataServicesResult:
+    survey(host.engine).require_manager()
+    return services.stop(host) if host.params["state"] == "stopped" else services.start(host)
+
+
+def main() -> None:
+    run(change, {**DOCKER, **WAIT, **ARGUMENTS}, required_if=[("state", "stopped", ["recovery_point"])])
+
+
+if __name__ == "__main__":
+    main()

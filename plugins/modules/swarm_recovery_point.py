@@ -1,0 +1,77 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Documentation only: the action plugin of the same name does the work, on the controller.
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: swarm_recovery_point
+short_description: Store or read a recovery point of Docker Swarm data
+version_added: 1.0.0
+description:
+  - A recovery point is a manifest that ties the snapshots of volumes, dumps and images to a raft archive.
+  - The repository is C(swarm_data_repository), and the point to read is C(swarm_recovery_point), by default the latest complete one.
+requirements:
+  - restic 0.14 or newer, on the controller
+extends_documentation_fragment:
+  - quorate.swarm.attributes
+attributes:
+  platform:
+    details:
+      - It runs on the controller.
+  idempotent:
+    support: partial
+    details:
+      - V(store) always adds a point.
+options:
+  step:
+    description:
+      - V(prepare) opens the repository, removes the locks of dead processes, and creates the repository if that is allowed.
+      - V(store) writes O(manifest) and O(archive), and applies retention.
+      - V(read) returns a point and the list of all points of its swarm.
+    type: str
+    required: true
+    choices: [prepare, store, read]
+  manifest:
+    description: The manifest to store.
+    type: dict
+  archive:
+    description: Path of the raft archive to store, as M(quorate.swarm.swarm_archive_fetch) returns it.
+    type: str
+    default: ""
+  cluster_ids:
+    description: The swarms whose points may be read. By default any. C(swarm_archive_cluster_id) takes precedence.
+    type: list
+    elements: str
+    default: []
+  with_archive:
+    description: Also read the raft archive, into a directory on the controller that is removed when the run ends.
+    type: bool
+    default: false
+seealso:
+  - module: quorate.swarm.swarm_data_backup
+  - module: quorate.swarm.swarm_data_restore
+"""
+
+EXAMPLES = r"""
+- name: List the recovery points
+  quorate.swarm.swarm_recovery_point:
+    step: read
+  register: found
+"""
+
+RETURN = r"""
+point: {description: The manifest., returned: with V(store) and V(read), type: dict}
+points:
+  description: The C(id), C(cluster_id), C(is_complete) and C(snapshot) of each point of the swarm, newest first.
+  returned: with V(read)
+  type: list
+  elements: dict
+archive: {description: Path of the raft archive. Empty without O(with_archive)., returned: with V(read), type: str}
+removed: {description: IDs of the points that retention has removed., returned: with V(store), type: list, elements: str}
+retention_problem: {description: Why retention failed. Empty if it did not., returned: with V(store), type: str}
+is_retention_postponed: {description: Whether it failed only because the repository was locked., returned: with V(store), type: bool}
+"""

@@ -1,0 +1,82 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide which images are saved, and from which node. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import re
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import ImageInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import Service
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import SavedImage
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.selection import Selection
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import Selector
+
+_IMAGE_ID = re.compile(r"(sha256:)?[0-9a-f]{12,64}")
+
+
+@dataclasses.dataclass
+class WantedImages:
+    """The images to save. Each is read from the first of its nodes, and has no snapshot yet."""
+
+    images: dict[str, SavedImage] = dataclasses.field(default_factory=dict)  #: by ID
+    failures: list[str] = dataclasses.field(default_factory=list)
+
+
+def wanted_images(selection: Selection, selectors: t.Sequence[Selector]) -> WantedImages:
+    """The images of the services that are selected for it, in every version that a node has."""
+    swarm, wanted = selection.swarm, WantedImages()
+    for name, service in swarm.services.items():
+        is_selected = selection.settings[name].image or any(each.selects_service(service.names) for each in selectors)
+        if not is_selected or not service.facts.image:
+            continue
+        found = {node_id: image for node_id, facts in swarm.facts.items() if (image := _own(service, facts.images))}
+        if not found:
+            wanted.failures.append(f"Could not save image {service.facts.image} of service {name}: no node has it.")
+        for node_id, image in found.items():
+            known = wanted.images.get(image.id) or SavedImage(image.id, "", 0, [], [], [])
+            is_lossy = "@" in service.facts.image and not swarm.facts[node_id].keeps_digests
+            wanted.images[image.id] = dataclasses.replace(
+                known,
+                tags=sorted({*known.tags, *_tags(service.facts.image)}),
+                services=sorted({*known.services, name}),
+                node_ids=list(dict.fromkeys([*known.node_ids, node_id])),
+                limitation=known.limitation or (_digest_is_lost(service) if is_lossy else ""),
+            )
+    return wanted
+
+
+def _own(service: Service, images: t.Sequence[ImageInfo]) -> ImageInfo | None:
+    """The image with which a node runs a service, or would run it."""
+    reference = service.facts.image.removeprefix("docker.io/").removeprefix("library/")
+    name, dummy, digest = reference.partition("@")
+
+    def is_meant(image: ImageInfo) -> bool:
+        if digest:
+            return any(each.endswith(f"@{digest}") for each in image.names)
+        if _IMAGE_ID.fullmatch(name):
+            return image.id.removeprefix("sha256:").startswith(name.removeprefix("sha256:"))
+        return _tags(name)[0] in image.names
+
+    running = (image for image in images if service.facts.id in image.services)
+    return next(running, None) or next(filter(is_meant, images), None)
+
+
+def _tags(reference: str) -> list[str]:
+    """The tag under which a loaded image is found again. An image that is named by its ID needs none."""
+    name, dummy, digest = reference.partition("@")
+    if _IMAGE_ID.fullmatch(name):
+        return []
+    if ":" in name.rpartition("/")[2]:
+        return [name]
+    return [f"{name}:{digest.replace(':', '-')[:19] if digest else 'latest'}"]
+
+
+def _digest_is_lost(service: Service) -> str:
+    return (
+        f"service {service.name} names its image by digest, which the classic image store drops when it saves an image. "
+        "It can start again only if its registry is back, or if it is deployed with --resolve-image never"
+    )

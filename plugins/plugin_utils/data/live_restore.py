@@ -1,0 +1,242 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide where data goes in a running swarm, which services stop for that, and where their tasks start again. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.hold_label import without_hold
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, is_job
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.parking import Parking, without_parking
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import may_run
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.restoring_label import (
+    constraints_of,
+    excluded_nodes,
+    with_constraints,
+    without_restoring,
+)
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData, is_system_path, local_data
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.successors import Successors
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads.place import (
+    recorded_slots,
+    without_placing,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import Service, SwarmData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import Target, name_on
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.succession import Succession
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json
+
+ATTEMPTED = "restore data"
+_MAP = "restore_data_nodes"
+
+
+@dataclasses.dataclass(frozen=True)
+class ServiceStep:
+    """An entry of the option services of swarm_data_services."""
+
+    id: str
+    nodes: list[str]  #: IDs: the node of each slot, or those on which a global service stops
+    constraints: list[str] | None = None  #: only if they change
+
+
+class LiveRestore:
+    """The restore of some copies of a point into a running swarm. Raises Refused.
+
+    Attributes:
+        targets: Where each copy goes.
+        services: What is stopped and started.
+        lines: Which tasks are affected, and how.
+    """
+
+    def __init__(self, swarm: SwarmData, point: Point, copies: t.Sequence[Copy], succession: Succession) -> None:
+        self._swarm, self._point, self._succession = swarm, point, succession
+        self._node_of = {host: swarm.nodes[key] for key, host in swarm.hosts.items() if key in swarm.facts}
+        self._places = {place.node.id: place for place in swarm.workloads.places}
+        self._homes = {name: self._current_homes(service) for name, service in swarm.services.items()}
+        self.targets: list[Target] = []
+        # A copy whose own node still uses such a volume has the first claim on that node.
+        for copy in sorted(copies, key=lambda copy: not self._is_used_on(copy, self._successor(copy))):
+            node = self._node_for(copy)
+            self.targets.append(Target(copy, swarm.hosts[node.id], self._data_on(copy, node).source))
+        self.lines: list[str] = []
+        steps = (self._step(service) for service in swarm.services.values() if not is_job(service.spec))
+        self.services = [step for step in steps if step]
+
+    # -- where the data goes -------------------------------------------------------------------------------------
+
+    def _current_homes(self, service: Service) -> list[tuple[int, str]]:
+        """The slots of a service, each with the ID of the node where it belongs; empty if that is unknown."""
+        if recorded := recorded_slots(dict(service.spec)):
+            return sorted(recorded.items())
+        homes = [(replica.slot, replica.node_id) for replica in service.facts.replicas]
+        if service.is_global:
+            return sorted({*homes, *((0, node_id) for node_id in excluded_nodes(service.spec))})
+        parking = Parking.of(service.spec)
+        parked = {slot.number: "" if slot.replaced else slot.node for slot in parking.slots} if parking else {}
+        running = {replica.slot for replica in service.facts.replicas if replica.task}
+        return [(slot, node_id if slot in running else parked.get(slot, node_id)) for slot, node_id in homes]
+
+    def _usable(self, node_id: str) -> Node | None:
+        node = self._swarm.nodes.get(node_id)
+        return node if node and node.state == "ready" else None
+
+    def _successor(self, copy: Copy) -> Node | None:
+        return self._node_of.get(self._succession.hosts.get(copy.node_id, ""))
+
+    def _data_on(self, copy: Copy, node: Node) -> LocalData:
+        service_ids = {name: service.facts.id for name, service in self._swarm.services.items()}
+        return LocalData(copy.kind, name_on(self._point, copy, node.id, node.hostname, service_ids))
+
+    def _is_used_on(self, copy: Copy, node: Node | None) -> bool:
+        return node is not None and any(
+            self._mounts(service, slot, node, self._data_on(copy, node))
+            for name, service in self._swarm.services.items()
+            for slot, node_id in self._homes[name]
+            if node_id == node.id
+        )
+
+    def _mounts(self, service: Service, slot: int, node: Node, data: LocalData) -> bool:
+        """Whether a slot on a node has access to this data, also by a path above or below it."""
+        if any(service.mount_names(mount, data, node, slot) for mount in service.mounts):
+            return True
+        paths = (service.data_of(mount, node, slot) for mount in service.mounts if mount["Type"] == "bind")
+        return any(_overlap(path.source, data.source) for path in paths)
+
+    def _node_for(self, copy: Copy) -> Node:
+        """The node that the user names; else where a task uses the volume now; else the node that had it."""
+        successor = self._successor(copy)
+        if copy.node_id in self._succession.given and successor is None:
+            host = self._succession.hosts[copy.node_id]
+            raise Refused(ATTEMPTED, f"{host} is not a reachable node of this swarm", f"Name another host in {_MAP}")
+        if successor and (copy.node_id in self._succession.given or self._is_used_on(copy, successor)):
+            return successor
+        taken = {(target.host, target.data) for target in self.targets}
+        for use in (each for each in copy.uses if each.service in self._homes and 0 not in each.slots):
+            for node in (self._usable(node_id) for slot, node_id in self._homes[use.service] if slot in use.slots):
+                if node and (self._swarm.hosts.get(node.id), self._data_on(copy, node)) not in taken:
+                    return self._reachable(node, copy)
+        if successor is None:
+            hostname = self._point.hostname(copy.node_id)
+            cause = f"{self._point.describe(copy)} has no place: that node is not reachable, and no task has replaced its own"
+            raise Refused(ATTEMPTED, cause, f"Name a node with -e {_MAP}={hostname}=HOST, or none to leave it out")
+        return successor
+
+    def _reachable(self, node: Node, copy: Copy) -> Node:
+        if node.id not in self._swarm.facts:
+            cause = f"{copy.data} is used on {node.hostname}, but {self._swarm.why_unseen(node.id)}"
+            raise Refused(ATTEMPTED, cause, "Run it on all managers and workers")
+        return node
+
+    # -- what happens to the services ----------------------------------------------------------------------------
+
+    def _restored_on(self, node: Node) -> list[LocalData]:
+        return [target.data for target in self.targets if target.host == self._swarm.hosts.get(node.id)]
+
+    def _gets_data(self, service: Service, slot: int, node_id: str) -> bool:
+        node = self._swarm.nodes.get(node_id)
+        return node is not None and any(self._mounts(service, slot, node, data) for data in self._restored_on(node))
+
+    def _step(self, service: Service) -> ServiceStep | None:
+        if service.is_global:
+            nodes = [key for dummy, key in self._homes[service.name] if self._gets_data(service, 0, key)]
+            nodes = sorted({*filter(self._usable, nodes), *excluded_nodes(service.spec)})
+            if nodes:
+                self.lines.append(
+                    f"service {service.name} will stop on {self._names(nodes)} while its data is replaced"
+                )
+            return ServiceStep(service.facts.id, nodes) if nodes else None
+        before = dict(self._homes[service.name])
+        after = {**before, **self._moves(service, before)}
+        if not any(self._gets_data(service, slot, node_id) for slot, node_id in after.items()):
+            return None
+        spec, constraints = self._own_spec(service)
+        self._require_same_numbers(service, after)
+        nodes = [self._checked_home(service, spec, slot, after[slot], before[slot]) for slot in sorted(after)]
+        tasks = "its task" if len(nodes) == 1 else f"all its {len(nodes)} tasks"
+        self.lines.append(f"service {service.name} will stop {tasks}, and start again on {self._names(nodes)}")
+        return ServiceStep(service.facts.id, nodes, constraints)
+
+    def _moves(self, service: Service, homes: t.Mapping[int, str]) -> dict[int, str]:
+        """The slots that follow their data: those whose copy goes to a node on which no task would use it."""
+        moves = {}
+        for target in self.targets:
+            node = self._node_of[target.host]
+            slots = [
+                slot for use in target.copy.uses if use.service == service.name for slot in use.slots if slot in homes
+            ]
+            is_used = any(
+                key == node.id and self._mounts(service, slot, node, target.data) for slot, key in homes.items()
+            )
+            if not slots and len(homes) == 1 and self._mounts(service, min(homes), node, target.data):
+                slots = list(homes)  # it had no task at the time of the backup, or has another number now
+            is_homeless = {slot: not self._usable(homes[slot]) for slot in slots}
+            moves.update({slot: node.id for slot in slots if not is_used or is_homeless[slot]})
+        return moves
+
+    def _own_spec(self, service: Service) -> tuple[Json, list[str] | None]:
+        """The spec as the user wrote it, and its constraints if they have to name the nodes that replace lost ones."""
+        spec = without_restoring(without_placing(without_hold(without_parking(service.spec))))
+        nodes = {node.id: node for node in self._point.nodes}
+        moved = {key: node for key in {each.copy.node_id for each in self.targets} if (node := self._moved_to(key))}
+        renamed = {nodes[key].hostname: node.hostname for key, node in moved.items()}
+        hostnames = {key: node.hostname for key, node in nodes.items()}
+        carried = Successors(hostnames, list(self._swarm.nodes.values()), renamed).carry_over(spec)[0]
+        # An exclusion of the lost node must not become one of its replacement.
+        pairs = [(old, old if "!=" in old else new) for old, new in zip(constraints_of(spec), constraints_of(carried))]
+        changes = [(old, new) for old, new in pairs if old != new]
+        self.lines += [
+            f"service {service.name} will get the constraint {new} instead of {old}. Change your stack file too"
+            for old, new in changes
+        ]
+        constraints = [new for dummy, new in pairs]
+        return with_constraints(spec, constraints), constraints if changes else None
+
+    def _moved_to(self, node_id: str) -> Node | None:
+        """The node that the user has named in place of one of the point."""
+        return self._node_of.get(self._succession.hosts[node_id]) if node_id in self._succession.given else None
+
+    def _require_same_numbers(self, service: Service, homes: t.Collection[int]) -> None:
+        is_per_slot = any("Task.Slot" in mount["Source"] for mount in service.mounts)
+        if is_per_slot and sorted(homes) != list(range(1, len(homes) + 1)):
+            numbers = ", ".join(map(str, sorted(homes)))
+            cause = f"service {service.name} has volumes per slot, and would restart without the gaps in its slots {numbers}"
+            raise Refused(ATTEMPTED, cause, f"Fill the gaps first: docker service scale {service.name}={max(homes)}")
+
+    def _checked_home(self, service: Service, spec: Json, slot: int, node_id: str, former_id: str) -> str:
+        """Refuse a slot that cannot start on its node, or would start without some of its data."""
+        policy, task, node = self._swarm.workloads.policy, f"{service.name}.{slot}", self._usable(node_id)
+        eligible = [key for key, place in self._places.items() if may_run(place, spec["TaskTemplate"])]
+        allow = "or set swarm_allow_empty_volumes=true"
+        if node is None:
+            if not policy.allow_empty or not eligible:
+                cause = f"task {task} would have to start too, but neither has a ready node nor gets restored data"
+                raise Refused(ATTEMPTED, cause, f"Restore service/{service.name} as a whole, {allow}")
+            self.lines.append(f"WARNING: {task} will start WITHOUT its data")
+            return eligible[0]
+        if node.id not in eligible:
+            rules = ", ".join(constraints_of(spec)) or "none"
+            cause = (
+                f"task {task} cannot start on {node.hostname} (availability {node.availability}; constraints: {rules})"
+            )
+            raise Refused(ATTEMPTED, cause, f"Activate or label that node, or name another one in {_MAP}")
+        own = local_data(spec, policy, values=service.values(node, slot))
+        left = [str(data) for data in own if node.id != former_id and data not in self._restored_on(node)]
+        if left and not policy.allow_empty:
+            cause = f"task {task} would move to {node.hostname} without {', '.join(left)}"
+            raise Refused(ATTEMPTED, cause, f"Restore that data too, list it in swarm_disposable_volumes, {allow}")
+        self.lines += [f"WARNING: {task} will start WITHOUT {data}" for data in left]
+        return node.id
+
+    def _names(self, node_ids: t.Iterable[str]) -> str:
+        return ", ".join(self._swarm.workloads.hostname(key) for key in node_ids)
+
+
+def _overlap(mounted: str, restored: str) -> bool:
+    return not is_system_path(mounted) and (
+        f"{mounted}/".startswith(f"{restored}/") or restored.startswith(f"{mounted}/")
+    )

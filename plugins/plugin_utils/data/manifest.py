@@ -1,0 +1,150 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The manifest of a recovery point. docs/data_format.md describes the format."""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+import re
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive
+from ansible_collections.quorate.swarm.plugins.module_utils.results.data_backup import StoredData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import BadResult, decode
+
+VERSION = 1
+
+
+@dataclasses.dataclass(frozen=True)
+class Use:
+    """A mount of a service that names a volume or a path."""
+
+    service: str  #: name
+    template: str  #: the source as the service has it
+    target: str
+    slots: list[int]  #: those that were on the node; 0 for a global service. Empty if the data was left behind
+    read_only: bool = False
+
+
+@dataclasses.dataclass(frozen=True)
+class Copy(StoredData):
+    """The data of one volume or bind mount of one node. The volumes of one dump share a snapshot."""
+
+    node_id: str
+    uses: list[Use]
+
+    @property
+    def data(self) -> LocalData:
+        return LocalData(self.kind, self.source)
+
+
+@dataclasses.dataclass(frozen=True)
+class SavedImage:
+    id: str
+    snapshot: str
+    size: int
+    tags: list[str]
+    services: list[str]  #: names
+    node_ids: list[str]  #: the nodes that had it
+    limitation: str = ""  #: why its services cannot start from the saved copy; empty if they can
+
+
+@dataclasses.dataclass(frozen=True)
+class PointNode:
+    id: str
+    hostname: str
+    host: str = ""  #: its name in the inventory
+
+
+@dataclasses.dataclass(frozen=True)
+class PointService:
+    id: str
+    stack: str
+    image: str
+    user: str
+    restore: str = ""
+    check: str = ""
+
+
+@dataclasses.dataclass(frozen=True)
+class PointArchive:
+    name: str
+    sha256: str
+    node_id: str  #: the manager that was archived
+
+
+@dataclasses.dataclass(frozen=True)
+class Point:
+    """A recovery point. Only the snapshots that it names belong to it."""
+
+    id: str
+    created: str
+    cluster_id: str
+    archive: PointArchive | None  #: None only if the point is incomplete
+    nodes: list[PointNode]
+    services: dict[str, PointService]  #: by name
+    copies: list[Copy]
+    images: list[SavedImage]
+    skipped: list[str]  #: what was left out on purpose, and why
+    failures: list[str]  #: what should be in it and is not
+    version: int = VERSION
+
+    @classmethod
+    def parse(cls, text: bytes, name: str) -> Point:
+        """Raises BadArchive."""
+        attempted = f"read the manifest of recovery point {name}"
+        try:
+            document = json.loads(text)
+            version = document["version"]
+            if version != VERSION:
+                cause = f"it has version {version}, and this release reads version {VERSION}"
+                raise BadArchive(attempted, cause, "Use the release of quorate.swarm that wrote it")
+            return decode(cls, document, "manifest")
+        except (ValueError, TypeError, KeyError, BadResult) as error:
+            raise BadArchive(attempted, f"it is damaged ({error})", "Choose another recovery point") from None
+
+    @property
+    def is_complete(self) -> bool:
+        return not self.failures
+
+    @property
+    def snapshots(self) -> set[str]:
+        return {*(copy.snapshot for copy in self.copies), *(image.snapshot for image in self.images)}
+
+    def hostname(self, node_id: str) -> str:
+        return next((node.hostname for node in self.nodes if node.id == node_id), node_id)
+
+    def describe(self, copy: Copy) -> str:
+        return f"{copy.data} of {self.hostname(copy.node_id)}"
+
+
+def point_id(created: str) -> str:
+    """The ID of a point, such as C(20260131T020304Z), by the time at which its backup began."""
+    return re.sub("[-:]", "", created)
+
+
+def created_of(identifier: str) -> str:
+    """The inverse of point_id(); empty for any other text."""
+    match = re.fullmatch(r"(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z", identifier)
+    return "{}-{}-{}T{}:{}:{}Z".format(*match.groups()) if match else ""
+
+
+def tags_of(cluster_id: str, identifier: str) -> list[str]:
+    """The restic tags that all snapshots of a point have."""
+    return [f"swarm={cluster_id}", f"point={identifier}"]
+
+
+def tag_value(snapshot: t.Mapping[str, t.Any], name: str) -> str:
+    """The value of a tag NAME=VALUE in an entry of restic snapshots; empty without one."""
+    return next((tag.partition("=")[2] for tag in snapshot.get("tags") or () if tag.startswith(f"{name}=")), "")
+
+
+def size_text(size: int) -> str:
+    """A number of bytes for people."""
+    for unit, factor in (("TB", 10**12), ("GB", 10**9), ("MB", 10**6)):
+        if size >= factor:
+            return f"{size / factor:.1f} {unit}"
+    return f"{size / 1000:.0f} kB"

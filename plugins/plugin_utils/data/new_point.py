@@ -1,0 +1,123 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Assemble the manifest of a recovery point from what was selected and what the hosts report. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import functools
+import posixpath
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import FetchedArchive
+from ansible_collections.quorate.swarm.plugins.module_utils.results.backup import BackupResult
+from ansible_collections.quorate.swarm.plugins.module_utils.results.data_backup import DataBackupResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import SwarmData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.images import wanted_images
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import (
+    Copy,
+    Point,
+    PointArchive,
+    PointNode,
+    PointService,
+    SavedImage,
+    point_id,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.selection import Selection
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import Selector
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
+
+
+class NewPoint:
+    """The recovery point that a run of backup_data makes of one swarm.
+
+    A node's result counts only for what that node was asked to store.
+    """
+
+    def __init__(self, play: Play, swarm: SwarmData) -> None:
+        self._play, self._swarm = play, swarm
+        self.manager, self.cluster_id = str(swarm.swarm.host), swarm.swarm.cluster_id
+        self.selection = Selection(swarm, play.site)
+        self.images = wanted_images(self.selection, Selector.parse(play.site.swarm_data_images, "swarm_data_images"))
+
+    @property
+    def is_empty(self) -> bool:
+        return not (self.busy_nodes or self.selection.failures or self.images.failures)
+
+    @property
+    def busy_nodes(self) -> list[str]:
+        """The IDs of the nodes that have something to store."""
+        return [each for each in self._swarm.facts if each in self.selection.groups or self.images_from(each)]
+
+    def images_from(self, node_id: str) -> list[str]:
+        return [image.id for image in self.images.images.values() if image.node_ids[0] == node_id]
+
+    @functools.cached_property
+    def results(self) -> dict[str, DataBackupResult]:
+        """What each busy node has stored, even if it failed afterwards."""
+        outcomes = {each: self._play.outcome("saved", object, self._swarm.hosts[each]) for each in self.busy_nodes}
+        return {node_id: outcome.read_as(DataBackupResult) for node_id, outcome in outcomes.items()}
+
+    def manifest(self, created: str) -> Point:
+        archive, archive_failures = self._archive()
+        copies, images = list(self._copies()), list(self._saved_images())
+        used = {use.service for copy in copies for use in copy.uses}.union(*(image.services for image in images))
+        nodes = (node for node in self._swarm.nodes.values() if node.id in self._swarm.hosts or node.state == "ready")
+        return Point(
+            id=point_id(created),
+            created=created,
+            cluster_id=self.cluster_id,
+            archive=archive,
+            nodes=[PointNode(node.id, node.hostname, self._swarm.hosts.get(node.id, "")) for node in nodes],
+            services={name: self._service(name) for name in sorted(used)},
+            copies=copies,
+            images=images,
+            skipped=self.selection.skipped,
+            failures=[
+                *archive_failures,
+                *self.selection.failures,
+                *self.images.failures,
+                *self._node_failures(copies, images),
+            ],
+        )
+
+    def _archive(self) -> tuple[PointArchive | None, list[str]]:
+        made = self._play.outcome("archived", BackupResult, self.manager)
+        fetched = self._play.outcome("fetched", FetchedArchive, self.manager)
+        if made.value is None or fetched.value is None:
+            return None, [f"{self.manager}: {made.cause or fetched.cause or 'the raft archive was not made'}."]
+        if (made.value.checksum or "") != fetched.value.checksum:
+            return None, [f"{self.manager}: the raft archive changed before it was fetched."]
+        name = posixpath.basename(made.value.archive)
+        return PointArchive(name, fetched.value.checksum, self._swarm.swarm.view.node_id), []
+
+    def _copies(self) -> t.Iterator[Copy]:
+        for holding in self.selection.wanted:
+            stored = self.results[holding.node.id].stored if holding.node.id in self.results else []
+            own = (each for each in stored if (each.kind, each.source) == (holding.data.kind, holding.data.source))
+            if found := next(own, None):
+                yield Copy(**vars(found), node_id=holding.node.id, uses=holding.uses)
+
+    def _saved_images(self) -> t.Iterator[SavedImage]:
+        for image in self.images.images.values():
+            if found := next((each for each in self.results[image.node_ids[0]].images if each.id == image.id), None):
+                yield dataclasses.replace(image, snapshot=found.snapshot, size=found.size)
+
+    def _node_failures(self, copies: t.Sequence[Copy], images: t.Sequence[SavedImage]) -> t.Iterator[str]:
+        for node_id in self.busy_nodes:
+            host = self._swarm.hosts[node_id]
+            stored = {copy.data for copy in copies if copy.node_id == node_id}
+            wanted = (data for group in self.selection.groups.get(node_id, ()) for data in group.data)
+            missing = [str(data) for data in wanted if data not in stored]
+            missing += [
+                f"image {each[:19]}" for each in self.images_from(node_id) if all(each != one.id for one in images)
+            ]
+            cause = self._play.outcome("saved", object, host).cause
+            if cause or (missing and not self._play.check):
+                lacking = f"{', '.join(missing)} of {host} is missing" if missing else host
+                yield f"{lacking}: {cause or 'the host did not answer'}."
+
+    def _service(self, name: str) -> PointService:
+        facts, settings = self._swarm.services[name].facts, self.selection.settings[name]
+        return PointService(facts.id, facts.stack, facts.image, facts.user, settings.restore, settings.check)

@@ -1,0 +1,16 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Written from roles/restore_data/meta/argument_specs.yml by make generate."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+
+@dataclasses.dataclass(frozen=True)
+class RestoreDataOptions:
+    restore_data: list[str] = dataclasses.field(default_factory=list)
+    nodes: dict[str, t.Any] = dataclasses.field(default_factory=dict)
+    confirmed: bool = False

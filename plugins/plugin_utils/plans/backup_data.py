@@ -1,0 +1,198 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Back up the data of every swarm, together with a raft archive, as one recovery point for each."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import BACKUP
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
+from ansible_collections.quorate.swarm.plugins.module_utils.results.data_backup import DataBackupResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import DATA_TAG
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import SwarmData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import (
+    Copy,
+    Point,
+    point_id,
+    size_text,
+    tags_of,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.new_point import NewPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import StoredPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.selection import Group
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import Selector
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import describe_states, strays, swarms_of
+
+SETTINGS = ("data",)
+_METHODS = {"pause": "paused copy", "dump": "dump", "live": "LIVE copy, which may be inconsistent"}
+
+
+@dataclasses.dataclass(frozen=True)
+class NodeStep:
+    """The options of swarm_data_backup on one host."""
+
+    manager: str  #: the host that stands for its swarm
+    tags: list[str]
+    groups: list[Group]
+    images: list[str]
+
+
+@dataclasses.dataclass(kw_only=True)
+class BackupDataPlan(Plan):
+    steps: dict[str, NodeStep] = dataclasses.field(default_factory=dict)
+    managers: dict[str, str]  #: the cluster ID of each manager that is archived
+    directory: str  #: where it keeps that archive
+
+
+@dataclasses.dataclass(kw_only=True)
+class ManifestsPlan(Plan):
+    steps: dict[str, Point] = dataclasses.field(default_factory=dict)  #: by the manager that stands for each swarm
+
+
+@dataclasses.dataclass(frozen=True)
+class PointStats:
+    cluster_id: str
+    recovery_point: str  #: empty if none was stored
+    complete: bool
+    volumes: int = 0
+    images: int = 0
+    size: int = 0  #: bytes of content
+    paused: float = 0.0  #: seconds of the longest pause
+
+
+@dataclasses.dataclass(frozen=True)
+class BackupDataStats:
+    """The statistic quorate_backup_data."""
+
+    good: bool
+    swarms: list[PointStats]
+
+
+def _new_points(play: Play) -> list[NewPoint]:
+    swarms = (swarm for swarm in swarms_of(play.infos) if swarm.host and not swarm.problem)
+    return [NewPoint(play, SwarmData(play, swarm)) for swarm in swarms]
+
+
+def plan(play: Play) -> BackupDataPlan:
+    """Decide what each node stores."""
+    points = _new_points(play)
+    if not points:
+        problems = "; ".join(swarm.problem for swarm in swarms_of(play.infos)) or describe_states(play.infos)
+        raise Refused("back up data", f"no swarm can be used ({problems})", "Run quorate.swarm.health")
+    if all(point.is_empty for point in points):
+        remedy = f"Add the label {BACKUP}=true to services, or set swarm_data_select, as in -e swarm_data_select=all"
+        skipped = [f"skipped {line}" for point in points for line in point.selection.skipped]
+        reasons = "; ".join([*_unmatched(play, points), *skipped])
+        raise Refused("back up data", f"no data is selected{f' ({reasons})' if reasons else ''}", remedy)
+    decided = BackupDataPlan(managers={}, directory=f"{play.site.swarm_backup_directory.rstrip('/')}.recovery-point")
+    for point in (each for each in points if not each.is_empty):
+        swarm = point.selection.swarm
+        decided.managers[point.manager] = point.cluster_id
+        tags = [DATA_TAG, *tags_of(point.cluster_id, point_id(moment_text(play.now)))]
+        for node_id in point.busy_nodes:
+            groups = point.selection.groups.get(node_id, [])
+            decided.steps[swarm.hosts[node_id]] = NodeStep(point.manager, tags, groups, point.images_from(node_id))
+            decided.lines += [
+                f"{swarm.hosts[node_id]}: will back up {', '.join(map(str, group.data))} ({_METHODS[group.method]})"
+                for group in groups
+            ]
+        for image in point.images.images.values():
+            decided.lines.append(
+                f"{swarm.hosts[image.node_ids[0]]}: will save the image of {', '.join(image.services)}"
+            )
+            decided.lines += [f"WARNING: {image.limitation}"] if image.limitation else []
+    return decided
+
+
+def _unmatched(play: Play, points: t.Sequence[NewPoint]) -> t.Iterator[str]:
+    """The entries of the inventory that name nothing in any swarm."""
+    site = play.site
+    for variable, values in (
+        ("swarm_data_select", site.swarm_data_select),
+        ("swarm_data_images", site.swarm_data_images),
+    ):
+        for selector in Selector.parse(values, variable):
+            if not any(point.selection.matches(selector) for point in points):
+                yield f"{selector.text} in {variable} matches nothing"
+    for name in site.swarm_data_services:
+        if not any(name in point.selection.swarm.services for point in points):
+            yield f"{name} in swarm_data_services is not a service"
+
+
+def manifests(play: Play) -> ManifestsPlan:
+    """Tie what the nodes have stored to the archive of their swarm."""
+    planned = play.required("plan", BackupDataPlan)
+    opened = play.outcomes("opened", object)
+    points = (each for each in _new_points(play) if each.manager in planned.managers and opened[each.manager].succeeded)
+    return ManifestsPlan(steps={point.manager: point.manifest(moment_text(planned.decided_at)) for point in points})
+
+
+def report(play: Play) -> Plan:
+    """Report the recovery point of each swarm. Anything that is selected and not in it fails the run."""
+    points, summary, stats = _new_points(play), Plan(), []
+    for point in points:
+        if point.is_empty:
+            summary.lines.append(f"swarm {point.cluster_id}: no data is selected")
+        else:
+            stats.append(_report_point(play, point, summary))
+    swarms = swarms_of(play.infos)
+    for swarm in (each for each in swarms if each.problem or not each.host):
+        summary.failures.append(f"swarm {swarm.cluster_id}: FAILED: {swarm.problem}")
+        stats.append(PointStats(swarm.cluster_id, "", complete=False))
+    managers = play.members("swarm_managers_group")
+    for host, problem in strays(play.infos, swarms).items():
+        if problem:  # a manager may stand for a whole swarm that nobody else knows
+            (summary.failures if host in managers else summary.lines).append(f"host {host}: {problem}")
+    summary.failures += [f"{problem}. Correct or remove it." for problem in _unmatched(play, points)]
+    summary.stats = BackupDataStats(not summary.failures, stats)
+    return summary
+
+
+def _report_point(play: Play, new: NewPoint, summary: Plan) -> PointStats:
+    subject, results = f"swarm {new.cluster_id}", new.results.values()
+    outcome = play.outcome("stored", StoredPoint, new.manager)
+    if outcome.value is None:
+        cause = play.outcome("opened", object, new.manager).cause or outcome.cause
+        summary.failures.append(f"{subject}: FAILED, no recovery point was stored: {cause}.")
+        return PointStats(new.cluster_id, "", complete=False)
+    stored, point = outcome.value, outcome.value.point
+    size, paused = _size(point), max((result.paused for result in results), default=0.0)
+    if not play.check:
+        summary.lines.append(f"{subject}: {_headline(point, size, results)}")
+        summary.lines += [_copy_line(point, copy) for copy in point.copies]
+        summary.lines += [f"image of {', '.join(each.services)}: {size_text(each.size)}" for each in point.images]
+    summary.lines += [f"Skipped {line}" for line in point.skipped]
+    notes = [*new.selection.notes, *(note for result in results for note in result.notes)]
+    summary.lines += [f"WARNING: {note}" for note in notes]
+    if stored.removed:
+        summary.lines.append(f"Removed older recovery points: {', '.join(stored.removed)}")
+    if stored.is_retention_postponed:
+        summary.lines.append(f"WARNING: retention is left to the next backup. {stored.retention_problem}")
+    elif stored.retention_problem:
+        summary.failures.append(f"{subject}: the recovery point is stored, but: {stored.retention_problem}")
+    verdict = "would be INCOMPLETE" if play.check else f"{point.id} is INCOMPLETE"
+    summary.failures += [f"{subject}: the recovery point {verdict}. {failure}" for failure in point.failures]
+    identifier = "" if play.check else point.id
+    return PointStats(new.cluster_id, identifier, point.is_complete, len(point.copies), len(point.images), size, paused)
+
+
+def _size(point: Point) -> int:
+    sizes: Json = {each.snapshot: each.size for each in point.copies}
+    return sum(sizes.values()) + sum(image.size for image in point.images)
+
+
+def _headline(point: Point, size: int, results: t.Collection[DataBackupResult]) -> str:
+    added, paused = sum(each.added for each in results), max((each.paused for each in results), default=0.0)
+    parts = [f"{size_text(size)} of data, {size_text(added)} of it new"]
+    if paused:
+        parts.append(f"longest pause {paused:.1f} s")
+    return f"{'complete' if point.is_complete else 'INCOMPLETE'} recovery point {point.id}: {', '.join(parts)}"
+
+
+def _copy_line(point: Point, copy: Copy) -> str:
+    return f"{point.describe(copy)}: {size_text(copy.size)}, {_METHODS[copy.method]}"

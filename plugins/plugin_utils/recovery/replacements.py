@@ -1,0 +1,70 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide which hosts replace the nodes of a restored swarm. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest import Manifest
+from ansible_collections.quorate.swarm.plugins.module_utils.results.unpark import UnparkResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils import delegation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.lost_swarm import DataPlan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point, PointNode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.succession import Succession
+from ansible_collections.quorate.swarm.plugins.plugin_utils.options.restore import RestoreOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
+
+
+def _matched(play: Play, nodes: t.Sequence[PointNode], cluster_id: str, host: str = "") -> Succession:
+    """Match nodes to the hosts of the play that are in no other swarm. The restore host may leave its swarm."""
+    infos = {
+        name: info
+        for name, info in play.infos.items()
+        if name not in delegation.delegates_of(play) and (info.cluster_id in ("", cluster_id) or name == host)
+    }
+    return Succession.of(nodes, infos, play.options_for(RestoreOptions).nodes, "restore_nodes")
+
+
+def first_manager(play: Play, point: Point) -> str:
+    """The host that replaces the archived manager of a recovery point. Raises Refused if there is none."""
+    archived = point.archive.node_id if point.archive else ""
+    host = _matched(play, point.nodes, point.cluster_id).hosts.get(archived)
+    if not host:
+        cause = f"no reachable host has the name of {point.hostname(archived)}, the archived manager"
+        example = ",".join(f"{node.hostname}=HOST" for node in point.nodes)
+        raise Refused(
+            "restore a swarm", cause, f"Set restore_host, or name the new hosts with -e restore_nodes={example}"
+        )
+    return host
+
+
+def succession_of(play: Play, host: str, manifest: Manifest, point: Point | None) -> Succession:
+    """Match all nodes. C(host) gets the identity of the archived manager, and so must get its data."""
+    archived = manifest.node
+    nodes = (
+        point.nodes if point else [PointNode(each.id, each.hostname or each.id) for each in manifest.inventory.nodes]
+    )
+    succession = _matched(play, nodes, manifest.cluster.id, host)
+    if archived.id in succession.given:
+        return succession
+    namesake = succession.hosts.get(archived.id)
+    if namesake not in (None, host):
+        cause = f"{host} would get the labels and node ID of the archived manager {archived.hostname}, and {namesake} its name"
+        remedy = f"Set restore_host={namesake}, or add {archived.hostname}={host} to restore_nodes"
+        raise Refused("restore a swarm", cause, remedy)
+    if host not in succession.hosts.values():
+        succession.hosts[archived.id] = host
+    return succession
+
+
+def unstarted(play: Play, data: DataPlan) -> list[str]:
+    """A failure for each service that stays parked although the restore has brought data of it."""
+    result = play.outcome("unparked", UnparkResult).value
+    restored = {(steps.hostname, name) for steps in data.hosts.values() for name in steps.origins}
+    stuck = [
+        each for each in (result.waiting if result else ()) if any((each.node, name) in restored for name in each.data)
+    ]
+    return [f"{each.service}.{each.slot} has not started on its restored data, see above." for each in stuck]

@@ -1,0 +1,96 @@
+---
+- name: Read the escrow with unlock_key_escrow_tasks
+  ansible.builtin.include_role:
+    name: quorate.swarm.unlock_key_escrow
+    tasks_from: load
+  when: unlock_key_escrow_tasks | default('', true) | length > 0
+
+- name: List the services, and the volumes of every node
+  quorate.swarm.swarm_info:
+    gather: [nodes, identity, workloads, data]
+  register: __backup_data_info
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- a node that cannot answer is named at the end
+
+- name: Select the data
+  quorate.swarm.swarm_plan:
+    operation: backup_data
+    seen: [__backup_data_info]
+  register: __backup_data_plan
+  run_once: true
+
+- name: Open the repository
+  quorate.swarm.swarm_recovery_point:
+    step: prepare
+  register: __backup_data_opened
+  throttle: 1 # several swarms may share it
+  ignore_errors: true # noqa ignore-errors -- reported at the end, with the other swarms
+  when: inventory_hostname in __backup_data_plan.managers
+
+- name: Archive the swarm state
+  quorate.swarm.swarm_backup:
+    method: hot
+    directory: "{{ __backup_data_plan.directory }}"
+    keep: 1
+    escrow_cluster_id: "{{ __backup_data_plan.managers[inventory_hostname] }}"
+  register: __backup_data_archived
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- likewise
+  when:
+    - inventory_hostname in __backup_data_plan.managers
+    - __backup_data_opened is success
+
+- name: Fetch the archive to the controller
+  quorate.swarm.swarm_archive_fetch:
+    archive: "{{ __backup_data_archived.archive }}"
+    to: localhost
+  register: __backup_data_fetched
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- likewise
+  when: __backup_data_archived.archive is defined
+
+- name: Copy and upload the data of each node
+  quorate.swarm.swarm_data_backup:
+    groups: "{{ __backup_data_plan.steps[inventory_hostname].groups }}"
+    images: "{{ __backup_data_plan.steps[inventory_hostname].images }}"
+    tags: "{{ __backup_data_plan.steps[inventory_hostname].tags }}"
+    pause_limit: "{{ backup_data_pause_limit }}"
+  register: __backup_data_saved
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- likewise
+  when:
+    - inventory_hostname in __backup_data_plan.steps
+    - hostvars[__backup_data_plan.steps[inventory_hostname].manager].__backup_data_opened is success
+
+- name: Assemble the manifests
+  quorate.swarm.swarm_plan:
+    operation: backup_data
+    phase: manifests
+    seen: [__backup_data_info, __backup_data_plan, __backup_data_opened, __backup_data_archived, __backup_data_fetched,
+           __backup_data_saved]
+  register: __backup_data_manifests
+  run_once: true
+
+- name: Store the recovery point, and apply retention
+  quorate.swarm.swarm_recovery_point:
+    step: store
+    manifest: "{{ __backup_data_manifests.steps[inventory_hostname] }}"
+    archive: "{{ __backup_data_fetched.path | default('') }}"
+  register: __backup_data_stored
+  throttle: 1
+  ignore_errors: true # noqa ignore-errors -- likewise
+  when: inventory_hostname in __backup_data_manifests.steps
+
+- name: Report the recovery point of each swarm
+  quorate.swarm.swarm_plan:
+    operation: backup_data
+    phase: report
+    seen: [__backup_data_info, __backup_data_opened, __backup_data_saved, __backup_data_stored]
+  register: __backup_data_report
+  run_once: true
+
+- name: Fail when a recovery point is missing or incomplete
+  ansible.builtin.fail:
+    msg: "{{ __backup_data_report.failures | join('\n') }}"
+  when: __backup_data_report.failures | length > 0
+  run_once: true

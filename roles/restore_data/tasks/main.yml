@@ -1,0 +1,131 @@
+---
+- name: List the services, and the volumes of every node
+  quorate.swarm.swarm_info:
+    gather: [nodes, identity, workloads, data]
+  register: __restore_data_info
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- the node with the lost data cannot answer
+
+- name: Check the options
+  quorate.swarm.swarm_plan:
+    operation: restore_data
+    phase: begin
+    seen: [__restore_data_info]
+  register: __restore_data_begin
+  run_once: true
+
+- name: Read the recovery point
+  quorate.swarm.swarm_recovery_point:
+    step: read
+    cluster_ids: ["{{ __restore_data_begin.cluster_id }}"]
+  register: __restore_data_point
+  run_once: true
+
+- name: Decide where the data goes
+  quorate.swarm.swarm_plan:
+    operation: restore_data
+    seen: [__restore_data_info, __restore_data_point]
+  register: __restore_data_plan
+  run_once: true
+
+- name: Check the repository, the snapshots and the free space
+  quorate.swarm.swarm_data_restore: &data
+    state: downloaded
+    snapshots: "{{ __restore_data_plan.steps[inventory_hostname].snapshots }}"
+    images: "{{ __restore_data_plan.steps[inventory_hostname].images }}"
+    services: "{{ __restore_data_plan.services | map(attribute='id') | list }}"
+    existing: set_aside
+    resume: "{{ __restore_data_plan.resume }}"
+  check_mode: true
+  changed_when: false
+  register: __restore_data_checked
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- the next task names the obstacles of all hosts
+  when: inventory_hostname in __restore_data_plan.steps
+
+- name: Show the plan, and check that it was confirmed
+  quorate.swarm.swarm_plan:
+    operation: restore_data
+    phase: ask
+    seen: [__restore_data_plan, __restore_data_checked]
+  run_once: true
+
+- name: Replace the data
+  when: not ansible_check_mode
+  block:
+    - name: Download the data while the services still run
+      quorate.swarm.swarm_data_restore: *data
+      register: __restore_data_downloaded
+      ignore_unreachable: true
+      ignore_errors: true # noqa ignore-errors -- likewise
+      when: inventory_hostname in __restore_data_plan.steps
+
+    - name: Check that every host has its data
+      quorate.swarm.swarm_plan:
+        operation: restore_data
+        phase: downloaded
+        seen: [__restore_data_plan, __restore_data_downloaded]
+      run_once: true
+
+    - name: Stop the services that use the data
+      quorate.swarm.swarm_data_services:
+        state: stopped
+        services: "{{ __restore_data_plan.services }}"
+        recovery_point: "{{ __restore_data_plan.point }}"
+      delegate_to: "{{ __restore_data_begin.manager }}"
+      run_once: true
+      when: __restore_data_plan.services | length > 0
+
+    - name: Set the current data aside, and move the restored data into place
+      quorate.swarm.swarm_data_restore:
+        state: restored
+        snapshots: "{{ __restore_data_plan.steps[inventory_hostname].snapshots }}"
+        services: "{{ __restore_data_plan.services | map(attribute='id') | list }}"
+        existing: set_aside
+        resume: true
+      register: __restore_data_restored
+      ignore_unreachable: true
+      ignore_errors: true # noqa ignore-errors -- likewise
+      when: inventory_hostname in __restore_data_plan.steps
+
+    - name: Check that all data is in place
+      quorate.swarm.swarm_plan:
+        operation: restore_data
+        phase: replaced
+        seen: [__restore_data_plan, __restore_data_restored]
+      run_once: true
+
+    - name: Start the services on the nodes with their data
+      quorate.swarm.swarm_data_services:
+        state: started
+        services: "{{ __restore_data_plan.services }}"
+      delegate_to: "{{ __restore_data_begin.manager }}"
+      register: __restore_data_started
+      run_once: true
+      ignore_unreachable: true
+      ignore_errors: true # noqa ignore-errors -- the report fails
+      when: __restore_data_plan.services | length > 0
+
+    - name: Remove the records of the progress
+      quorate.swarm.swarm_data_restore:
+        state: cleaned
+        snapshots: "{{ __restore_data_plan.steps[inventory_hostname].snapshots }}"
+      ignore_unreachable: true
+      when:
+        - inventory_hostname in __restore_data_plan.steps
+        - __restore_data_started is success
+        - __restore_data_started is not unreachable
+
+    - name: Report what was restored
+      quorate.swarm.swarm_plan:
+        operation: restore_data
+        phase: report
+        seen: [__restore_data_plan, __restore_data_restored, __restore_data_started]
+      register: __restore_data_report
+      run_once: true
+
+    - name: Fail when a service does not run
+      ansible.builtin.fail:
+        msg: "{{ __restore_data_report.failures | join('\n') }}"
+      run_once: true
+      when: __restore_data_report.failures | length > 0

@@ -1,0 +1,12 @@
+---
+# Finds out what each host of swarm_data_plan would restore, and whether it can. It changes nothing.
+- name: Check the repository, the snapshots and the free space
+  quorate.swarm.swarm_data_restore:
+    snapshots: "{{ swarm_data_plan.hosts[inventory_hostname].snapshots }}"
+    images: "{{ swarm_data_plan.hosts[inventory_hostname].images }}"
+  check_mode: true
+  changed_when: false
+  register: __swarm_data_checked
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- the planner names the obstacles of all hosts
+  when: inventory_hostname in swarm_data_plan.hosts

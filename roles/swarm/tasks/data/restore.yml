@@ -1,0 +1,19 @@
+---
+# Restores the data of swarm_data_plan on all hosts at once, and ends the run if any fails. Data that exists stays.
+#   swarm_operation  the operation's name
+#   swarm_seen       the registered results that its phase data_restored needs
+- name: Restore the images and the volumes
+  quorate.swarm.swarm_data_restore:
+    snapshots: "{{ swarm_data_plan.hosts[inventory_hostname].snapshots }}"
+    images: "{{ swarm_data_plan.hosts[inventory_hostname].images }}"
+  register: __swarm_data_restored
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- the next task fails for all hosts
+  when: inventory_hostname in swarm_data_plan.hosts
+
+- name: Check that every host has its data
+  quorate.swarm.swarm_plan:
+    operation: "{{ swarm_operation }}"
+    phase: data_restored
+    seen: "{{ swarm_seen + ['__swarm_data_restored'] }}"
+  run_once: true

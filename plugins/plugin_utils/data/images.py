@@ -9,6 +9,7 @@ import dataclasses
 import re
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import ImageInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import SavedImage
@@ -24,6 +25,9 @@ class WantedImages:
 
     images: dict[str, SavedImage] = dataclasses.field(default_factory=dict)  #: by ID
     failures: list[str] = dataclasses.field(default_factory=list)
+    skipped: list[str] = dataclasses.field(
+        default_factory=list
+    )  #: those that are not saved, and may be lost with the swarm
 
 
 def wanted_images(selection: Selection, selectors: t.Sequence[Selector]) -> WantedImages:
@@ -31,9 +35,13 @@ def wanted_images(selection: Selection, selectors: t.Sequence[Selector]) -> Want
     swarm, wanted = selection.swarm, WantedImages()
     for name, service in swarm.services.items():
         is_selected = selection.settings[name].image or any(each.selects_service(service.names) for each in selectors)
-        if not is_selected or not service.facts.image:
+        if not service.facts.image:
             continue
         found = {node_id: image for node_id, facts in swarm.facts.items() if (image := _own(service, facts.images))}
+        if not is_selected:
+            if risk := _risk(service, found.values(), swarm.nodes.values()):
+                wanted.skipped.append(f"image {service.facts.image.partition('@')[0]} ({name}): {risk}")
+            continue
         if not found:
             wanted.failures.append(f"Could not save image {service.facts.image} of service {name}: no node has it.")
         for node_id, image in found.items():
@@ -47,6 +55,19 @@ def wanted_images(selection: Selection, selectors: t.Sequence[Selector]) -> Want
                 limitation=known.limitation or (_digest_is_lost(service) if is_lossy else ""),
             )
     return wanted
+
+
+def _risk(service: Service, copies: t.Collection[ImageInfo], nodes: t.Iterable[Node]) -> str:
+    """Why an image that is not saved could not be pulled after the loss of all nodes; empty if no reason is known."""
+    registry, slash, dummy = service.facts.image.partition("/")
+    own = {"localhost", "127.0.0.1", *(name for node in nodes for name in (node.hostname, node.address))}
+    if slash and registry.partition(":")[0] in own:
+        return (
+            "its registry is in this swarm. Back up the registry's volume and save its image, or use swarm_data_images"
+        )
+    if copies and not any("@" in name for image in copies for name in image.names):
+        return "it came from no registry, and cannot come back unless swarm_data_images selects it"
+    return ""
 
 
 def _own(service: Service, images: t.Sequence[ImageInfo]) -> ImageInfo | None:

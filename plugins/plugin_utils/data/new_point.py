@@ -73,7 +73,7 @@ class NewPoint:
             services={name: self._service(name) for name in sorted(used)},
             copies=copies,
             images=images,
-            skipped=self.selection.skipped,
+            skipped=[*self.selection.skipped, *self.images.skipped],
             failures=[
                 *archive_failures,
                 *self.selection.failures,

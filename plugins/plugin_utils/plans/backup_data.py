@@ -165,7 +165,10 @@ def _report_point(play: Play, new: NewPoint, summary: Plan) -> PointStats:
     if not play.check:
         summary.lines.append(f"{subject}: {_headline(point, size, results)}")
         summary.lines += [_copy_line(point, copy) for copy in point.copies]
-        summary.lines += [f"image of {', '.join(each.services)}: {size_text(each.size)}" for each in point.images]
+        summary.lines += [
+            f"image {each.id.removeprefix('sha256:')[:12]} of {', '.join(each.services)}: {size_text(each.size)}"
+            for each in point.images
+        ]
     summary.lines += [f"Skipped {line}" for line in point.skipped]
     notes = [*new.selection.notes, *(note for result in results for note in result.notes)]
     summary.lines += [f"WARNING: {note}" for note in notes]

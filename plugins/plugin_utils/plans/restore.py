@@ -443,7 +443,7 @@ def report(play: Play) -> RestoreReport:
         lines += restore.trust
     lines += _caveats(play, restore)
     request, comparison = play.outcome("begin", RestoreRequest).value, play.outcome("compare", Comparison).value
-    if comparison and not play.check:
+    if comparison and _options(play).join and not play.check:
         failures += replacements.unstarted(play, comparison.data)
     stats = RestoreStats(
         good=not failures,

@@ -12,11 +12,15 @@ from __future__ import annotations
 import ast
 import contextlib
 import functools
+import hashlib
 import json
+import shutil
+import tempfile
 from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
+from unittest import mock
 
 import yaml
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
@@ -26,15 +30,17 @@ from ansible.plugins.filter.mathstuff import FilterModule as SetFilters
 from jinja2 import Template, Undefined, pass_context
 from jinja2.nativetypes import NativeEnvironment
 from jinja2.runtime import Context
+from simulated import restic
 from simulated.call import Call, Failed, path_on
 from simulated.system import PROGRAMS
 from simulated_modules import MODULES
 from simulated_swarm import Json, World
 
-from ansible_collections.quorate.swarm.plugins.action import swarm_escrow, swarm_plan
+from ansible_collections.quorate.swarm.plugins.action import swarm_escrow, swarm_plan, swarm_recovery_point
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import FetchedArchive
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import VOLUMES, Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow import Escrow
 from ansible_collections.quorate.swarm.plugins.plugin_utils.escrowed_call import EscrowedCall
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import module_options
@@ -383,6 +389,8 @@ class Run:
         check = self.check if "check_mode" not in task else bool(task["check_mode"])
         if name == "swarm_plan":
             return self._plan(options, variables)
+        if name == "swarm_recovery_point":
+            return self._recovery_point(options, variables, check)
         if name in ("debug", "set_fact", "set_stats", "assert", "fail", "wait_for"):
             return self._controller(name, options, variables, host)
         target = self.template(task.get("delegate_to", host), variables)
@@ -399,6 +407,9 @@ class Run:
                 self.on_step(target, name)
             if name.startswith("swarm_"):
                 options = module_options(name.removeprefix("swarm_"), options, settings_of(variables))
+            if name in ("swarm_data_backup", "swarm_data_restore"):
+                repository = Repository.parse(settings_of(variables).get("swarm_data_repository"))
+                options = {**repository.node_options(repository.address(VOLUMES)), **options}
             answer = self._module(name, options, target, check)
         except Failed as error:
             answer = {"failed": True, **error.answer}
@@ -409,10 +420,13 @@ class Run:
     def _module(self, name: str, options: Json, host: str, check: bool) -> Json:
         """A module of the collection, with the keys of the escrow, as its action plugin runs it."""
         if name in ("swarm_archive_fetch", "swarm_archive_copy"):
-            path = options["archive"]  # all hosts see the files of the test
+            path, checksum = options["archive"], ""  # all hosts see the files of the test
+            if options.get("to") == "localhost":
+                path = str(shutil.copy(path_on(self.world, host, path), self._stage()))
+                checksum = hashlib.sha256(Path(path).read_bytes()).hexdigest()
             return encode(
                 FetchedArchive(
-                    name=Path(path).name, source=path, cluster_id="", path=path, checksum="", remote_src=True
+                    name=Path(path).name, source=path, cluster_id="", path=path, checksum=checksum, remote_src=True
                 )
             )
         cluster = options.pop("escrow_cluster_id", None)
@@ -420,6 +434,18 @@ class Run:
             return self._answer(name, options, host, check)
         execute = functools.partial(self._answer, name, host=host, check=check)
         return EscrowedCall(name.removeprefix("swarm_"), execute, self.escrow, cluster, check=check).run(options)
+
+    def _stage(self) -> str:
+        return tempfile.mkdtemp(dir=self.world.folder)
+
+    def _recovery_point(self, options: Json, variables: Json, check: bool) -> Json:
+        """The real action plugin, with the simulated restic."""
+        plugin = swarm_recovery_point.ActionModule.__new__(swarm_recovery_point.ActionModule)
+        plugin._task = SimpleNamespace(args=options, check_mode=check)
+        plugin._templar, plugin._loader = SimpleNamespace(template=lambda value: value), None
+        with mock.patch.object(swarm_recovery_point, "stage", self._stage):
+            answer: Json = plugin.run(task_vars=variables)
+        return answer
 
     def _escrow(self, options: Json, check: bool) -> Json:
         """The module swarm_escrow, by its real action plugin."""
@@ -481,3 +507,6 @@ def no_run(*dummy: Any, **more: Any) -> Json:
 
 
 ActionBase.run = no_run
+restic.install()
+# scrypt would take longer than all the rest of a run.
+Repository.node_password = property(lambda self: f"derived from {self.password}")

@@ -8,13 +8,13 @@ from __future__ import annotations
 import os
 import tempfile
 from collections import Counter
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
+import conftest
 import pytest
-from cases import CASES, KEY, RED, Case, all_up
-from conftest import Site
+from cases import CASES, KEY, RED, Case, all_up, replay_with_data, restore_with_data
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 from interpreter import HostFailed, Killed, Run
@@ -30,8 +30,15 @@ FORCING = ("swarm_recover", "swarm_restore")
 OPERATIONS = [
     *("backup", "bootstrap", "drain_managers", "maintain", "rebalance", "rejoin_manager", "remove_node"),
     *("renew_trust", "rotate_unlock_key", "unlock", "bring_nodes_back", "move_manager", "recover_quorum", "restore"),
-    *("bring_back", "repair", "replay"),
+    *("bring_back", "repair", "replay", "backup_data", "restore_data"),
 ]
+
+
+class Site(conftest.Site):
+    """A world without ansible-core."""
+
+    def add_recovery_point(self, options: Mapping[str, object]) -> None:
+        assert not Run(self.world, "backup_data", dict(options)).failures
 
 
 @dataclass(frozen=True)
@@ -192,6 +199,8 @@ def many_workers(site: Site) -> Case:
         ("move_manager", new_addresses),
         ("move_manager", only_manager),
         ("restore", new_site),
+        ("restore", restore_with_data),
+        ("replay", replay_with_data),
     ],
 )
 @in_trouble

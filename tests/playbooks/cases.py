@@ -22,6 +22,9 @@ from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.rul
 
 RED, BLUE = "red".ljust(25, "0"), "blue".ljust(25, "0")
 KEY = new_key("red")
+DATA = {"m1": {"queue-1": "first queue"}, "w1": {"db": "orders", "queue-2": "second queue"}}
+#: Commands in labels. Jinja would fail on the first, and compute the second.
+DUMP, RESTORE = "dump --format '{{.Name}}'", "load --format '{{ 6 * 7 }}'"
 #: What an operator does to each host: its engine is down for a moment.
 PATCH = """
 - name: Patch the host
@@ -78,6 +81,86 @@ def backup(site: Site) -> Case:
     two_swarms(site)
     options = {"backup_allow_control_plane_outage": True}
     return Case(lambda: archives(site, "m2") and archives(site, "b1"), options, repeats=True)
+
+
+def swarm_with_data(site: Site) -> dict[str, Any]:
+    """A swarm whose hosts have DATA. Returns the variables of the site."""
+    site.world.add_swarm(RED, ["m1", "m2", "m3"], ["w1"])
+    for name, volumes in DATA.items():
+        site.world.hosts[name]["data"] = dict(volumes)
+    m1, w1 = (site.world.hosts[name]["node"] for name in ("m1", "w1"))
+    selected = {"quorate.swarm.backup": "true"}
+    dumped = {"quorate.swarm.backup.dump": DUMP, "quorate.swarm.backup.restore": RESTORE}
+    site.world.swarms[RED]["applications"] = {
+        "db": {"source": "db", "labels": selected | dumped, "slots": [w1]},
+        "queue": {"source": "queue-{{.Task.Slot}}", "labels": selected, "slots": [m1, w1]},
+    }
+    place = f"local:{site.controller}/repository"
+    # The password looks like an unlock key, so that Site.play() finds it in the output.
+    return {"swarm_data_repository": {"repository": place, "password": new_key("data"), "initialize": True}}
+
+
+def data_of(site: Site) -> dict[str, dict[str, str]]:
+    return {name: host["data"] for name, host in site.world.hosts.items() if "data" in host}
+
+
+def snapshots(site: Site, part: str) -> list[dict[str, Any]]:
+    """Those in the repository C(points) or C(volumes)."""
+    return [json.loads(file.read_text()) for file in site.controller.glob(f"repository/{part}/*.json")]
+
+
+def backup_data(site: Site) -> Case:
+    def done() -> bool:
+        stored = {each["id"]: each["files"]["content"] for each in snapshots(site, "volumes")}
+        complete = (each for each in snapshots(site, "points") if "complete" in each["tags"])
+        manifests = [json.loads(each["files"]["manifest.json"]) for each in complete]
+        contents = [sorted(stored[copy["snapshot"]] for copy in each["copies"]) for each in manifests]
+        return bool(contents) and all(each == ["first queue", "orders", "second queue"] for each in contents)
+
+    return Case(done, swarm_with_data(site), repeats=True)
+
+
+def restore_data(site: Site) -> Case:
+    options = swarm_with_data(site)
+    site.add_recovery_point(options)
+    site.world.hosts["m1"]["data"]["queue-1"] = "spoilt"
+    site.world.hosts["w1"]["data"]["db"] = "more orders"
+
+    def done() -> bool:
+        swarm = site.world.swarms[RED]
+        data = swarm.get("data_at_start", {})
+        return (
+            data == data_of(site)
+            and (data["m1"]["queue-1"], data["m1"]["queue-1.before-restore"]) == ("first queue", "spoilt")
+            and (data["w1"]["queue-2"], data["w1"]["db"]) == ("second queue", "more orders")
+            and "quorate.swarm.restoring" not in swarm["applications"]["queue"]
+        )
+
+    return Case(done, {**options, "restore_data": "service/queue", "restore_data_confirmed": True}, repeats=True)
+
+
+def restore_with_data(site: Site) -> Case:
+    """All hosts are lost."""
+    options = swarm_with_data(site)
+    site.add_recovery_point(options)
+    for name in site.world.hosts:
+        site.world.lose(name)
+    return Case(
+        lambda: all_up(site, 3, 4) and site.world.swarms[RED].get("data_at_start") == DATA == data_of(site),
+        {**options, "swarm_recovery_point": "latest", "restore_confirmed": True},
+    )
+
+
+def replay_with_data(site: Site) -> Case:
+    """All hosts are lost, and others with their names are a new swarm."""
+    options = swarm_with_data(site)
+    site.add_recovery_point(options)
+    site.world.hosts, site.world.swarms = {}, {}
+    site.world.add_swarm(BLUE, ["m1", "m2", "m3"], ["w1"])
+    return Case(
+        lambda: site.world.swarms[BLUE].get("data_at_start") == DATA == data_of(site),
+        {**options, "swarm_recovery_point": "latest", "replay_start": True, "replay_confirmed": True},
+    )
 
 
 def bootstrap(site: Site) -> Case:
@@ -314,6 +397,6 @@ CASES: dict[str, Callable[[Site], Case]] = {
             schedule,
             unlock,
         ),
-        *(verify_backup,),
+        *(backup_data, restore_data, verify_backup),
     )
 }

@@ -120,6 +120,11 @@ class Site:
         call = Call(self.world, name, options, check=False)
         return call.path(MODULES["swarm_backup"](call)["archive"])
 
+    def add_recovery_point(self, options: Mapping[str, Any]) -> None:
+        """Back up the data."""
+        run = self.play("backup_data", **options)
+        assert run.status == 0, run.output
+
     def inventory(self) -> Mapping[str, Any]:
         """The hosts in their groups."""
         groups: dict[str, dict[str, Any]] = {}

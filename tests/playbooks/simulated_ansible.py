@@ -42,6 +42,7 @@ from ansible.utils.unsafe_proxy import wrap_var
 
 ansible.cli.init_plugin_loader([])  # from here on, the collection can be imported
 
+from simulated import restic  # noqa: E402
 from simulated.call import Call, Failed, path_on  # noqa: E402
 from simulated.system import PROGRAMS  # noqa: E402
 from simulated_modules import MODULES  # noqa: E402
@@ -194,6 +195,7 @@ def play(run: Json) -> NoReturn:
     os._exit(int(status or 0))  # what is loaded stays for the next run, temporary files included
 
 
+restic.install()
 real_begin = basic.AnsibleModule.__init__
 real_run_command = basic.AnsibleModule.run_command
 basic.AnsibleModule.__init__ = begin

@@ -14,6 +14,7 @@ from collections.abc import Callable
 from simulated.backup import swarm_backup, swarm_backup_info
 from simulated.bring_back import swarm_bring_back
 from simulated.call import Call
+from simulated.data import swarm_data_adopt, swarm_data_backup, swarm_data_restore, swarm_data_services
 from simulated.engine import swarm_engine
 from simulated.history import swarm_history
 from simulated.info import swarm_info, swarm_quorum
@@ -51,6 +52,7 @@ MODULES: dict[str, Callable[[Call], Json]] = {
             swarm_quorum,
             swarm_requirements,
         ),
+        *(swarm_data_adopt, swarm_data_backup, swarm_data_restore, swarm_data_services),
         *(swarm_rebalance, swarm_recover, swarm_restore, swarm_storage_info, swarm_unpark, swarm_unlock),
         *(swarm_repair, swarm_worker_identity, swarm_unlock_key, setup, systemd, cron, wait_for, package),
     )

@@ -159,6 +159,7 @@ class World:
         """Replace a host by a fresh one of the same name and address."""
         self.leave(name)
         self.hosts[name]["engine"] = True
+        self.hosts[name].pop("data", None)
 
     # What follows from it
 

@@ -54,6 +54,7 @@ def test_it_does_its_work(site: Site, playbook: str) -> None:
         "repair",
         "replay",
         "restore",
+        "restore_data",
     ],
 )
 def test_it_does_nothing_until_it_is_confirmed(site: Site, playbook: str) -> None:

@@ -11,6 +11,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import enco
 from ansible_collections.quorate.swarm.plugins.module_utils.results.bring_back import BringBackResult, Entry
 from simulated.backup import read_archive
 from simulated.call import Call, Failed
+from simulated.data import note_start
 from simulated.facts import FAR
 
 
@@ -25,8 +26,9 @@ def swarm_bring_back(call: Call) -> Json:
     there = call.world.swarm(call.name).setdefault("brought_back", [])
     wanted = ["secret/password", "service/web"] if call.options["everything"] else call.options["objects"]
     missing = [word for word in wanted if word not in there]
-    if not call.check:
+    if missing and not call.check:
         there += missing
+        note_start(call.world, call.world.swarm(call.name))
     result = BringBackResult(changed=bool(missing), source_cluster_id=source)
     for kind, name in (word.split("/") for word in missing):
         result.objects.append(Entry(f"{kind}s", name, FAR, was_removed=True, asked_for=True, created=not call.check))

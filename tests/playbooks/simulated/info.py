@@ -17,6 +17,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.quorum impor
 from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settings import NetworkSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
 from simulated.call import Call, Failed
+from simulated.data import data_facts
 from simulated.facts import FAR, items_of, nodes_of, quorum_of, root_ca_of
 from simulated.workloads import workload_facts
 
@@ -60,7 +61,8 @@ def with_engine(call: Call, facts: info.SwarmInfo) -> info.SwarmInfo:
         engine=info.EngineInfo(host["version"], "1.41", "/var/lib/docker", host["hostname"]),
         containers=[] if "containers" in gather else None,
         workloads=decode(info.WorkloadInfo, workload_facts(call)) if "workloads" in gather else None,
-        volumes=host.get("volumes", []) if "volumes" in gather else None,
+        volumes=[*host.get("volumes", ()), *host.get("data", ())] if "volumes" in gather else None,
+        data=data_facts(call) if "data" in gather else None,
         stopped_containers=host.get("stopped_containers", []) if "start" in gather else None,
     )
 

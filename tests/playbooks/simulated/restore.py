@@ -21,6 +21,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.restore impo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.steps import Step
 from simulated.backup import read_archive
 from simulated.call import STEPS, Call, Failed
+from simulated.data import note_start
 from simulated.facts import inventory_of
 
 
@@ -67,6 +68,9 @@ def swarm_restore(call: Call) -> Json:
     quarantine = "/var/lib/docker/swarm.replaced" if host["cluster"] else None
     world.swarms[cluster] = swarm
     swarm["nodes"][node]["host"] = call.name
+    for renamed, hostname in (options["hostnames"] or {}).items():
+        swarm["nodes"][renamed]["hostname"] = hostname
+    note_start(world, swarm)
     host.update(engine=True, cluster=cluster, node=node, locked=False)
     if moves:
         world.move(call.name)

@@ -17,6 +17,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.hold import 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import WorkloadInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
 from simulated.call import Call, Failed
+from simulated.data import applications_of
 from simulated.facts import nodes_of
 
 
@@ -32,6 +33,9 @@ def workload_facts(call: Call):
             services.append({"ID": name, "Spec": spec})
             running = {"Slot": 1, "Status": {"State": "running"}, "DesiredState": "running"}
             tasks.append(Task.from_api({"ID": f"{name}.1", "ServiceID": name, "NodeID": node_id, **running}))
+    for service, own in applications_of(call):
+        services.append(service)
+        tasks += own
     return WorkloadInfo.of(Workloads(services, tasks, places), containers=call.host.get("containers", []))
 
 

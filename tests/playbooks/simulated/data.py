@@ -1,0 +1,184 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Simulated swarm_data_* modules, and what swarm_info gathers for them.
+
+C(data) of a host has the content of each volume, and C(downloaded) what is not in place yet. C(applications) of a swarm has
+for each service its volume's C(source), its C(labels), and in C(slots) the node ID of each task.
+"""
+
+from __future__ import annotations
+
+import copy
+
+from simulated_swarm import Json, World
+
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.restoring_label import RESTORING, with_restoring
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.data.survey import service_data
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads.place import confined
+from ansible_collections.quorate.swarm.plugins.module_utils.results.data_backup import DataBackupResult, StoredData
+from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import DataInfo, VolumeInfo
+from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore import (
+    AdoptResult,
+    DataRestoreResult,
+    DataServicesResult,
+    RestoredData,
+)
+from simulated.call import Call, Failed
+from simulated.restic import Restic
+
+CREATED = "2026-01-01T00:00:00Z"
+
+
+def applications_of(call: Call) -> list[tuple[Json, list[Task]]]:
+    """Each application as a service of the API with its tasks. Only a manager knows them."""
+    if call.world.state(call.name) != "manager":
+        return []
+    swarm, found = call.world.swarm(call.name), []
+    for name, application in swarm.get("applications", {}).items():
+        slots = dict(enumerate(application["slots"], 1))
+        mounts = [{"Type": "volume", "Source": application["source"], "Target": "/data"}]
+        spec = {
+            "Name": name,
+            "Labels": application["labels"],
+            "Mode": {"Replicated": {"Replicas": len(slots)}},
+            "TaskTemplate": {"ContainerSpec": {"Image": f"{name}:1", "Mounts": mounts}},
+        }
+        if RESTORING in application:
+            spec, slots = confined(with_restoring(spec, application[RESTORING]), slots, {}, list(swarm["nodes"])), {}
+        running = {"ServiceID": f"id-of-{name}", "Status": {"State": "running"}, "DesiredState": "running"}
+        tasks = [
+            Task.from_api({"ID": f"{name}.{slot}", "Slot": slot, "NodeID": node, **running})
+            for slot, node in slots.items()
+        ]
+        found.append(({"ID": f"id-of-{name}", "Spec": spec}, tasks))
+    return found
+
+
+def data_facts(call: Call) -> DataInfo:
+    volumes = [VolumeInfo(name) for name in sorted(call.host.get("data", ()))]
+    return DataInfo(volumes, [], keeps_digests=False, services=[service_data(*each) for each in applications_of(call)])
+
+
+def note_start(world: World, swarm: Json) -> None:
+    """Record in C(data_at_start) of a swarm which data the hosts have when tasks start."""
+    data = {name: copy.deepcopy(host["data"]) for name, host in world.hosts.items() if "data" in host}
+    if data:
+        swarm["data_at_start"] = data
+
+
+def _repository(call: Call) -> Restic:
+    variables = dict(entry.split("=", 1) for entry in call.options["environment"])
+    return Restic({**variables, "RESTIC_PASSWORD": call.options["password"]})
+
+
+def swarm_data_backup(call: Call) -> Json:
+    """A snapshot of a dump has the command too."""
+    result = DataBackupResult()
+    for group in () if call.check else call.options["groups"]:
+        files = {data["source"]: call.host["data"][data["source"]] for data in group["data"]}
+        for source, content in files.items():
+            snapshot = _repository(call).add(call.options["tags"], {"content": content, "dump": group["dump"]})
+            size = len(content)
+            result.stored.append(
+                StoredData(
+                    "volume",
+                    source,
+                    group["method"],
+                    CREATED,
+                    snapshot[:8],
+                    "content",
+                    size,
+                    size,
+                    "0:0",
+                    0o755,
+                    {},
+                    {},
+                )
+            )
+            call.world.changes += 1
+    return encode(result)
+
+
+def swarm_data_restore(call: Call) -> Json:
+    """A host with C(download_fails) passes the check, and fails afterwards. C(commands) records the restore commands."""
+    host, options, result = call.host, call.options, DataRestoreResult()
+    if options["state"] == "cleaned":
+        return encode(DataRestoreResult(changed=host.pop("downloaded", None) is not None))
+    for snapshot in options["snapshots"]:
+        for source in (data["source"] for data in snapshot["data"]):
+            action = _restore(call, snapshot, source)
+            is_aside = action == "replaced" and options["state"] == "restored" and not call.check
+            result.data.append(RestoredData("volume", source, action, f"{source}.before-restore" if is_aside else ""))
+            result.changed |= action != "kept"
+    return encode(result)
+
+
+def _restore(call: Call, snapshot: Json, source: str) -> str:
+    host, options = call.host, call.options
+    exists = source in host.get("data", ())
+    if exists and options["existing"] == "keep":
+        return "kept"
+    try:
+        content = _repository(call).read([snapshot["snapshot"], snapshot["entry"]]).decode()
+    except SwarmError as error:
+        raise Failed(str(error)) from None
+    action = "replaced" if exists else "restored"
+    if call.check or (options["resume"] and host.get("downloaded", {}).get(source) == "in place"):
+        return action
+    if host.get("download_fails"):
+        raise Failed(f"Could not download volume {source}: {host['download_fails']}.", "copy_failed")
+    if options["state"] == "downloaded":
+        host.setdefault("downloaded", {})[source] = "ready"
+        return action
+    if exists:
+        _require_unused(call, source)
+        aside = f"{source}.before-restore"
+        while aside in host["data"]:
+            aside += "+"
+        host["data"][aside] = host["data"][source]
+    host.setdefault("data", {})[source] = content
+    if snapshot["restore"]:
+        host.setdefault("commands", []).append(snapshot["restore"])
+    if options["resume"]:
+        host.setdefault("downloaded", {})[source] = "in place"
+    return action
+
+
+def _require_unused(call: Call, source: str) -> None:
+    for name, application in call.world.swarm(call.name).get("applications", {}).items():
+        for slot, node in enumerate(application["slots"], 1):
+            is_mounted = application["source"].replace("{{.Task.Slot}}", str(slot)) == source
+            if is_mounted and node == call.host["node"] and RESTORING not in application:
+                raise Failed(f"Could not restore data on this node: {name}.{slot} still uses the data.")
+
+
+def swarm_data_services(call: Call) -> Json:
+    call.require_manager()
+    swarm, changed = call.world.swarm(call.name), []
+    for wanted in call.options["services"]:
+        name = wanted["id"].removeprefix("id-of-")
+        application = swarm["applications"][name]
+        before = dict(application)
+        if call.options["state"] == "stopped":
+            application.update({"slots": wanted["nodes"], RESTORING: call.options["recovery_point"]})
+        elif application.pop(RESTORING, None):
+            note_start(call.world, swarm)
+        changed += [name] if application != before else []
+    return encode(DataServicesResult(bool(changed), changed))
+
+
+def swarm_data_adopt(call: Call) -> Json:
+    data = call.host.get("data", {})
+    renamed = {
+        name: name.replace(former, call.host["node"])
+        for name in data
+        for former in call.options["former_nodes"]
+        if former in name
+    }
+    for old, new in renamed.items():
+        data[new] = data.pop(old)
+    return encode(AdoptResult(bool(renamed), renamed))

@@ -1,0 +1,73 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""restic for recovery points, without its half second for each start: a repository is a directory of JSON files."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from pathlib import Path
+
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data import repository
+
+
+class Restic:
+    """What the catalog uses of ResticProgram. The address of the repository is C(local:PATH)."""
+
+    def __init__(self, environment, *, timeout=0):
+        self.folder = Path(environment["RESTIC_REPOSITORY"].removeprefix("local:"))
+        self.key = hashlib.sha256(environment["RESTIC_PASSWORD"].encode()).hexdigest()
+
+    def with_timeout(self, seconds):
+        return self
+
+    def prepare(self, *, initialize, check_mode, probe):
+        if (self.folder / "key").exists() or not initialize:
+            self.snapshots()
+            return False
+        if not check_mode:
+            self.folder.mkdir(parents=True, exist_ok=True)
+            (self.folder / "key").write_text(self.key)
+        return True
+
+    def snapshots(self, *options):
+        if not (self.folder / "key").exists() or (self.folder / "key").read_text() != self.key:
+            raise Refused("open the repository", "wrong password or no key found", "Correct the password")
+        tags = set(options[-1].split(",")) if "--tag" in options else set()
+        found = (json.loads(file.read_text()) for file in sorted(self.folder.glob("*.json")))
+        return [snapshot for snapshot in found if tags <= set(snapshot["tags"])]
+
+    def add(self, tags, files):
+        """Store a snapshot, and return its ID."""
+        identifier = hashlib.sha256(repr([tags, files, self.snapshots()]).encode()).hexdigest()
+        temporary = self.folder / f"{identifier}.new"
+        temporary.write_text(json.dumps({"id": identifier, "tags": tags, "files": files}))
+        temporary.rename(temporary.with_suffix(".json"))
+        return identifier
+
+    def read(self, words):
+        *dummy, identifier, path = words
+        found = [snapshot for snapshot in self.snapshots() if snapshot["id"] == identifier]
+        if not found:
+            raise Refused(f"read the snapshot {identifier}", "it is missing", "Choose another recovery point")
+        return found[0]["files"][path.lstrip("/")].encode()
+
+    def run(self, words, *, output=None, directory=None):
+        if words[0] == "dump":
+            content = self.read(words)
+            output.write(content)
+            return hashlib.sha256(content).hexdigest()
+        files = {name: (directory / name).read_text() for name in words[words.index("--") + 1 :]}
+        return self.add(words[words.index("--tag") + 1].split(","), files)
+
+    def run_once(self, words):
+        assert words[0] == "forget"
+        for identifier in (word for word in words[1:] if not word.startswith("--")):
+            (self.folder / f"{identifier}.json").unlink()
+
+
+def install():
+    """Let the controller use it in this process."""
+    repository.ResticProgram = Restic

@@ -1,0 +1,89 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Recovery points: what backup_data stores, and that restore, replay and restore_data start no task without it."""
+
+from __future__ import annotations
+
+import pytest
+from cases import CASES, DATA, DUMP, RED, RESTORE, all_up, data_of, replay_with_data, restore_with_data, snapshots
+from conftest import Site
+
+each_recovery = pytest.mark.parametrize(
+    ("playbook", "begin"), [("restore", restore_with_data), ("replay", replay_with_data)]
+)
+
+
+def has_started(site: Site) -> bool:
+    return any("data_at_start" in swarm or swarm.get("brought_back") for swarm in site.world.swarms.values())
+
+
+@each_recovery
+def test_no_task_starts_before_every_host_has_its_data(site: Site, playbook, begin) -> None:
+    """The name of a volume and the commands have braces, which ansible-core 2.16 must not take for templates."""
+    case = begin(site)
+    clusters = [host["cluster"] for host in site.world.hosts.values()]
+    site.world.hosts["w1"]["download_fails"] = "connection reset"
+    run = site.play(playbook, **case.options)
+    assert run.status != 0 and "w1: Could not download volume" in run.output, run.output
+    assert data_of(site) == {"m1": DATA["m1"]}
+    assert not has_started(site) and [host["cluster"] for host in site.world.hosts.values()] == clusters
+
+    site.world.hosts["w1"]["download_fails"] = ""
+    run = site.play(playbook, **case.options)
+    assert run.status == 0 and case.done(), run.output
+    assert site.world.hosts["w1"]["commands"] == [RESTORE]
+    assert {each["files"]["dump"] for each in snapshots(site, "volumes")} == {"", DUMP}
+
+
+@each_recovery
+def test_the_plan_names_the_data_and_changes_nothing(site: Site, playbook, begin) -> None:
+    case = begin(site)
+    before = site.everything()
+    checked = site.play(playbook, "--check", **case.options)
+    assert checked.status == 0 and "w1: will restore volume queue-2 from w1" in checked.output, checked.output
+    asked = site.play(playbook, f"{playbook}_confirmed=no", **case.options)
+    assert asked.status != 0 and f"Set {playbook}_confirmed to true" in " ".join(asked.output.split()), asked.output
+    assert site.everything() == before
+
+
+@pytest.mark.thorough
+@each_recovery
+def test_a_missing_snapshot_is_refused_before_any_change(site: Site, playbook, begin) -> None:
+    case = begin(site)
+    (lost,) = (each["id"] for each in snapshots(site, "volumes") if each["files"]["content"] == "orders")
+    (site.controller / f"repository/volumes/{lost}.json").unlink()
+    before = site.everything()
+    run = site.play(playbook, **case.options)
+    assert run.status != 0 and f"w1: Could not read the snapshot {lost}" in run.output, run.output
+    assert site.everything() == before
+
+
+@pytest.mark.thorough
+def test_hosts_with_other_names_get_the_data_of_the_nodes_that_they_replace(site: Site) -> None:
+    case = restore_with_data(site)
+    site.world.hosts["new"] = {**site.world.hosts.pop("w1"), "hostname": "new", "address": "10.0.0.99"}
+    refused = site.play("restore", **case.options)
+    assert refused.status != 0 and "-e restore_nodes=w1=HOST" in refused.output, refused.output
+    run = site.play("restore", "restore_nodes=w1=new", **case.options)
+    assert run.status == 0 and all_up(site, 3, 4), run.output
+    assert site.world.swarms[RED]["data_at_start"] == {"m1": DATA["m1"], "new": DATA["w1"]}
+
+
+def test_a_node_that_fails_makes_the_point_incomplete(site: Site) -> None:
+    case = CASES["backup_data"](site)
+    site.world.hosts["w1"].update(fails="the disk is full", fails_in="swarm_data_backup")
+    run = site.play("backup_data", **case.options)
+    said = " ".join(run.output.split())
+    assert run.status != 0 and "volume db, volume queue-2 of w1 is missing: the disk is full" in said, run.output
+    assert ["complete" in each["tags"] for each in snapshots(site, "points")] == [False]
+
+
+@pytest.mark.thorough
+def test_no_service_stops_until_every_host_has_downloaded_its_data(site: Site) -> None:
+    case = CASES["restore_data"](site)
+    site.world.hosts["w1"]["download_fails"] = "connection reset"
+    swarm = repr(site.world.swarms)
+    run = site.play("restore_data", **case.options)
+    assert run.status != 0 and "No service was stopped" in run.output, run.output
+    assert repr(site.world.swarms) == swarm and data_of(site)["m1"] == {"queue-1": "spoilt"}

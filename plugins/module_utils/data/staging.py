@@ -8,9 +8,11 @@ A file in the workspace records the progress, so that a later run continues afte
 
 from __future__ import annotations
 
+import itertools
 import os
 import shutil
 import time
+import typing as t
 from pathlib import Path
 
 from ..host.disk import replace_file, sync_directory
@@ -87,14 +89,23 @@ class Staging:
     def _move_whole(self) -> None:
         path = self.location.path
         if os.path.lexists(path) and (trees.has_content(path) or not self._can_be_replaced(path)):
-            aside = self.set_aside or self._aside_name()
-            replace_file(self.workspace.path / _ASIDE, os.fsencode(aside))
-            is_volume = self.location.is_in_data_root
-            target = self._volumes.create(aside, labels={OWN_VOLUME: "set-aside"}) if is_volume else Path(aside)
+            target = self._unused_target(self._recorded_aside())
             path.rename(target)  # onto a directory only if that is empty
             sync_directory(target.parent)
         self._content.rename(path)
         sync_directory(path.parent)
+
+    def _recorded_aside(self) -> str:
+        if not self.set_aside:
+            replace_file(self.workspace.path / _ASIDE, os.fsencode(self._aside_name()))
+        return self.set_aside
+
+    def _unused_target(self, aside: str) -> Path:
+        """The name is taken if the location got new content after an interrupted run had moved the old one."""
+        if not self.location.is_in_data_root:
+            return _unused_path(aside)
+        volumes = (self._volumes.create(name, labels={OWN_VOLUME: "set-aside"}) for name in _numbered(aside))
+        return next(path for path in volumes if not os.listdir(path))
 
     def _can_be_replaced(self, empty: Path) -> bool:
         return empty.is_dir() == self._content.is_dir() and not (empty.is_dir() and os.listdir(empty))
@@ -102,13 +113,13 @@ class Staging:
     def _move_entries(self) -> None:
         path = self.location.path
         if not (self.workspace.path / _EMPTIED).exists():
-            if self.set_aside:
-                Path(self.set_aside).mkdir(mode=0o700, exist_ok=True)
-                for name in trees.entries_of(path):
-                    (path / name).rename(Path(self.set_aside, name))
+            for name in trees.entries_of(path):
+                self._set_entry_aside(name)
             trees.flush(path)
             replace_file(self.workspace.path / _EMPTIED, b"")
         for name in trees.entries_of(self._content):
+            if os.path.lexists(path / name):  # written after an interrupted run
+                self._set_entry_aside(name)
             (self._content / name).rename(path / name)
         root = self._content.stat()
         os.chown(path, root.st_uid, root.st_gid)
@@ -116,8 +127,22 @@ class Staging:
         trees.flush(path)
         self._content.rename(self.workspace.path / "rest")
 
+    def _set_entry_aside(self, name: str) -> None:
+        directory = Path(self._recorded_aside())
+        directory.mkdir(mode=0o700, exist_ok=True)
+        (self.location.path / name).rename(_unused_path(str(directory / name)))
+
     def _read(self, name: str) -> str:
         try:
             return os.fsdecode((self.workspace.path / name).read_bytes())
         except FileNotFoundError:
             return ""
+
+
+def _numbered(name: str) -> t.Iterator[str]:
+    yield name
+    yield from (f"{name}.{number}" for number in itertools.count(2))
+
+
+def _unused_path(path: str) -> Path:
+    return Path(next(each for each in _numbered(path) if not os.path.lexists(each)))

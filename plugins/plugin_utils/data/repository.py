@@ -134,6 +134,9 @@ class Repository:
 def _as_dictionary(value: t.Any) -> dict[str, t.Any]:
     if isinstance(value, str) and value.lstrip().startswith("{"):  # from -e or an INI inventory
         value = next(iter(parse_list(value)), value)
+        if not isinstance(value, t.Mapping):
+            remedy = """Quote its keys and values, as in -e '{"swarm_data_repository": {"directory": "/srv/data"}}'"""
+            raise Refused(_ATTEMPTED, "it begins like a dictionary, but is not valid JSON", remedy)
     if isinstance(value, t.Mapping):
         given = {name: each for name, each in value.items() if each is not None and each not in ("", {})}
     elif isinstance(value, (list, bool)):
@@ -157,6 +160,9 @@ def _location(given: t.Mapping[str, t.Any], environment: dict[str, str]) -> str:
         raise Refused(_ATTEMPTED, cause, f"Set one of {', '.join(_PLACES)}")
     ((way, text),) = ways.items()
     if way == "directory":
+        if ":" in unquoted(text).partition("/")[0]:
+            remedy = "Give an absolute path, or a dictionary with password and a repository such as s3:HOST/BUCKET"
+            raise Refused(_ATTEMPTED, "its directory looks like an address", remedy)
         return parse_path(text)
     location = _read(Path(parse_path(text)), "Correct repository_file") if way == "repository_file" else text
     if not _BACKEND.match(location):

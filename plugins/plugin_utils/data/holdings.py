@@ -23,6 +23,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import Swarm,
 from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import workloads_of
 
 _KINDS = {"volume": "volume", "bind": "bind mount"}
+_ID = "[0-9a-z]{25}"
 ANONYMOUS = "anonymous volume"
 
 
@@ -68,10 +69,14 @@ class Service:
         """Whether a mount of a slot, or of any slot, names this data."""
         named = self.data_of(mount, node, slot)
         parts = re.split(r"(\{\{.*?\}\})", named.source)
-        pattern = "".join(
-            r"\d+" if "Task.Slot" in part else ".+" if "{{" in part else re.escape(part) for part in parts
-        )
-        return named.kind == data.kind and re.fullmatch(pattern, data.source) is not None
+        return named.kind == data.kind and re.fullmatch("".join(map(self._pattern, parts)), data.source) is not None
+
+    def _pattern(self, part: str) -> str:
+        """The regular expression for a part of a name, which may be a template."""
+        if not part.startswith("{{"):
+            return re.escape(part)
+        known = {"Task.Slot": r"\d+", "Task.ID": _ID, "Task.Name": rf"{re.escape(self.name)}\.\w+\.{_ID}"}
+        return next((pattern for name, pattern in known.items() if name in part), ".+")
 
     def slots_on(self, node_id: str) -> list[int]:
         return [replica.slot for replica in self.facts.replicas if replica.node_id == node_id]

@@ -120,4 +120,5 @@ class NewPoint:
 
     def _service(self, name: str) -> PointService:
         facts, settings = self._swarm.services[name].facts, self.selection.settings[name]
-        return PointService(facts.id, facts.stack, facts.image, facts.user, settings.restore, settings.check)
+        restore = settings.restore if settings.method == "dump" else ""
+        return PointService(facts.id, facts.stack, facts.image, facts.user, restore, settings.check)

@@ -7,6 +7,8 @@ from __future__ import annotations
 
 import collections
 import dataclasses
+import posixpath
+import re
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData, rendered
@@ -84,10 +86,13 @@ def name_on(point: Point, copy: Copy, node_id: str, hostname: str, service_ids: 
     source = copy.source
     for use in copy.uses:
         former = point.services[use.service].id
-        slot = str(next(iter(use.slots), 0) or copy.node_id)
-        values = {"Service.Name": use.service, "Service.ID": former, "Node.ID": copy.node_id, "Task.Slot": slot}
-        if rendered(use.template, {**values, "Node.Hostname": point.hostname(copy.node_id)}) == source:
-            source = rendered(use.template, {**values, "Node.Hostname": hostname})
+        template = posixpath.normpath(use.template)
+        # A volume that no task used has its slot only in its name. The slot of a global task is its node's ID.
+        for slot in (*map(str, use.slots), copy.node_id, *re.findall(r"\d+", copy.source)):
+            values = {"Service.Name": use.service, "Service.ID": former, "Node.ID": copy.node_id, "Task.Slot": slot}
+            if rendered(template, {**values, "Node.Hostname": point.hostname(copy.node_id)}) == source:
+                source = rendered(template, {**values, "Node.Hostname": hostname})
+                break
         source = source.replace(former, service_ids.get(use.service, former))
     return source.replace(copy.node_id, node_id)
 
@@ -118,7 +123,8 @@ def host_steps(
 def snapshot_step(play: Play, point: Point, targets: t.Sequence[Target]) -> SnapshotStep:
     """The step for all targets of one snapshot. A restore command of the inventory replaces the recorded one."""
     first = targets[0].copy
-    dumping = (use.service for use in first.uses if not use.read_only and point.services[use.service].restore)
+    writers = (use.service for use in first.uses if use.slots and not use.read_only)
+    dumping = (name for name in writers if point.services[name].restore)
     name = next(dumping, "") if first.method == "dump" else ""
     data = [
         VolumeStep(

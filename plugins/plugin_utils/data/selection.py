@@ -10,7 +10,12 @@ import functools
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.restoring_label import RESTORING
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import BACKUP, LocalData, is_named
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import (
+    BACKUP,
+    LocalData,
+    is_named,
+    local_data,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import ANONYMOUS, Holding, SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Use
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import (
@@ -112,7 +117,19 @@ class Selection:
             if reason and (is_in_use or self._is_in_scope(holding) or self._is_named(holding)):
                 users = sorted({use.service for use in holding.uses}) or holding.containers
                 lines.append(f"{holding}{' (' + ', '.join(users) + ')' if users else ''}: {reason}")
-        return lines
+        return [*lines, *self._unlocated_paths()]
+
+    def _unlocated_paths(self) -> t.Iterator[str]:
+        """Only a task shows on which node a bind mount is."""
+        for name, service in self.swarm.services.items():
+            if any(replica.node_id for replica in service.facts.replicas):
+                continue
+            is_selected = self._site.swarm_data_bind_mounts and self.is_service_selected(name)
+            for data in local_data(service.spec, self.swarm.workloads.policy):
+                is_labelled = is_named(data.source, self.settings[name].patterns)
+                is_wanted = is_selected or is_labelled or any(each.names_data(data) for each in self.selectors)
+                if data.kind != "volume" and is_wanted:
+                    yield f"{data} ({name}): the service has no task, so its node is unknown"
 
     def matches(self, selector: Selector) -> bool:
         """Whether an entry of swarm_data_select names anything in this swarm."""
@@ -135,11 +152,10 @@ class Selection:
 
     def _unseen_nodes(self) -> t.Iterator[str]:
         """A node that has not answered matters if it had tasks with selected data, or may have selected data without."""
-        is_open_ended = any(
-            each.is_all or (each.name and each.name.kind == "volume") for each in self.selectors
-        ) or any(
-            self.is_service_selected(name) and service.mounts and not service.facts.replicas
+        is_open_ended = any(map(self._may_name_any_volume, self.selectors)) or any(
+            (self.is_service_selected(name) or self.settings[name].patterns) and service.mounts
             for name, service in self.swarm.services.items()
+            if not service.facts.replicas or not all(replica.node_id for replica in service.facts.replicas)
         )
         for node_id, node in self.swarm.nodes.items():
             if node_id in self.swarm.facts:
@@ -152,6 +168,12 @@ class Selection:
                 self.notes.append(
                     f"{node.hostname} runs no selected service, and was left out: {self.swarm.why_unseen(node_id)}"
                 )
+
+    def _may_name_any_volume(self, selector: Selector) -> bool:
+        if selector.is_all or selector.name is None:
+            return selector.is_all
+        is_service = any(selector.selects_service(service.names) for service in self.swarm.services.values())
+        return selector.name.kind == "volume" or not (selector.name.kind or is_service)
 
     # -- how -----------------------------------------------------------------------------------------------------
 

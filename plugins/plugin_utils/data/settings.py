@@ -36,7 +36,7 @@ class Selector:
                 found.append(cls(posixpath.normpath(text)))
             elif text.lower() in ("all", "true"):
                 found.append(cls("all"))
-            else:
+            elif text.lower() != "false":
                 found += [cls(str(name), name) for name in parse_object_names(text)]
         for each in found:
             if each.name and each.name.kind not in ("", "stack", "service", "volume"):

@@ -32,12 +32,14 @@ BAD = {
     "dict": ("no dictionary", 5, [1]),
     "list": (*([text] for text in HOSTILE), {"a": "dictionary"}),
 }
+#: What the first choice of the option state needs besides.
+REQUIRED_BY_STATE = {"swarm_data_services": {"recovery_point": "20260131T020304Z"}}
 
 
 def valid(name: str) -> dict[str, Any]:
     """What a module has to be given."""
     required = {option: about for option, about in options_of(name).items() if about.get("required")}
-    return {option: _valid(about) for option, about in required.items()}
+    return {**REQUIRED_BY_STATE.get(name, {}), **{option: _valid(about) for option, about in required.items()}}
 
 
 def _valid(about: dict[str, Any]) -> Any:

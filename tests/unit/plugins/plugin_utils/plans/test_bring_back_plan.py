@@ -36,11 +36,21 @@ def said(name: str, answer: dict[str, Any]) -> Any:
 
 def test_one_manager_of_one_swarm_does_it() -> None:
     infos = fleet(m1=UNREACHABLE, m3={**info("m3"), "volumes": ["db"]})
-    known = {"cluster_id": "blue", "volumes": {"id-m3": ["db"]}}
-    assert bring_back.plan(play(infos, **WORDS)).result_fields() == {"host": "m2", "keys_of": "blue", **known}
+    known = {"cluster_id": "blue", "volumes": {"id-m3": ["db"]}, "nodes": {}, "data": {"hosts": {}, "lines": []}}
+    assert bring_back.plan(play(infos, **WORDS)).result_fields() == {
+        "host": "m2",
+        "keys_of": "blue",
+        "has_archive": False,
+        **known,
+    }
     for place, host in {"localhost": "m2", "m3": "m3", "m1": "m2"}.items():
         options = {**WORDS, "swarm_archive": "/a", "swarm_archive_on": place}
-        assert bring_back.plan(play(infos, **options)).result_fields() == {"host": host, "keys_of": "any", **known}
+        assert bring_back.plan(play(infos, **options)).result_fields() == {
+            "host": host,
+            "keys_of": "any",
+            "has_archive": True,
+            **known,
+        }
     with pytest.raises(Refused, match="--limit with one of m1, r1"):
         bring_back.plan(play(fleet(r1=info("r1", of="red", nodes=[node("r1")])), **WORDS))
 
@@ -53,7 +63,7 @@ def test_what_would_be_created_is_told_with_its_time() -> None:
         "service shop_web: last changed at 2026-01-31 02:03:04 UTC",
     ]
     assert found.intent.startswith("Will recreate secret password, service shop_web.")
-    assert found.result_fields() == {"missing": True}
+    assert found.result_fields() == {"missing": True, "restore_data": False}
 
 
 def test_what_a_service_was_is_given_back_to_it() -> None:
@@ -70,7 +80,7 @@ def test_what_a_service_was_is_given_back_to_it() -> None:
 
 def test_nothing_is_done_where_nothing_is_missing_or_it_cannot_be_found() -> None:
     nothing = bring_back.ask(said("found", {"objects": []}))
-    assert (nothing.result_fields(), nothing.intent) == ({"missing": False}, "")
+    assert (nothing.result_fields(), nothing.intent) == ({"missing": False, "restore_data": False}, "")
     failed = bring_back.ask(said("found", {"failed": True, "msg": "No such name."}))
     assert (failed.failures, failed.intent) == (["No such name."], "")
 

@@ -51,7 +51,7 @@ def test_what_would_be_created_and_changed_is_said_before() -> None:
 
 def test_a_swarm_that_has_it_all() -> None:
     asked = replay.ask(said("found", {"objects": [entry("web", exists=True)], "nodes": [], "settings": []}))
-    assert (asked.intent, asked.result_fields()) == ("", {"missing": False})
+    assert (asked.intent, asked.result_fields()) == ("", {"missing": False, "restore_data": False})
     assert asked.lines == ["All objects in the archive exist in this swarm."]
     failed = replay.ask(said("found", {"failed": True, "msg": "The port is taken."}))
     assert failed.failures == ["The port is taken."]

@@ -131,6 +131,11 @@ class Repository:
         }
 
 
+def names_directory(value: t.Any) -> bool:
+    """Whether swarm_data_repository is a directory on the controller. It reads no file. Raises Refused."""
+    return "directory" in _as_dictionary(value)
+
+
 def _as_dictionary(value: t.Any) -> dict[str, t.Any]:
     if isinstance(value, str) and value.lstrip().startswith("{"):  # from -e or an INI inventory
         value = next(iter(parse_list(value)), value)

@@ -10,10 +10,11 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.requirements import RequirementsResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.copies import described
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import names_directory
 from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
 
-SETTINGS = ("copy", "fetch")
+SETTINGS = ("copy", "fetch", "data")
 #: What Python 3.6 says about our modules, and what Ansible says about a Python that is too old for it.
 _OLD_PYTHON = ("future feature annotations is not defined", "requires a minimum of Python", "Ansible requires Python")
 
@@ -32,10 +33,14 @@ class CrashOutput:
 
 
 def plan(play: Play) -> PreparePlan:
-    """Give each host the optional programs that the configured copies need there."""
+    """Give each host the optional programs that the configured copies and data backups need there."""
     decided = PreparePlan(steps={host: [] for host in play.hosts})
-    for host, program in sorted(set(_configured_programs(play))):
-        if host in decided.steps:
+    for host, program in sorted({*_programs_of_copies(play), *_programs_of_data(play)}):
+        if program == "rclone":
+            decided.lines.append(
+                "The controller needs rclone for the directory of swarm_data_repository; it will not be checked"
+            )
+        elif host in decided.steps:
             decided.steps[host].append(program)
         else:
             name = "The controller" if host == "localhost" else host
@@ -43,7 +48,7 @@ def plan(play: Play) -> PreparePlan:
     return decided
 
 
-def _configured_programs(play: Play) -> t.Iterator[tuple[str, str]]:
+def _programs_of_copies(play: Play) -> t.Iterator[tuple[str, str]]:
     """Pairs of a host and a program that it runs to make or fetch a copy. Any manager may hold the archive."""
     managers = play.members("swarm_managers_group")
     entries = [*play.site.swarm_copies, play.site.swarm_archive_restic]
@@ -53,6 +58,16 @@ def _configured_programs(play: Play) -> t.Iterator[tuple[str, str]]:
         if not copy.get("directory"):
             hosts = [copy["host"]] if copy.get("host") else managers
             yield from ((host, "restic") for host in hosts)
+
+
+def _programs_of_data(play: Play) -> t.Iterator[tuple[str, str]]:
+    """Pairs of a host and a program that it runs to back up or restore data. A task may move to any node."""
+    if not play.site.swarm_data_repository:
+        return
+    nodes = [*play.members("swarm_managers_group"), *play.members("swarm_workers_group")]
+    yield from ((host, "restic") for host in ("localhost", *nodes))
+    if names_directory(play.site.swarm_data_repository):
+        yield "localhost", "rclone"
 
 
 def report(play: Play) -> Plan:

@@ -15,7 +15,9 @@ argument_specs:
         choices: [auto, packages, venv]
         default: auto
       prepare_programs:
-        description: Optional programs for all hosts. Those that C(swarm_copies) needs are installed anyway.
+        description:
+          - Optional programs for all hosts. Those that C(swarm_copies) and C(swarm_data_repository) need are installed
+            anyway.
         type: list
         elements: str
         choices: [age, restic, zstd]

@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import prepare
 from ansible_collections.quorate.swarm.tests.unit.hosts import play
 
@@ -19,6 +21,30 @@ def test_programs_go_where_the_copies_run_them():
     plan = prepare.plan(play(HOSTS, swarm_copies=copies, swarm_archive_restic={"host": "store", "repository": "/r"}))
     assert plan.steps == {"m1": ["age"], "w1": ["restic"]}
     assert plan.lines == ["store needs restic, but is not a host of this run and will not be checked"]
+
+
+def test_nothing_optional_is_needed_by_default():
+    plan = prepare.plan(play(HOSTS))
+    assert (plan.steps, plan.lines) == ({"m1": [], "w1": []}, [])
+
+
+@pytest.mark.parametrize(
+    ("repository", "programs"),
+    [
+        ("/srv/data", ["rclone", "restic"]),
+        ({"directory": "/srv/data", "password_file": "/missing"}, ["rclone", "restic"]),
+        ('{"directory": "/srv/data", "password": "hunter2"}', ["rclone", "restic"]),
+        ({"repository": "rest:https://me:hunter2@store/", "password_file": "/missing"}, ["restic"]),
+        ({"repository_file": "/missing", "password": "hunter2"}, ["restic"]),
+    ],
+)
+def test_data_backups_need_restic_on_every_node_and_on_the_controller(repository, programs):
+    plan = prepare.plan(play(HOSTS, swarm_data_repository=repository))
+    assert plan.steps == {"m1": ["restic"], "w1": ["restic"]}
+    assert [line.replace(",", "").split()[:4] for line in plan.lines] == [
+        ["The", "controller", "needs", program] for program in programs
+    ]
+    assert "hunter2" not in repr(plan)
 
 
 def test_every_host_that_is_not_ready_fails_the_run():

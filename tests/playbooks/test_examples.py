@@ -6,10 +6,12 @@
 from __future__ import annotations
 
 import json
+import re
 from pathlib import Path
 
+import pytest
 import yaml
-from cases import RED, two_swarms
+from cases import RED, schedule, two_swarms
 from conftest import Site
 
 EXAMPLES = Path(__file__).parent.parent.parent / "docs" / "examples"
@@ -27,6 +29,31 @@ def test_jobs_of_awx_take_the_answers_of_their_surveys(site: Site) -> None:
     run = site.play(EXAMPLES / "awx/verify_backup.yml", quorate_backup=made)
     assert run.status == 0, run.output
     assert "2 of 2 archives good" in run.output
+
+
+def test_data_schedules_are_added_beside_the_default_one(site: Site) -> None:
+    section = (EXAMPLES.parent / "schedule.md").read_text().partition("## Data backups")[2].partition("\n## ")[0]
+    common = schedule(site).options
+    for added in ({}, *map(yaml.safe_load, re.findall(r"```yaml\n(.*?)```", section, re.DOTALL))):
+        run = site.play("schedule", **common, **added)
+        assert run.status == 0, run.output
+    units = (site.world.root("m1") / "etc/systemd/system").glob("*.service")
+    assert {unit.stem: re.findall(r"ExecStart=.* quorate\.swarm\.(.*)", unit.read_text()) for unit in units} == {
+        "quorate-swarm-backup": ["backup"],
+        "quorate-swarm-data": ["backup_data"],
+        "quorate-swarm-verify-data": ["verify_backup -e verify_backup_data=true -e verify_backup_host=worker1"],
+    }
+
+
+@pytest.mark.parametrize("job", ["restore", "restore_data"])
+def test_restore_surveys_reach_the_repository_with_optional_answers_left_empty(site: Site, job: str) -> None:
+    surveys = yaml.safe_load((EXAMPLES / "awx/controller/surveys.yml").read_text())["swarm_surveys"]
+    site.world.add_swarm(RED, ["m1"])
+    answers = {question["variable"]: question.get("default", "service/db") for question in surveys[job]}
+    answers.update(swarm_recovery_point="latest", swarm_data_repository={"repository": "s3:store/bucket"})
+    run = site.play(EXAMPLES / f"awx/{job}.yml", **answers)
+    assert run.status != 0
+    assert "it has no password" in run.output, run.output
 
 
 def test_playbook_of_a_repository_with_groups_of_its_own(site: Site) -> None:

@@ -79,11 +79,11 @@ def declared(collections: Path) -> Iterator[tuple[str, Controller]]:
 def test_job_templates_with_their_surveys_and_credentials(declared: tuple[str, Controller]) -> None:
     controller = declared[1]
     templates = controller.named("job_templates")
-    assert len(templates) == 10
+    assert len(templates) == 13
     surveys = yaml.safe_load((EXAMPLE / "controller" / "surveys.yml").read_text())["swarm_surveys"]
     credentials = {entry["id"]: name for name, entry in controller.named("credentials").items()}
     for name, template in templates.items():
-        operation = template["playbook"].removesuffix(".yml")
+        operation = "verify_data" if name == "Swarm verify data" else template["playbook"].removesuffix(".yml")
         assert (EXAMPLE / template["playbook"]).exists()
         assert template["allow_simultaneous"] is False
         assert template["survey_enabled"] is (operation in surveys)
@@ -128,7 +128,26 @@ def test_workflow(declared: tuple[str, Controller]) -> None:
         "verify": "verify_backup.yml",
         "report": "report.yml",
         "notify": "notify.yml",
+        "Swarm backup data": "backup_data.yml",
+        "Swarm backup data failed": "notify.yml",
+        "Swarm verify data": "verify_backup.yml",
+        "Swarm verify data failed": "notify.yml",
     }
+    for name in ("Swarm backup data", "Swarm verify data"):
+        assert followers(name, "failure") == [f"{name} failed"]
+
+
+def test_the_verification_of_data_asks_for_data(declared):
+    variables = json.loads(declared[1].named("job_templates")["Swarm verify data"]["extra_vars"])
+    assert variables == {"verify_backup_data": True, "verify_backup_host": "worker1.example.com"}
+
+
+def test_the_notification_names_a_swarm_without_a_recovery_point(playbook):
+    backup = {"swarms": [{"cluster_id": "red", "complete": True}, {"cluster_id": "blue", "complete": False}]}
+    with webhook() as (url, posted):
+        variables = {"notify_url": url, "quorate_backup_data": backup, "ansible_python_interpreter": sys.executable}
+        playbook(None, EXAMPLE / "notify.yml", variables, check_rc=False, inventory="localhost,")
+    assert posted == [{"text": "Swarm workflow failed. No complete recovery point was stored for swarm blue"}]
 
 
 def test_a_failed_backup_fails_the_workflow(declared, playbook):
@@ -152,7 +171,11 @@ def test_the_inventory_gets_its_hosts_from_the_project(declared):
 def test_schedules(declared: tuple[str, Controller]) -> None:
     controller = declared[1]
     schedules = controller.named("schedules")
-    assert len(schedules) == 3
+    assert len(schedules) == 5
+    assert {name for name, schedule in schedules.items() if schedule.get("enabled") is False} == {
+        "Swarm data backup every night",
+        "Swarm data verification every Sunday",
+    }
     workflow = controller.named("workflow_job_templates")["Swarm nightly"]
     assert schedules["Swarm nightly"]["unified_job_template"] == workflow["id"]
 

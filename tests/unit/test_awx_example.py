@@ -22,11 +22,13 @@ def load(path: Path) -> Any:
 
 SURVEYS: dict[str, list[dict[str, Any]]] = load(EXAMPLE / "controller" / "surveys.yml")["swarm_surveys"]
 SETTINGS = load(EXAMPLE / "controller" / "settings.yml")
-QUESTIONS = [(operation, question) for operation, questions in SURVEYS.items() for question in questions]
+OPERATIONS = {job.get("survey"): Path(job["playbook"]).stem for job in SETTINGS["swarm_job_templates"]}
+QUESTIONS = [(OPERATIONS[survey], question) for survey, questions in SURVEYS.items() for question in questions]
 
 
 def options_of(role: str) -> Any:
-    return load(COLLECTION / "roles" / role / "meta" / "argument_specs.yml")["argument_specs"]["main"]["options"]
+    entry_points = load(COLLECTION / "roles" / role / "meta" / "argument_specs.yml")["argument_specs"]
+    return {**entry_points.get("data", {}).get("options", {}), **entry_points["main"]["options"]}
 
 
 @pytest.mark.parametrize(("operation", "question"), QUESTIONS)
@@ -42,15 +44,16 @@ def test_a_question_is_about_an_option(operation: str, question: dict[str, Any])
         assert option["type"] in ("int", "float", "raw")
         assert question["min"] <= question["default"] <= question["max"]
     else:
-        assert option["type"] in ("str", "list", "path")
+        assert option["type"] in ("str", "list", "path", "dict", "raw")
 
 
 def test_what_runs_by_itself_asks_nothing() -> None:
     """A schedule and a workflow take the defaults, so each required question of theirs has one."""
     started = {node["unified_job_template"]["name"] for node in SETTINGS["swarm_workflow"]}
     started |= {schedule["of"] for schedule in SETTINGS["swarm_schedules"]}
+    started |= {workflow["job"] for workflow in SETTINGS["swarm_notifying_workflows"]}
     surveys = {job.get("survey") for job in SETTINGS["swarm_job_templates"] if job["name"] in started} - {None}
-    assert surveys == {"health", "backup", "rotate_unlock_key"}
+    assert surveys == {"health", "backup", "rotate_unlock_key", "backup_data", "verify_data"}
     questions = [question for survey in surveys for question in SURVEYS[survey]]
     assert [question["variable"] for question in questions if question["required"] and "default" not in question] == []
 

@@ -10,6 +10,11 @@ dependencies:
   ansible_runner:
     package_pip: ansible-runner
   galaxy: collections/requirements.yml
+  system:
+    - restic # for data backups
   python_interpreter:
     package_system: python3.11
     python_path: /usr/bin/python3.11
+additional_build_steps:
+  append_base:
+    - RUN dnf install -y epel-release # has restic

@@ -1,6 +1,6 @@
 ---
 # Runs after a job of the workflow has failed. The artifacts of earlier jobs are available as variables.
-- name: Report that the nightly workflow failed
+- name: Report that a workflow failed
   hosts: localhost
   connection: local
   gather_facts: false
@@ -9,7 +9,10 @@
       {{ (quorate_health | default({})).failures | default([])
          + (quorate_backup | default({})).swarms | default([]) | rejectattr('good') | map(attribute='problem') | list
          + (quorate_verify_backup | default({})).archives | default([]) | rejectattr('good') | map(attribute='problem')
-         | list }}
+         | list
+         + (quorate_backup_data | default({})).swarms | default([]) | rejectattr('complete')
+         | map(attribute='cluster_id')
+         | map('regex_replace', '^', 'No complete recovery point was stored for swarm ') | list }}
   tasks:
     - name: Post the message to the webhook
       ansible.builtin.uri:

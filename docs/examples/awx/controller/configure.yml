@@ -134,11 +134,39 @@
         allow_simultaneous: false
         workflow_nodes: "{{ swarm_workflow }}"
 
+    - name: Declare the workflows of one job
+      awx.awx.workflow_job_template:
+        name: "{{ item.name }}"
+        organization: "{{ swarm_organization }}"
+        inventory: "{{ swarm_inventory }}"
+        ask_limit_on_launch: true
+        allow_simultaneous: false
+        workflow_nodes:
+          - identifier: "{{ item.job }}"
+            unified_job_template:
+              name: "{{ item.job }}"
+              type: job_template
+              organization:
+                name: "{{ swarm_organization }}"
+            related:
+              failure_nodes:
+                - identifier: "{{ item.job }} failed"
+          - identifier: "{{ item.job }} failed"
+            unified_job_template:
+              name: Swarm notify
+              type: job_template
+              organization:
+                name: "{{ swarm_organization }}"
+      loop: "{{ swarm_notifying_workflows | default([]) }}"
+      loop_control:
+        label: "{{ item.name }}"
+
     - name: Declare the schedules
       awx.awx.schedule:
         name: "{{ item.name }}"
         unified_job_template: "{{ item.of }}"
         rrule: "{{ item.rrule }}"
+        enabled: "{{ item.enabled | default(omit) }}"
       loop: "{{ swarm_schedules }}"
       loop_control:
         label: "{{ item.name }}"

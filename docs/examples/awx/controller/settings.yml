@@ -6,6 +6,8 @@ swarm_inventory_file: inventory/hosts.yml # in the project; "" if the inventory 
 swarm_project_url: https://git.example.com/infrastructure/swarm-awx.git
 swarm_report_host: web1
 swarm_report_directory: /var/www/html
+swarm_schedule_data_jobs: false # true once the inventory sets swarm_data_repository
+swarm_verify_data_host: worker1.example.com # needs Docker, restic and room for the data
 
 # One job template per operation. Jobs that stop engines never run concurrently. Those that need unlock keys get
 # the escrow, and the credential to update it.
@@ -20,6 +22,21 @@ swarm_job_templates:
     credentials: *escrow
   - name: Swarm verify backup
     playbook: verify_backup.yml
+    credentials: *escrow
+  - name: Swarm backup data
+    playbook: backup_data.yml
+    survey: backup_data
+    credentials: *escrow
+  - name: Swarm verify data
+    playbook: verify_backup.yml
+    survey: verify_data
+    credentials: *escrow
+    extra_vars:
+      verify_backup_data: true
+      verify_backup_host: "{{ swarm_verify_data_host }}"
+  - name: Swarm restore data
+    playbook: restore_data.yml
+    survey: restore_data
     credentials: *escrow
   - name: Swarm report
     playbook: report.yml
@@ -102,6 +119,13 @@ swarm_workflow:
       organization:
         name: "{{ swarm_organization }}"
 
+# Workflows of one job, which send a notification when it fails.
+swarm_notifying_workflows:
+  - name: Swarm nightly data backup
+    job: Swarm backup data
+  - name: Swarm weekly data verification
+    job: Swarm verify data
+
 swarm_schedules:
   - name: Swarm nightly
     of: Swarm nightly
@@ -112,3 +136,11 @@ swarm_schedules:
   - name: Swarm unlock keys every month
     of: Swarm rotate unlock key
     rrule: "DTSTART:20260101T040000Z RRULE:FREQ=MONTHLY;INTERVAL=1"
+  - name: Swarm data backup every night
+    of: Swarm nightly data backup
+    rrule: "DTSTART:20260101T003000Z RRULE:FREQ=DAILY;INTERVAL=1"
+    enabled: "{{ swarm_schedule_data_jobs }}"
+  - name: Swarm data verification every Sunday
+    of: Swarm weekly data verification
+    rrule: "DTSTART:20260104T060000Z RRULE:FREQ=WEEKLY;INTERVAL=1"
+    enabled: "{{ swarm_schedule_data_jobs }}"

@@ -30,15 +30,59 @@ swarm_surveys:
       max: 1000
       default: 14
       required: true
+  backup_data:
+    - question_name: Seconds that containers may stay paused
+      variable: backup_data_pause_limit
+      type: integer
+      min: 1
+      max: 3600
+      default: 60
+      required: true
+  verify_data:
+    - &recovery_point
+      question_name: Recovery point (latest, an ID or a time)
+      variable: swarm_recovery_point
+      type: text
+      default: latest
+      required: true
+  restore_data:
+    - question_name: Data to restore (comma-separated volume/NAME, service/NAME or stack/NAME)
+      variable: restore_data
+      type: text
+      required: true
+    - *recovery_point
+    - question_name: Nodes whose data goes to another host (old=new, comma-separated; {} for none)
+      variable: restore_data_nodes
+      type: text
+      default: "{}" # Ansible does not take an empty string for a dictionary
+      required: true
+    - question_name: Confirm the operation? If not, the job prints the plan and fails.
+      variable: restore_data_confirmed
+      type: multiplechoice
+      choices: ["false", "true"]
+      default: "false"
+      required: true
   restore:
-    - question_name: Host to restore on
+    - question_name: Recovery point, to restore the data too (latest, an ID or a time)
+      variable: swarm_recovery_point
+      type: text
+      default: ""
+      required: false
+    - question_name: Lost nodes that hosts of other names replace (old=new, comma-separated; {} for none)
+      variable: restore_nodes
+      type: text
+      default: "{}" # Ansible does not take an empty string for a dictionary
+      required: true
+    - question_name: Host to restore on (optional with a recovery point)
       variable: restore_host
       type: text
-      required: true
-    - question_name: Path of the archive
+      default: ""
+      required: false
+    - question_name: Path of the archive (empty with a recovery point)
       variable: swarm_archive
       type: text
-      required: true
+      default: ""
+      required: false
     - question_name: Inventory host that stores the archive (empty for the restore host)
       variable: swarm_archive_on
       type: text

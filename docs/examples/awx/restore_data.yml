@@ -1,0 +1,3 @@
+---
+- name: Restore data of a running swarm
+  import_playbook: quorate.swarm.restore_data

@@ -5,6 +5,7 @@
 """Measures what the collection costs beside what people do by hand: make bench ARGS="FIGURE...", without ARGS all figures.
 
 Each figure is a module of this directory with a TITLE, an ABOUT and a function measure. Needs root.
+ARGS=data measures the figures of data backups; --megabytes and --files set the size of their volumes.
 """
 
 from __future__ import annotations
@@ -19,22 +20,28 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 sys.path[:0] = [str(Path(__file__).resolve().parents[1] / place) for place in ("tests/scenarios", "tests/lab", "build")]
 
-from common import FIGURES, ROUNDS, Bench, Trials, save  # noqa: E402
+from common import DATA_FIGURES, DATA_FILES, DATA_MEGABYTES, FIGURES, ROUNDS, Bench, Trials, save  # noqa: E402
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description="Measure what the collection costs.")
-    parser.add_argument("figures", nargs="*", metavar="FIGURE", help=", ".join(FIGURES))
+    parser.add_argument("figures", nargs="*", metavar="FIGURE", help=f"{', '.join(FIGURES)}; data for all data_*")
     parser.add_argument(
         "--rounds", type=int, help=f"how often everything is measured (default: {ROUNDS}, or the figure's own)"
     )
+    parser.add_argument(
+        "--megabytes", type=int, default=DATA_MEGABYTES, help="of the data figures (default: %(default)s)"
+    )
+    parser.add_argument("--files", type=int, default=DATA_FILES, help="of the data figures (default: %(default)s)")
     options = parser.parse_args()
-    wanted = options.figures
+    if options.megabytes < 1 or options.files < 10:
+        parser.error("the data figures need at least 1 megabyte and 10 files")
+    wanted = [name for given in options.figures for name in (DATA_FIGURES if given == "data" else [given])]
     if unknown := sorted(set(wanted) - set(FIGURES)):
         parser.error(f"there is no figure {', '.join(unknown)}; there are {', '.join(FIGURES)}")
     engine = os.environ.get("QUORATE_ENGINE") or "20.10"
     missed = []
-    with Bench(engine) as bench:
+    with Bench(engine, megabytes=options.megabytes, files=options.files) as bench:
         for name in [name for name in FIGURES if not wanted or name in wanted]:
             began, load = time.monotonic(), os.getloadavg()[0]
             print(f"{name} (load average {load:.2f})", flush=True)

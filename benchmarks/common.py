@@ -29,6 +29,8 @@ from quorate_lab.slots import borrowed_lab
 
 ROOT = Path(__file__).resolve().parents[1]
 RESULTS = ROOT / "benchmarks" / "results"
+#: The figures that the name "data" stands for.
+DATA_FIGURES = ("data_stall", "data_time", "data_increment", "data_growth", "data_memory")
 #: All figures, each a module of this directory; those that need the same lab follow one another.
 FIGURES = (
     "downtime",
@@ -41,6 +43,7 @@ FIGURES = (
     "recovery",
     "repair",
     "restore_anywhere",
+    *DATA_FIGURES,
     "maintenance",
     "swarm_info",
     "raft_store",
@@ -50,6 +53,8 @@ FIGURES = (
 MEGABYTE = 1_000_000
 #: Times that all subjects are measured, one right after the other.
 ROUNDS = 7
+#: The size of the volumes of the data figures.
+DATA_MEGABYTES, DATA_FILES = 1000, 100_000
 #: Prints wall seconds, processor seconds, and the most kilobytes of any process, of a command; and what it printed.
 MEASURE = """
 import json, resource, subprocess, sys, time
@@ -221,9 +226,13 @@ def tool(name: str) -> str:
 class Bench:
     """A run: how often things are measured, and the labs, one at a time, kept for the next figure when it wants the same."""
 
-    def __init__(self, engine: str, count: int = ROUNDS) -> None:
+    def __init__(
+        self, engine: str, count: int = ROUNDS, *, megabytes: int = DATA_MEGABYTES, files: int = DATA_FILES
+    ) -> None:
         self.engine = engine
         self.count = count
+        self.megabytes = megabytes
+        self.files = files
         #: Megabytes that backups have taken at most, by the size of the state.
         self.peaks: dict[str, list[float]] = {}
         self._stack = ExitStack()

@@ -18,6 +18,7 @@ action_groups:
     - swarm_data_backup
     - swarm_data_restore
     - swarm_data_services
+    - swarm_data_verify
     - swarm_engine
     - swarm_history
     - swarm_hold
@@ -68,6 +69,8 @@ plugin_routing:
       action_plugin: quorate.swarm.swarm_data_backup # which adds the repository
     swarm_data_services:
       action_plugin: quorate.swarm.swarm_info
+    swarm_data_verify:
+      action_plugin: quorate.swarm.swarm_data_backup
     swarm_engine:
       action_plugin: quorate.swarm.swarm_info
     swarm_history:

@@ -13,19 +13,22 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import RepositoryInUse
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, failure
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data import points
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data import evidence, points
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import Catalog
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint, StoredPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import VerificationRecord
 from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.presentation import printable
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.staging import stage
 
 Json = t.Dict[str, t.Any]
 
 ARGUMENTS: Json = {
-    "step": {"type": "str", "required": True, "choices": ["prepare", "store", "read"]},
+    "step": {"type": "str", "required": True, "choices": ["prepare", "store", "read", "read_each", "record", "status"]},
+    "records": {"type": "list", "elements": "dict", "default": []},
     "manifest": {"type": "dict"},
     "archive": {"type": "str", "default": ""},
     "cluster_ids": {"type": "list", "elements": "str", "default": []},
@@ -48,6 +51,18 @@ class ActionModule(ActionBase):
                 return {**result, "changed": catalog.prepare(check_mode=self._task.check_mode)}
             if args["step"] == "read":
                 return {**result, **encode(_read(catalog, args, settings))}
+            if args["step"] == "read_each":
+                named, wanted = settings.get("swarm_archive_cluster_id"), settings.get("swarm_recovery_point")
+                cluster_ids = [named] if named else args["cluster_ids"]
+                return {**result, **encode(evidence.read_each(catalog, wanted or "latest", cluster_ids))}
+            if args["step"] == "record":
+                records = [decode(VerificationRecord, each, "records") for each in args["records"]]
+                recorded = evidence.record(catalog, records, check_mode=self._task.check_mode)
+                for problem in recorded.problems:
+                    self._display.warning(printable(problem))
+                return {**result, **encode(recorded)}
+            if args["step"] == "status":
+                return {**result, **encode(evidence.status(catalog, args["cluster_ids"]))}
             point = decode(Point, args["manifest"], "manifest")
             stored = StoredPoint(point, []) if self._task.check_mode else _store(catalog, point, args["archive"])
             return {**result, **encode(stored)}

@@ -25,16 +25,24 @@ attributes:
   idempotent:
     support: partial
     details:
-      - V(store) always adds a point.
+      - V(store) always adds a point, and V(record) always writes.
 options:
   step:
     description:
       - V(prepare) opens the repository, removes the locks of dead processes, and creates the repository if that is allowed.
       - V(store) writes O(manifest) and O(archive), and applies retention.
       - V(read) returns a point and the list of all points of its swarm.
+      - V(read_each) returns a point of each swarm, with its raft archive.
+      - V(record) adds O(records) to the verification records. If that fails, the task returns RV(problems) and succeeds.
+      - V(status) returns the newest points and the last verifications of O(cluster_ids).
     type: str
     required: true
-    choices: [prepare, store, read]
+    choices: [prepare, store, read, read_each, record, status]
+  records:
+    description: Results of verifications, each in the format of a verification record.
+    type: list
+    elements: dict
+    default: []
   manifest:
     description: The manifest to store.
     type: dict
@@ -71,6 +79,22 @@ points:
   type: list
   elements: dict
 archive: {description: Path of the raft archive. Empty without O(with_archive)., returned: with V(read), type: str}
+chosen:
+  description: For each swarm, its C(point), C(points) and C(archive).
+  returned: with V(read_each)
+  type: list
+  elements: dict
+problems:
+  description: Why the point of a swarm could not be read, or its record could not be written.
+  returned: with V(read_each) and V(record)
+  type: list
+  elements: str
+swarms:
+  description:
+    - By cluster ID, C(points) with the newest manifest and the newest complete one, and C(verified) with the entries of the
+      verification record. C(problem) and C(record_problem) say why either could not be read.
+  returned: with V(status)
+  type: dict
 removed: {description: IDs of the points that retention has removed., returned: with V(store), type: list, elements: str}
 retention_problem: {description: Why retention failed. Empty if it did not., returned: with V(store), type: str}
 is_retention_postponed: {description: Whether it failed only because the repository was locked., returned: with V(store), type: bool}

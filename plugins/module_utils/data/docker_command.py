@@ -82,6 +82,13 @@ class DockerCommand:
     def tag(self, image_id: str, name: str) -> None:
         self._call("tag", "--", image_id, name, attempted=f"tag image {name}")
 
+    def pull(self, name: str) -> None:
+        self._call("pull", "--quiet", "--", name, attempted=f"pull image {name}")
+
+    def remove_image(self, name: str) -> None:
+        """Raises CopyFailed if there is none, or a container uses it."""
+        self._call("image", "rm", "--no-prune", "--", name, attempted=f"remove image {name}")
+
     def image_id(self, name: str) -> str:
         """The ID of a local image; empty if there is none of that name."""
         try:

@@ -9,6 +9,7 @@ import dataclasses
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import Listed
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import Verified
 
 
 @dataclasses.dataclass(frozen=True)
@@ -25,4 +26,33 @@ class ChosenPoint:
     point: Point
     points: list[Listed]  #: all of its swarm, newest first
     archive: str = ""  #: the path of its archive on the controller, if that was requested
+    changed: bool = False
+
+
+@dataclasses.dataclass(frozen=True)
+class ChosenPoints:
+    chosen: list[ChosenPoint]  #: at most one of each swarm
+    problems: list[str]  #: why a swarm has none, or one without its archive
+    changed: bool = False
+
+
+@dataclasses.dataclass(frozen=True)
+class RecordedResults:
+    problems: list[str]  #: why the record of a swarm was not written
+    changed: bool
+
+
+@dataclasses.dataclass(frozen=True)
+class SwarmBackups:
+    """What the repository has of one swarm."""
+
+    points: list[Point]  #: the newest one, and then the newest complete one if that is another
+    verified: list[Verified]
+    problem: str = ""  #: why the points could not be read
+    record_problem: str = ""  #: why the verifications could not be read
+
+
+@dataclasses.dataclass(frozen=True)
+class BackupStatus:
+    swarms: dict[str, SwarmBackups]  #: by cluster ID
     changed: bool = False

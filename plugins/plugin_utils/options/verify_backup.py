@@ -14,3 +14,5 @@ class VerifyBackupOptions:
     newest: int = 0
     level: t.Literal["manifest", "files", "raft", "boot"] = "raft"
     at: str = ""
+    data: bool = False
+    data_select: list[str] = dataclasses.field(default_factory=list)

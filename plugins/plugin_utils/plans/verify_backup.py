@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Verify archives, up to a test restore in an isolated engine."""
+"""Verify archives, up to a test restore in an isolated engine, and the data of recovery points."""
 
 from __future__ import annotations
 
@@ -19,6 +19,11 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info 
     DrillResult,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.results.steps import total_seconds
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data import verifying
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoints
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.trials import VerifySteps
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import VerificationRecord
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verifying import CopyVerdict, PointVerification
 from ansible_collections.quorate.swarm.plugins.plugin_utils.metrics import (
     MetricsFile,
     VerifiedArchive,
@@ -27,6 +32,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.metrics import (
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.verify_backup import VerifyBackupOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
+
+SETTINGS = ("data",)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -67,6 +74,7 @@ class ArchiveStats:
 class VerifyStats:
     good: bool
     archives: list[ArchiveStats]
+    data: list[CopyVerdict] = dataclasses.field(default_factory=list)
 
     @classmethod
     def of(cls, archives: list[ArchiveStats]) -> VerifyStats:
@@ -76,6 +84,7 @@ class VerifyStats:
 @dataclasses.dataclass(kw_only=True)
 class VerifyPlan(Plan):
     steps: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: each host's archives, newest first
+    data: dict[str, VerifySteps] = dataclasses.field(default_factory=dict)  #: by cluster ID, for every host
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -92,10 +101,15 @@ class VerifyReport(Plan):
     level: str
     archives: list[Verification]
     metrics: list[MetricsFile]
+    data: list[CopyVerdict] = dataclasses.field(default_factory=list)
+    records: list[VerificationRecord] = dataclasses.field(default_factory=list)  #: to add to the repository
 
 
 def plan(play: Play) -> VerifyPlan:
     """Select the archives that each host verifies."""
+    points = _point_verification(play)
+    if points:
+        return _plan_points(play, points)
     steps = {}
     for host in play.hosts:
         listing = play.outcome("listed", ArchiveListing, host)
@@ -104,6 +118,21 @@ def plan(play: Play) -> VerifyPlan:
         elif not listing.skipped:  # otherwise the role does not run on this host
             steps[host] = _select(play, host, listing)
     return VerifyPlan(steps=steps)
+
+
+def _point_verification(play: Play) -> PointVerification | None:
+    chosen = play.outcome("points", ChosenPoints).value
+    return PointVerification(play, chosen) if chosen else None
+
+
+def _plan_points(play: Play, points: PointVerification) -> VerifyPlan:
+    if play.site.swarm_archive:
+        cause = "swarm_archive is set, but a recovery point has its own archive"
+        raise Refused("verify data", cause, "Verify that archive in another run")
+    if points.unmatched:
+        cause = f"{', '.join(points.unmatched)} in verify_backup_data_select matches nothing in the recovery points"
+        raise Refused("verify data", " ".join([f"{cause}.", *points.problems]), "Correct or remove it")
+    return VerifyPlan(steps={host: list(points.archives) for host in play.hosts}, data=points.steps())
 
 
 def _select(play: Play, host: str, outcome: Outcome[ArchiveListing]) -> list[str]:
@@ -131,6 +160,9 @@ def host_keys(play: Play) -> KeysPlan:
 def report(play: Play) -> VerifyReport:
     """Report which archives are good, and what each test restore produced."""
     level, results = play.options_for(VerifyBackupOptions).level, list(_verifications(play))
+    points = _point_verification(play)
+    if points:
+        results = [dataclasses.replace(each, path=points.archives[each.path]) for each in results]
     lines, failures = [headline(results, level)], []
     for result in results:
         line = f"{result.path} on {result.host}: {verdict(result)}"
@@ -139,8 +171,23 @@ def report(play: Play) -> VerifyReport:
             failures.append(line)
     stats = VerifyStats.of([ArchiveStats.of(result, level) for result in results])
     metrics = _metrics(results, level, play.now) if play.site.swarm_metrics_directory else []
-    return VerifyReport(
+    summary = VerifyReport(
         lines=lines, failures=failures, stats=stats, good=stats.good, level=level, archives=results, metrics=metrics
+    )
+    return _with_data(summary, stats, points, play.now) if points else summary
+
+
+def _with_data(summary: VerifyReport, stats: VerifyStats, points: PointVerification, now: float) -> VerifyReport:
+    verdicts = points.verdicts()
+    failures = [*summary.failures, *points.problems, *(str(each) for each in verdicts if each.problem)]
+    return dataclasses.replace(
+        summary,
+        lines=[*summary.lines, *points.problems, verifying.headline(verdicts), *map(str, verdicts)],
+        failures=failures,
+        stats=VerifyStats(not failures, stats.archives, verdicts),
+        good=not failures,
+        data=verdicts,
+        records=verifying.records_of(verdicts, now),
     )
 
 

@@ -25,7 +25,8 @@ SITE_OPTIONS: dict[str, tuple[str, frozenset[str]]] = {
         "swarm_engine_service",
         frozenset(
             "address backup backup_info bring_back engine history info maintenance member move reconnect recover "
-            "repair restore unlock unlock_key storage_info unpark worker_identity data_adopt data_backup data_restore".split()
+            "repair restore unlock unlock_key storage_info unpark worker_identity data_adopt data_backup data_restore "
+            "data_verify".split()
         ),
     ),
     "wait_timeout": (

@@ -5,7 +5,9 @@ argument_specs:
     description:
       - Verifies C(swarm_archive), or else the archives in C(swarm_archive_restic) or C(swarm_backup_directory), on
         the play's host. If an archive is bad, the play fails after the others have been verified.
-      - Changes nothing. The host may be a manager of a running swarm; its engine is not affected.
+      - With O(verify_backup_data), it verifies a recovery point of each swarm instead, with its data, and records the
+        results in C(swarm_data_repository).
+      - Changes nothing else. The host may be a manager of a running swarm; its engine is not affected.
     options:
       # Deprecated names, written from settings/old_names.py by make generate
       verify_backup_age_identity:
@@ -55,3 +57,16 @@ argument_specs:
             Applies to the levels V(raft) and V(boot).
         type: str
         default: ""
+      verify_backup_data:
+        description:
+          - Verify the latest complete recovery point of each swarm, or C(swarm_recovery_point), which implies this option.
+            Its data is restored into scratch volumes, and the check command of each service runs on it.
+        type: bool
+        default: false
+      verify_backup_data_select:
+        description:
+          - Verify only this data, as C(stack/NAME), C(service/NAME), C(volume/NAME) or the host path of a bind mount.
+            V(*) matches any text. Implies O(verify_backup_data).
+        type: list
+        elements: str
+        default: []

@@ -7,6 +7,7 @@
         tasks_from: fetch
       vars:
         swarm_fetched_from: "{{ inventory_hostname }}"
+        swarm_fetched_point: "{{ '' if __verify_backup_points is skipped else swarm_fetched }}"
 
     - name: Read the manifest
       quorate.swarm.swarm_backup_info:

@@ -1,0 +1,60 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Load or pull images for a verification, and remove them again."""
+
+from __future__ import annotations
+
+import contextlib
+import typing as t
+
+from ...data.locations import Volumes
+from ...data.workspace import Workspace
+from ...engine.model import Json
+from ...errors import CopyFailed, Refused
+from ...host.disk import replace_file, require_room
+from .download import Downloader, image_name
+
+
+class BorrowedImages:
+    """The images that this host lacked. A scratch volume lists them, so that the run after a kill removes them too."""
+
+    def __init__(self, volumes: Volumes, downloader: Downloader, saved: t.Iterable[Json]) -> None:
+        self._volumes, self._downloader, self._docker = volumes, downloader, downloader.docker
+        self._saved = {image["id"]: image for image in saved}
+        self._workspace = Workspace.in_data_root(volumes, "verify", "images")
+        self._list = self._workspace.path / "images"
+
+    def provide(self, name: str) -> None:
+        """See that the engine has an image. A saved one is named by its ID, and gets no tag.
+
+        Raises Refused if this host cannot get it, and CopyFailed if the saved copy is bad.
+        """
+        if self._docker.image_id(name):
+            return
+        saved = self._saved.get(name)
+        if saved:  # the engine unpacks an image before it stores the layers
+            require_room(self._volumes.root, 2 * saved["size"], attempted=f"load image {image_name(saved)}")
+        self._note(name)
+        if saved:
+            self._downloader.load({**saved, "tags": []})
+            return
+        try:
+            self._docker.pull(name)
+        except CopyFailed as error:
+            remedy = "Pull it on this host, or save it with the backups: see swarm_data_images"
+            raise Refused(error.attempted, error.cause, remedy) from error
+
+    def give_back(self) -> None:
+        for name in self._names():
+            with contextlib.suppress(CopyFailed):  # it never arrived, or a container uses it by now
+                self._docker.remove_image(name)
+        self._workspace.remove()
+
+    def _names(self) -> list[str]:
+        return self._list.read_text(encoding="utf-8").split() if self._list.exists() else []
+
+    def _note(self, name: str) -> None:
+        if not self._list.exists():
+            self._workspace.create()
+        replace_file(self._list, "\n".join([*self._names(), name]).encode())

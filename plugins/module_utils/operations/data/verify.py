@@ -1,0 +1,125 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Restore copies into scratch volumes, and run the check commands of their services on them."""
+
+from __future__ import annotations
+
+import contextlib
+import typing as t
+from pathlib import Path
+
+from ...data.locations import Volumes
+from ...data.staging import CONTENT
+from ...data.workspace import Workspace, exclusive, remove_leftovers
+from ...engine.model import Json
+from ...engine.storage import LocalData
+from ...errors import CopyFailed, Refused
+from ...host.critical import ended_with_controller
+from ...host.disk import require_room
+from ...module import Host
+from ...results.data_verify import DataVerifyResult, TrialResult
+from ...results.steps import steps_taken
+from .borrowed_images import BorrowedImages
+from .download import Downloader
+
+
+class DataVerification:
+    """One run of swarm_data_verify."""
+
+    def __init__(self, host: Host) -> None:
+        self._host, self._params = host, host.params
+        self._volumes = Volumes(host.engine, host.state.path.parent)
+        self._downloader = Downloader(host.params)
+        self._images = BorrowedImages(self._volumes, self._downloader, host.params["images"])
+
+    def run(self) -> DataVerifyResult:
+        if not self._volumes.is_engine_up:
+            raise Refused("verify data", "the engine of this host does not answer", "Start it, or use another host")
+        with ended_with_controller(), exclusive():
+            self._downloader.repository.require_open()
+            self._clean()
+            try:
+                results = [self._result_of(trial) for trial in self._params["trials"]]
+            finally:
+                self._clean()
+        return DataVerifyResult(not any(each.problem for each in results), results, steps_taken(self._host.steps))
+
+    def _clean(self) -> None:
+        """Remove what this run has made, or a killed one."""
+        if not self._host.check:
+            self._downloader.docker.remove_one_off()
+            self._images.give_back()
+            remove_leftovers(self._volumes, "verify")
+
+    def _result_of(self, trial: Json) -> TrialResult:
+        snapshots = [self._params["snapshots"][index] for index in trial["snapshots"]]
+        try:
+            with self._host.steps.step(f"verify {_names(snapshots)}"):
+                if self._host.check:
+                    self._require_room(snapshots)
+                    self._downloader.repository.require_snapshots(
+                        {each["snapshot"]: _names([each]) for each in snapshots}
+                    )
+                    return TrialResult("untested")
+                self._try(trial, snapshots)
+        except Refused as error:
+            return TrialResult("untested", str(error))
+        except CopyFailed as error:
+            return TrialResult("failed", str(error))
+        return TrialResult("checked" if trial["check"] else "restored")
+
+    def _require_room(self, snapshots: t.Sequence[Json]) -> None:
+        needed = sum(self._downloader.needed_bytes(each, data) for each in snapshots for data in each["data"])
+        disk = self._volumes.root / "volumes"
+        require_room(disk, needed, attempted=f"restore {_names(snapshots)} in {disk}")
+
+    def _try(self, trial: Json, snapshots: t.Sequence[Json]) -> None:
+        images = [each["image"] for each in snapshots if each["restore"]]
+        for image in [*images, trial["image"]] if trial["check"] else images:
+            self._images.provide(image)
+        self._require_room(snapshots)
+        with contextlib.ExitStack() as scratch:
+            contents: dict[LocalData, Path] = {}
+            for snapshot in snapshots:
+                workspaces = {
+                    data: scratch.enter_context(Workspace.in_data_root(self._volumes, "verify", str(data)).temporary())
+                    for data in map(_data, snapshot["data"])
+                }
+                self._downloader.download(snapshot, list(workspaces.values()))
+                contents.update((data, path / CONTENT) for data, path in workspaces.items())
+            if trial["check"]:
+                self._check(trial, {mount["target"]: contents[_data(mount)] for mount in trial["mounts"]})
+
+    def _check(self, trial: Json, mounts: t.Mapping[str, Path]) -> None:
+        with self._downloader.docker.one_off(
+            trial["check"],
+            image=trial["image"],
+            user=trial["user"],
+            mounts=mounts,
+            attempted="pass the check command",
+            remedy="Check the live data with the same command, and back it up again",
+        ):
+            pass  # it gets no input
+
+
+def require_consistent(params: t.Mapping[str, t.Any]) -> None:
+    """Refuse trials that refer to what the option snapshots does not have."""
+    known = dict(enumerate(params["snapshots"]))
+    for number, trial in enumerate(params["trials"]):
+        attempted = f"use trial {number}"
+        if not trial["snapshots"] or not set(trial["snapshots"]) <= known.keys():
+            raise Refused(attempted, "it names no snapshot, or one that is not given", "Count the snapshots from 0")
+        restored = {_data(data) for index in trial["snapshots"] for data in known[index]["data"]}
+        if not restored.issuperset(map(_data, trial["mounts"])):
+            raise Refused(attempted, "it mounts data that none of its snapshots has", "Correct its mounts")
+        if trial["check"] and not (trial["image"] and trial["mounts"]):
+            raise Refused(attempted, "it has a check command without an image or mounts", "Give both")
+
+
+def _data(given: Json) -> LocalData:
+    return LocalData(given["kind"], given["source"])
+
+
+def _names(snapshots: t.Iterable[Json]) -> str:
+    return ", ".join(str(_data(data)) for snapshot in snapshots for data in snapshot["data"])

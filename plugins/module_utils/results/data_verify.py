@@ -1,0 +1,29 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The result of swarm_data_verify."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from .steps import Step
+
+
+@dataclasses.dataclass(frozen=True)
+class TrialResult:
+    """What became of one test restore."""
+
+    #: C(checked): its check command passed. C(restored): it has none. C(failed): the restore or the check failed.
+    #: C(untested): this host could not try it, or was in check mode; that says nothing about the backup.
+    result: t.Literal["checked", "restored", "failed", "untested"]
+    problem: str = ""
+
+
+@dataclasses.dataclass(frozen=True)
+class DataVerifyResult:
+    good: bool  #: no trial has a problem
+    trials: list[TrialResult]  #: in the order of the option
+    steps: list[Step]
+    changed: bool = False

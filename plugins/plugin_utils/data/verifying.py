@@ -1,0 +1,147 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The part of verify_backup that concerns the data of recovery points: what is tried, and what came of it. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
+from ansible_collections.quorate.swarm.plugins.module_utils.results.data_verify import DataVerifyResult, TrialResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoints
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import Selector
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.trials import (
+    Trial,
+    VerifySteps,
+    selects,
+    trials_of,
+    verify_steps,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import VerificationRecord, Verified
+from ansible_collections.quorate.swarm.plugins.plugin_utils.options.verify_backup import VerifyBackupOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
+
+#: Where several trials or hosts have a result for one copy, the first of these counts.
+_WORST_FIRST = ("failed", "untested", "restored", "checked")
+_VERDICTS = {
+    "checked": "verified by its check command",
+    "restored": "restored, not checked",
+    "failed": "NOT GOOD",
+    "untested": "NOT VERIFIED",
+}
+
+
+@dataclasses.dataclass(frozen=True)
+class CopyVerdict:
+    """An entry of C(data) in the variable verify_backup_result, and in the statistic."""
+
+    host: str  #: the verifying host
+    cluster_id: str
+    recovery_point: str
+    node_id: str
+    hostname: str
+    kind: str
+    source: str
+    method: str
+    result: str  #: as in TrialResult
+    problem: str
+
+    def __str__(self) -> str:
+        name = f"{self.kind} {self.source} of {self.hostname}{' (LIVE copy)' if self.method == 'live' else ''}"
+        verdict = "would be restored" if self.result == "untested" and not self.problem else _VERDICTS[self.result]
+        line = f"{name} in recovery point {self.recovery_point}, on {self.host}: {verdict}"
+        return f"{line}: {self.problem}" if self.problem else line
+
+
+class PointVerification:
+    """The recovery points that one run verifies."""
+
+    def __init__(self, play: Play, chosen: ChosenPoints) -> None:
+        self._play, self._chosen = play, chosen
+        self._selectors = Selector.parse(play.options_for(VerifyBackupOptions).data_select, "verify_backup_data_select")
+        self._points = {each.point.cluster_id: each.point for each in chosen.chosen}
+        self._trials = {key: trials_of(play, point, self._selectors) for key, point in self._points.items()}
+
+    @property
+    def archives(self) -> dict[str, str]:
+        """What to call each archive, by its path on the controller."""
+        own = (each for each in self._chosen.chosen if each.archive)
+        return {each.archive: f"the archive of recovery point {each.point.id}" for each in own}
+
+    @property
+    def unmatched(self) -> list[str]:
+        copies = [(point, copy) for point in self._points.values() for copy in point.copies]
+        return [each.text for each in self._selectors if not any(selects(each, *pair) for pair in copies)]
+
+    @property
+    def problems(self) -> list[str]:
+        """What is wrong with the points before anything is restored."""
+        lacking = (
+            f"Recovery point {each.id} is INCOMPLETE. {failure}"
+            for each in self._points.values()
+            for failure in each.failures
+        )
+        return [*self._chosen.problems, *lacking]
+
+    def steps(self) -> dict[str, VerifySteps]:
+        """By cluster ID."""
+        return {key: verify_steps(self._play, self._points[key], own) for key, own in self._trials.items() if own}
+
+    def verdicts(self) -> list[CopyVerdict]:
+        """One for each copy and verifying host. A host that gave no result has verified nothing."""
+        found: list[CopyVerdict] = []
+        for host, outcome in self._play.outcomes("tried", DataVerifyResult).items():
+            items = {item.loop_item(str): item for item in outcome.items}
+            for cluster_id, trials in self._trials.items():
+                item = items.get(cluster_id)
+                if item and item.value:
+                    results = item.value.trials
+                else:
+                    results = [TrialResult("untested", (item or outcome).cause or "it was not tried")] * len(trials)
+                found += _verdicts(host, self._points[cluster_id], list(zip(trials, results)))
+        return found
+
+
+def _verdicts(host: str, point: Point, results: t.Sequence[tuple[Trial, TrialResult]]) -> t.Iterator[CopyVerdict]:
+    for copy in point.copies:
+        own = [(trial, result) for trial, result in results if copy in trial.copies]
+        if own:
+            yield _verdict(host, point, copy, *min(own, key=lambda pair: _WORST_FIRST.index(pair[1].result)))
+
+
+def _verdict(host: str, point: Point, copy: Copy, trial: Trial, result: TrialResult) -> CopyVerdict:
+    return CopyVerdict(
+        host=host,
+        cluster_id=point.cluster_id,
+        recovery_point=point.id,
+        node_id=copy.node_id,
+        hostname=point.hostname(copy.node_id),
+        kind=copy.kind,
+        source=copy.source,
+        method=copy.method,
+        result=result.result,
+        problem=f"service {trial.service}: {result.problem}" if trial.service and result.problem else result.problem,
+    )
+
+
+def headline(verdicts: t.Sequence[CopyVerdict]) -> str:
+    checked, restored = (sum(each.result == result for each in verdicts) for result in ("checked", "restored"))
+    line = f"{checked} of {len(verdicts)} copies of data verified"
+    return f"{line}, {restored} restored but not checked" if restored else line
+
+
+def records_of(verdicts: t.Iterable[CopyVerdict], now: float) -> list[VerificationRecord]:
+    """The results that say something about the backups, by swarm."""
+    records: dict[str, VerificationRecord] = {}
+    for each in sorted(verdicts, key=lambda each: _WORST_FIRST.index(each.result), reverse=True):
+        if each.result != "untested":
+            result: t.Any = each.result
+            entry = Verified(
+                each.node_id, each.hostname, each.kind, each.source, moment_text(now), each.recovery_point, result
+            )
+            record = records.get(each.cluster_id) or VerificationRecord(each.cluster_id, [])
+            records[each.cluster_id] = record.updated([entry])
+    return list(records.values())

@@ -109,3 +109,54 @@ groups:
         annotations:
           summary: The health of swarm {{ $labels.cluster_id }} was last checked {{ $value | humanizeDuration }} ago
           description: Find out why quorate.swarm.health has not run, or reached none of the managers.
+      - alert: SwarmDataBackupFailed
+        expr: quorate_swarm_data_backup_complete == 0
+        labels:
+          severity: warning
+        annotations:
+          summary: The last data backup of swarm {{ $labels.cluster_id }} stored no complete recovery point
+          description: Correct what the run reported, and run quorate.swarm.backup_data.
+      - alert: SwarmRecoveryPointIsOld
+        expr: time() - quorate_swarm_recovery_point_timestamp_seconds > 26 * 3600
+        labels:
+          severity: critical
+        annotations:
+          summary: The last complete recovery point of swarm {{ $labels.cluster_id }} is {{ $value | humanizeDuration }} old
+          description: Run quorate.swarm.backup_data, and find out why the last runs failed.
+      - alert: SwarmDataRepositoryIsUnreadable
+        expr: quorate_swarm_data_repository_readable == 0
+        for: 2h
+        labels:
+          severity: warning
+        annotations:
+          summary: The data backups of swarm {{ $labels.cluster_id }} cannot be read
+          description: Run quorate.swarm.health, which quotes the error.
+      - alert: SwarmVolumeHasNoBackup
+        expr: >-
+          quorate_swarm_volume_selected == 1
+          unless on (cluster_id, node_id, source) quorate_swarm_volume_backup_timestamp_seconds
+          unless on (cluster_id) quorate_swarm_data_repository_readable == 0
+        for: 26h
+        labels:
+          severity: critical
+        annotations:
+          summary: There is no backup of {{ $labels.source }} on {{ $labels.hostname }}
+          description: Run quorate.swarm.backup_data.
+      - alert: SwarmVolumeFailedVerification
+        expr: >-
+          quorate_swarm_volume_verification_timestamp_seconds{result="failed"}
+          and on (cluster_id, node_id, source) quorate_swarm_volume_selected == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: The backup of {{ $labels.source }} on {{ $labels.hostname }} failed its verification
+          description: Check the live data, back it up, and run quorate.swarm.verify_backup with verify_backup_data=true.
+      - alert: SwarmVolumeVerificationIsOld
+        expr: >-
+          time() - quorate_swarm_volume_verification_timestamp_seconds > 35 * 86400
+          and on (cluster_id, node_id, source) quorate_swarm_volume_selected == 1
+        labels:
+          severity: warning
+        annotations:
+          summary: The backup of {{ $labels.source }} on {{ $labels.hostname }} was last verified {{ $value | humanizeDuration }} ago
+          description: Run quorate.swarm.verify_backup with verify_backup_data=true.

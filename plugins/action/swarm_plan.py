@@ -52,7 +52,8 @@ class ActionModule(ActionBase):
         settings.warn_of_old_names()
         decide = getattr(plans, args["phase"])
         try:
-            options = _options(operation, getattr(plans, "SETTINGS", ()), settings)
+            of_phase = getattr(plans, "SETTINGS_OF_PHASE", {}).get(args["phase"], ())
+            options = _options(operation, (*getattr(plans, "SETTINGS", ()), *of_phase), settings)
             play = self._play(args, options, settings)
             plan: Plan = decide(play)
         except SwarmError as error:

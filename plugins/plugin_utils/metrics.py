@@ -12,6 +12,7 @@ import dataclasses
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import has_come, moment
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
 
 _PREFIX = "quorate_swarm_"
 
@@ -47,6 +48,16 @@ HELP = {
     "last_verified_archive_timestamp_seconds": "When the last verified archive was created, in seconds since 1970, by level.",
     "last_drill_timestamp_seconds": "When the last restore drill succeeded, in seconds since 1970.",
     "drill_duration_seconds": "How long the last good drill took.",
+    "data_repository_readable": "Whether the recovery points and their verifications could be read.",
+    "volume_selected": "Whether this volume or bind mount is selected for data backups.",
+    "volume_backup_timestamp_seconds": "When this volume was last backed up, in seconds since 1970.",
+    "volume_verification_timestamp_seconds": "When a backup of this volume was last verified, in seconds since 1970.",
+    "data_backup_run_timestamp_seconds": "When the last data backup ended, complete or not, in seconds since 1970.",
+    "data_backup_complete": "Whether the last data backup stored a complete recovery point.",
+    "recovery_point_timestamp_seconds": "When the last complete recovery point was made, in seconds since 1970.",
+    "recovery_point_size_bytes": "Size of the data in the last complete recovery point, before deduplication.",
+    "recovery_point_pause_seconds": "Longest pause of a container for the last complete recovery point.",
+    "recovery_point_volume_timestamp_seconds": "When this volume was copied for the last complete recovery point, in seconds since 1970.",
 }
 
 #: The name, labels and value of a metric.
@@ -88,6 +99,31 @@ def backup_metrics(
         ("manager_downtime_seconds", {}, downtime),
     ]
     return render("backup", cluster_id, samples)
+
+
+def data_run_metrics(cluster_id: str, is_complete: bool, now: float) -> MetricsFile:
+    """Return the metrics that every run of backup_data writes."""
+    samples: list[Sample] = [("data_backup_run_timestamp_seconds", {}, now), ("data_backup_complete", {}, is_complete)]
+    return render("backup_data", cluster_id, samples)
+
+
+def point_metrics(point: Point, size: int, paused: float) -> MetricsFile:
+    """Return the metrics of a complete recovery point. They have their own file, which a failed run leaves as it is."""
+    samples: list[Sample] = [
+        ("recovery_point_timestamp_seconds", {}, moment(point.created)),
+        ("recovery_point_size_bytes", {}, size),
+        ("recovery_point_pause_seconds", {}, paused),
+    ]
+    for copy in point.copies:
+        labels = volume_labels(copy.node_id, point.hostname(copy.node_id), copy.kind, copy.source)
+        samples.append(
+            ("recovery_point_volume_timestamp_seconds", {**labels, "method": copy.method}, moment(copy.created))
+        )
+    return render("recovery_point", point.cluster_id, samples)
+
+
+def volume_labels(node_id: str, hostname: str, kind: str, source: str) -> dict[str, str]:
+    return {"node_id": node_id, "hostname": hostname, "kind": kind, "source": source}
 
 
 def verification_metrics(good_archives: t.Sequence[VerifiedArchive], level: str, now: float) -> list[MetricsFile]:

@@ -38,6 +38,22 @@ tests:
         values: "4x4000"
       - series: 'quorate_swarm_last_drill_timestamp_seconds{cluster_id="blue"}'
         values: "0+600x4000"
+      - series: 'quorate_swarm_data_backup_complete{cluster_id="blue"}'
+        values: "1x4000"
+      - series: 'quorate_swarm_recovery_point_timestamp_seconds{cluster_id="blue"}'
+        values: "0+600x4000"
+      - series: 'quorate_swarm_data_repository_readable{cluster_id="blue"}'
+        values: "1x4000"
+      - series: 'quorate_swarm_volume_selected{cluster_id="blue",node_id="n1",source="db"}'
+        values: "1x4000"
+      - series: 'quorate_swarm_volume_backup_timestamp_seconds{cluster_id="blue",node_id="n1",source="db",method="dump"}'
+        values: "0+600x4000"
+      - series: 'quorate_swarm_volume_verification_timestamp_seconds{cluster_id="blue",node_id="n1",source="db",result="checked"}'
+        values: "0+600x4000"
+      - series: 'quorate_swarm_volume_selected{cluster_id="blue",node_id="n1",source="cache"}'
+        values: "0x4000"
+      - series: 'quorate_swarm_volume_verification_timestamp_seconds{cluster_id="blue",node_id="n1",source="cache",result="failed"}'
+        values: "0x4000"
     promql_expr_test:
       - expr: ALERTS
         eval_time: 600h
@@ -105,3 +121,43 @@ tests:
         eval_time: 28h
         exp_samples:
           - {labels: '{alertname="SwarmBackupIsOld"}', value: 1}
+
+  - name: the data backups are in a bad state
+    interval: 10m
+    input_series:
+      - series: 'quorate_swarm_data_backup_complete{cluster_id="blue"}'
+        values: "0x6000"
+      - series: 'quorate_swarm_recovery_point_timestamp_seconds{cluster_id="blue"}'
+        values: "0x6000"
+      - series: 'quorate_swarm_data_repository_readable{cluster_id="blue"}'
+        values: "1x6000"
+      - series: 'quorate_swarm_volume_selected{cluster_id="blue",node_id="n1",source="db"}'
+        values: "1x6000"
+      - series: 'quorate_swarm_volume_selected{cluster_id="blue",node_id="n1",source="new"}'
+        values: "1x6000"
+      - series: 'quorate_swarm_volume_backup_timestamp_seconds{cluster_id="blue",node_id="n1",source="db",method="dump"}'
+        values: "0x6000"
+      - series: 'quorate_swarm_volume_verification_timestamp_seconds{cluster_id="blue",node_id="n1",source="db",result="failed"}'
+        values: "0x6000"
+    promql_expr_test:
+      - expr: count by (alertname, source) (ALERTS{alertstate="firing"})
+        eval_time: 864h
+        exp_samples:
+          - {labels: '{alertname="SwarmDataBackupFailed"}', value: 1}
+          - {labels: '{alertname="SwarmRecoveryPointIsOld"}', value: 1}
+          - {labels: '{alertname="SwarmVolumeFailedVerification", source="db"}', value: 1}
+          - {labels: '{alertname="SwarmVolumeHasNoBackup", source="new"}', value: 1}
+          - {labels: '{alertname="SwarmVolumeVerificationIsOld", source="db"}', value: 1}
+
+  - name: an unreadable repository does not mean that a volume has no backup
+    interval: 10m
+    input_series:
+      - series: 'quorate_swarm_data_repository_readable{cluster_id="blue"}'
+        values: "0x400"
+      - series: 'quorate_swarm_volume_selected{cluster_id="blue",node_id="n1",source="db"}'
+        values: "1x400"
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS)
+        eval_time: 28h
+        exp_samples:
+          - {labels: '{alertname="SwarmDataRepositoryIsUnreadable"}', value: 1}

@@ -7,16 +7,21 @@
 from __future__ import annotations
 
 import concurrent.futures
+import json
 import re
+import subprocess
+from pathlib import Path
 
 import pytest
 from helpers import databases
 from helpers.databases import LABEL
+from helpers.prometheus import prometheus
 from helpers.runner import STATS
 
 from quorate_lab.databases import DATABASES
 from quorate_lab.process import wait_until
 
+DASHBOARD = Path(__file__).resolve().parents[2] / "docs/metrics/dashboard.json"
 IMAGE = DATABASES["postgresql"].image
 #: Passes only with both volumes of the task, and without a network.
 NOTES_CHECK = 'grep -qx a /a/file; grep -qx b /b/file; [ "$(ls /sys/class/net)" = lo ]'
@@ -44,6 +49,22 @@ class Site:
         assert [archive["good"] for archive in stats["archives"]] == [True]
         return {each["source"]: (each["result"], each["problem"]) for each in stats["data"]}
 
+    def findings(self):
+        """The findings about data, by ID. The report includes health."""
+        run = self.run("report", report_directory=str(self.directory))
+        (swarm,) = run.stats["quorate_health"]["swarms"]
+        return {each["id"]: each for each in swarm["findings"] if each["id"].startswith(("data_", "recovery_point"))}
+
+    def row(self, volume):
+        """Its last backup and last verification in the Markdown page."""
+        (line,) = (
+            each for each in (self.directory / "quorate-swarm.md").read_text().splitlines() if f"| {volume} |" in each
+        )
+        return [re.sub(r"2\d{3}[-\d]+T[:\d]+Z", "TIME", cell.strip()) for cell in line.split("|")[4:6]]
+
+    def metrics(self):
+        return "".join(path.read_text() for path in (self.directory / "metrics").iterdir())
+
     def inventory(self):
         commands = ("volume ls --quiet", "ps --all --quiet", "images --all --format={{.ID}},{{.Repository}}:{{.Tag}}")
         return [sorted(self.host.docker(*command.split()).split()) for command in commands]
@@ -70,6 +91,20 @@ def site(lab_factory, playbook, tmp_path_factory):
     return site
 
 
+def test_before_the_first_backup(site):
+    site.host.run(
+        "mkdir '/srv/<b>[x](y)' && docker service update --quiet --mount-add 'type=bind,source=/srv/<b>[x](y),target=/x' other"
+    )
+    found = site.findings()
+    assert found.keys() == {"data_backup_missing", "data_not_selected"}
+    assert "volume db-data on m1" in found["data_backup_missing"]["what"]
+    assert "volume other-a on m1" in found["data_not_selected"]["what"]
+    assert site.row("db-data") == ["✕ none", "none"]
+    assert site.row(r"/srv/&lt;b>\[x](y)") == ["none", "none"]
+    assert "/srv/<b>" not in (site.directory / "quorate-swarm.html").read_text()
+    assert not (site.directory / "repository").exists()
+
+
 def test_sound_copies_pass_and_nothing_is_left(site):
     site.run("backup_data")
     site.host.docker("service", "rm", "notes")
@@ -84,6 +119,16 @@ def test_sound_copies_pass_and_nothing_is_left(site):
     assert site.inventory() == before
 
 
+def test_the_report_and_the_metrics_show_the_backups(site, tmp_path):
+    assert site.findings().keys() == {"data_not_selected"}
+    assert site.row("db-data") == ["TIME (dump)", "TIME (checked; point TIME)"]
+    assert site.row("files-a") == ["TIME (LIVE copy)", "TIME (restored, not checked; point TIME)"]
+    subprocess.run(["promtool", "check", "metrics"], input=site.metrics(), text=True, check=True)
+    panels = [each for each in json.loads(DASHBOARD.read_text())["panels"] if "data backups" in each["description"]]
+    with prometheus(site.directory / "metrics", tmp_path) as series:
+        assert [len(series(each["targets"][0]["expr"].replace("$cluster", ".*"))) for each in panels] == [4, 4, 1]
+
+
 def test_the_run_after_a_kill_cleans_up(site):
     before = site.inventory()
     options = {"verify_backup_data_select": "service/notes", "swarm_data_services": {"notes": {"check": "sleep 600"}}}
@@ -92,7 +137,7 @@ def test_the_run_after_a_kill_cleans_up(site):
         wait_until(lambda: site.host.docker("ps", "--quiet", "--filter=name=one-off"), timeout=180, what="the check")
         site.host.run("kill -KILL $(lslocks --noheadings --output=PID,PATH | awk '/quorate-swarm-data/ {print $1}')")
         assert {result for result, dummy in killed.result().values()} == {"untested"}
-    assert all(now != then for now, then in zip(site.inventory(), before))
+    assert all(now != then for now, then in zip(site.inventory(), before, strict=True))
     assert site.verify(verify_backup_data_select="volume/files-a") == {"files-a": ("restored", "")}
     assert site.inventory() == before
 
@@ -111,3 +156,17 @@ def test_a_corrupt_copy_that_starts_fails(site):
     assert found["files-a"] == ("restored", "")
     assert found["db-data"][0] == "failed"
     assert re.search("service db: .*(checksum verification failed|Bad checksums)", found["db-data"][1])
+
+
+def test_a_failed_backup_and_a_failed_verification_are_reported(site):
+    site.run("backup_data", fails=True, swarm_data_services={"db": {"dump": "exit 3"}})
+    assert re.search(r"^quorate_swarm_data_backup_complete\S+ 0$", site.metrics(), re.MULTILINE)
+    assert re.search(
+        r'^quorate_swarm_recovery_point_volume\S+source="db-data",method="pause"', site.metrics(), re.MULTILINE
+    )
+    assert site.findings().keys() == {"data_verification_failed", "recovery_point_incomplete", "data_not_selected"}
+    assert site.row("db-data") == ["TIME (paused copy)", "✕ TIME (FAILED; point TIME)"]
+    assert site.row("notes-a") == [
+        "none",
+        "TIME (checked; point TIME)",
+    ]  # its service is gone, and the record cumulative

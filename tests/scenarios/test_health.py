@@ -239,7 +239,10 @@ def test_metrics_of_all_runs_are_what_prometheus_reads(scene: Scene, playbook: R
 def dashboard_expressions() -> list[str]:
     """What the panels of the dashboard ask Prometheus for."""
     dashboard = json.loads((METRICS / "dashboard.json").read_text())
-    expressions = [target["expr"] for panel in dashboard["panels"] for target in panel.get("targets", ())]
+    panels = [
+        each for each in dashboard["panels"] if "data backups" not in each["description"]
+    ]  # test_data_evidence.py
+    expressions = [target["expr"] for panel in panels for target in panel.get("targets", ())]
     assert len(expressions) > 15
     return expressions
 

@@ -37,6 +37,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding impor
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import Member, NewestArchive, SwarmHealth
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.reporting import quorum_summary
 
 #: Findings of equal severity are reported in this order.
@@ -103,13 +104,25 @@ def assess(context: Context) -> SwarmHealth:
     )
 
 
+def with_findings(play: Play, swarm: SwarmHealth, more: t.Iterable[Finding]) -> SwarmHealth:
+    """Add the findings of a later check."""
+    findings = _reported(play, swarm.cluster_id, [*swarm.findings, *more])
+    summary = swarm.summary.replace(f": {_count_findings(swarm.findings)};", f": {_count_findings(findings)};", 1)
+    return dataclasses.replace(
+        swarm, findings=findings, worst=findings[0].severity if findings else None, summary=summary
+    )
+
+
 def _run_checks(context: Context) -> list[Finding]:
+    return _reported(context.play, context.swarm.cluster_id, (each for check in CHECKS for each in check(context)))
+
+
+def _reported(play: Play, cluster_id: str, found: t.Iterable[Finding]) -> list[Finding]:
     """Return the findings that the site has not accepted, most severe first."""
-    accepted = set(context.play.site.swarm_accepted_findings).difference(UNCERTAIN_STATE)
+    accepted = set(play.site.swarm_accepted_findings).difference(UNCERTAIN_STATE)
     findings = [
-        dataclasses.replace(finding, object=finding.object or context.swarm.cluster_id)
-        for check in CHECKS
-        for finding in check(context)
+        dataclasses.replace(finding, object=finding.object or cluster_id)
+        for finding in found
         if finding.id not in accepted
     ]
     return sorted(findings, key=lambda finding: SEVERITIES.index(finding.severity))

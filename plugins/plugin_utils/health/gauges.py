@@ -8,13 +8,15 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import ANONYMOUS
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import SEVERITIES
-from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import SwarmStats
-from ansible_collections.quorate.swarm.plugins.plugin_utils.metrics import MetricsFile, Sample, render
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import DataHealth, SwarmStats
+from ansible_collections.quorate.swarm.plugins.plugin_utils.metrics import MetricsFile, Sample, render, volume_labels
 
 
-def health_metrics(swarm: SwarmStats, now: float) -> MetricsFile:
-    return render("health", swarm.cluster_id, [*_swarm_samples(swarm, now), *_member_samples(swarm)])
+def health_metrics(swarm: SwarmStats, now: float, data: DataHealth | None = None) -> MetricsFile:
+    samples = [*_swarm_samples(swarm, now), *_member_samples(swarm), *(_data_samples(data) if data else ())]
+    return render("health", swarm.cluster_id, samples)
 
 
 def _swarm_samples(swarm: SwarmStats, now: float) -> t.Iterator[Sample]:
@@ -54,3 +56,16 @@ def _member_samples(swarm: SwarmStats) -> t.Iterator[Sample]:
         if member.is_manager:
             yield "raft_snapshot_size_bytes", labels, member.snapshot_size
             yield "raft_index", labels, member.raft_index
+
+
+def _data_samples(data: DataHealth) -> t.Iterator[Sample]:
+    yield "data_repository_readable", {}, not (data.problem or data.record_problem)
+    for volume in (each for each in data.volumes if each.skipped != ANONYMOUS):  # each task would add a series
+        labels = volume_labels(volume.node_id, volume.hostname, volume.kind, volume.source)
+        backup, verification = volume.backup, volume.verification
+        yield "volume_selected", labels, not volume.skipped
+        if backup:
+            yield "volume_backup_timestamp_seconds", {**labels, "method": backup.method}, moment(backup.time)
+        if verification:
+            labels = {**labels, "result": verification.result}
+            yield "volume_verification_timestamp_seconds", labels, moment(verification.time)

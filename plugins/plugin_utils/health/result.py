@@ -56,6 +56,66 @@ class NewestArchive:
 
 
 @dataclasses.dataclass(frozen=True)
+class LastBackup:
+    time: str
+    method: str
+    size: int
+    point: str  #: ID
+    is_point_complete: bool
+
+
+@dataclasses.dataclass(frozen=True)
+class LastVerification:
+    time: str
+    point: str  #: ID
+    result: str  #: C(checked), C(restored) or C(failed)
+
+
+@dataclasses.dataclass(frozen=True)
+class VolumeHealth:
+    """A volume or a bind mount on one node."""
+
+    node_id: str
+    hostname: str
+    kind: str
+    source: str
+    services: list[str]
+    skipped: str  #: why backup_data leaves it out; empty if it is selected
+    is_overlooked: bool  #: whether it is in use and could be backed up, and nobody has decided against that
+    backup: LastBackup | None
+    verification: LastVerification | None
+
+    def __str__(self) -> str:
+        return f"{self.kind} {self.source} on {self.hostname}"
+
+
+@dataclasses.dataclass(frozen=True)
+class DataHealth:
+    """The backups of a swarm's application data."""
+
+    volumes: list[VolumeHealth]
+    newest_point: str  #: ID; empty if there is none
+    newest_failures: list[str]  #: what that point lacks
+    complete_point: str  #: ID of the newest complete one; empty if there is none
+    problem: str  #: why the backups are unknown
+    record_problem: str  #: why only the verifications are unknown
+
+    def backup_text(self, volume: VolumeHealth) -> str:
+        last = volume.backup
+        if last is None:
+            return "unknown" if self.problem else "none"
+        method = {"pause": "paused copy", "live": "LIVE copy"}.get(last.method, last.method)
+        return f"{last.time} ({method}{'' if last.is_point_complete else ', in an incomplete point'})"
+
+    def verification_text(self, volume: VolumeHealth) -> str:
+        last = volume.verification
+        if last is None:
+            return "unknown" if self.problem or self.record_problem else "none"
+        result = {"restored": "restored, not checked", "failed": "FAILED"}.get(last.result, last.result)
+        return f"{last.time} ({result}; point {last.point})"
+
+
+@dataclasses.dataclass(frozen=True)
 class StrayHost:
     """A host that belongs to no known swarm."""
 
@@ -91,6 +151,7 @@ class SwarmHealth(SwarmSummary):
     profile: Profile
     archives: list[ArchiveInfo]
     unlock_keys: list[EscrowEntry]  #: without the keys themselves
+    data: DataHealth | None = None  #: None without swarm_data_repository
 
     @property
     def restore_window(self) -> str:

@@ -21,6 +21,7 @@ class HealthOptions:
     clock_skew: float = 10
     backup_level: t.Literal["manifest", "files"] = "manifest"
     backup_hours: float = 0
+    data_hours: float = 26
     archives_on: str = ""
     fail_on: t.Literal["error", "warning", "never"] = "error"
     settle_timeout: int = 60

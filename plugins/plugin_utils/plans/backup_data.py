@@ -25,6 +25,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.new_point impor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import StoredPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.selection import Group
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import Selector
+from ansible_collections.quorate.swarm.plugins.plugin_utils.metrics import MetricsFile, data_run_metrics, point_metrics
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import describe_states, strays, swarms_of
 
@@ -52,6 +53,11 @@ class BackupDataPlan(Plan):
 @dataclasses.dataclass(kw_only=True)
 class ManifestsPlan(Plan):
     steps: dict[str, Point] = dataclasses.field(default_factory=dict)  #: by the manager that stands for each swarm
+
+
+@dataclasses.dataclass(kw_only=True)
+class BackupDataReport(Plan):
+    metrics: list[MetricsFile] = dataclasses.field(default_factory=list)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -132,9 +138,9 @@ def manifests(play: Play) -> ManifestsPlan:
     return ManifestsPlan(steps={point.manager: point.manifest(moment_text(planned.decided_at)) for point in points})
 
 
-def report(play: Play) -> Plan:
+def report(play: Play) -> BackupDataReport:
     """Report the recovery point of each swarm. Anything that is selected and not in it fails the run."""
-    points, summary, stats = _new_points(play), Plan(), []
+    points, summary, stats = _new_points(play), BackupDataReport(), []
     for point in points:
         if point.is_empty:
             summary.lines.append(f"swarm {point.cluster_id}: no data is selected")
@@ -150,7 +156,18 @@ def report(play: Play) -> Plan:
             (summary.failures if host in managers else summary.lines).append(f"host {host}: {problem}")
     summary.failures += [f"{problem}. Correct or remove it." for problem in _unmatched(play, points)]
     summary.stats = BackupDataStats(not summary.failures, stats)
+    if play.site.swarm_metrics_directory and not play.check:
+        summary.metrics = list(_metrics(play, stats))
     return summary
+
+
+def _metrics(play: Play, stats: t.Iterable[PointStats]) -> t.Iterator[MetricsFile]:
+    stored = (outcome.value for outcome in play.outcomes("stored", StoredPoint).values())
+    points = {each.point.cluster_id: each.point for each in stored if each}
+    for swarm in stats:
+        yield data_run_metrics(swarm.cluster_id, swarm.complete, play.now)
+        if swarm.complete:
+            yield point_metrics(points[swarm.cluster_id], swarm.size, swarm.paused)
 
 
 def _report_point(play: Play, new: NewPoint, summary: Plan) -> PointStats:

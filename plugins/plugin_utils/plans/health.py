@@ -20,15 +20,18 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.expectation import u
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.assessment import assess
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks.network import check_ports
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context, EscrowCheck
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.data_assessment import assess_data
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.engine_trouble import Troubles, hosts_to_diagnose
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import SEVERITIES, Finding
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.gauges import health_metrics
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.repair import PAST_TENSE, RepairStep, plan_repairs
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import (
+    DataHealth,
     HealthResult,
     HealthStats,
     StrayHost,
     SwarmStats,
+    VolumeHealth,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.settling import unsettled_reasons
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfos
@@ -38,6 +41,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Pl
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.choice import swarm_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import LEADERLESS, Swarm, strays, swarms_of
 
+#: The repository's password may be in a vault that maintain, which runs the other phases too, does not have.
+SETTINGS_OF_PHASE = {"judge_data": ("data",)}
 #: Seconds before managers that disagree are queried again. A partitioned leader notices its isolation after 14.
 _ELECTION_SECONDS = 15
 #: The severities that fail the run, by health_fail_on.
@@ -133,6 +138,17 @@ def judge(play: Play) -> HealthResult:
     )
 
 
+def judge_data(play: Play) -> HealthResult:
+    """Add the checks of the data backups to the result of judge()."""
+    result = play.required("result", HealthResult)
+    holders = {swarm.cluster_id: swarm for swarm in swarms_of({**play.infos, **play.host_infos("holdings")})}
+    swarms = [assess_data(play, swarm, holders.get(swarm.cluster_id)) for swarm in result.swarms]
+    severities = filter(None, (result.worst, *(swarm.worst for swarm in swarms)))
+    metrics = [health_metrics(SwarmStats.of(swarm), play.now, swarm.data) for swarm in swarms if result.metrics]
+    worst = min(severities, key=SEVERITIES.index, default=None)
+    return dataclasses.replace(result, swarms=swarms, worst=worst, metrics=metrics)
+
+
 def _troubles(play: Play) -> Troubles:
     """Collect the newest results. Those that the plan did not ask for are left from before a remedy."""
     queries, second = play.required("plan", QueryPlan), play.host_infos("again")
@@ -207,6 +223,8 @@ def _report_lines(result: HealthResult) -> list[str]:
         lines.append(swarm.summary)
         if swarm.restore_window:
             lines.append(f"  {swarm.restore_window}")
+        if swarm.data:
+            lines += [f"  {_volume_line(swarm.data, volume)}" for volume in swarm.data.volumes]
         lines += [f"  {finding.severity.upper()} {_describe(finding)}" for finding in swarm.findings]
     lines += [f"ERROR {error}" for error in _inventory_errors(result)]
     for other in result.others:
@@ -214,6 +232,13 @@ def _report_lines(result: HealthResult) -> list[str]:
             reason = "it is a worker" if other.state == "worker" else "it is in no swarm"
             lines.append(f"host {other.host}: nothing to check, {reason}")
     return lines
+
+
+def _volume_line(data: DataHealth, volume: VolumeHealth) -> str:
+    if volume.skipped and not volume.backup:
+        return f"{volume}: no backup ({volume.skipped})"
+    line = f"{volume}: last backup {data.backup_text(volume)}, last verification {data.verification_text(volume)}"
+    return f"{line}; no longer backed up ({volume.skipped})" if volume.skipped else line
 
 
 def _failures(result: HealthResult, fatal: t.Container[str]) -> list[str]:

@@ -13,10 +13,12 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.history impo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import ServiceInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.archives import created_at
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import (
+    DataHealth,
     HealthResult,
     Member,
     StrayHost,
     SwarmHealth,
+    VolumeHealth,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.report import ReportOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
@@ -91,6 +93,7 @@ def _swarm_card(swarm: SwarmHealth, events: list[HistoryEvent], options: ReportO
     sections = [
         _findings(swarm),
         _backups(swarm, now, options.archives),
+        *([_data(swarm.data)] if swarm.data else []),
         section("Recent changes", ("time", "action", "object", "fields"), map(brief, reversed(events))),
         _certificates(swarm, now),
         _unlock_keys(swarm, now),
@@ -183,6 +186,29 @@ def _backups(swarm: SwarmHealth, now: float, limit: int) -> Section:
     if swarm.restore_window:
         notes.append(swarm.restore_window)
     return section("Backups", columns, rows[:limit], timeline=timeline, notes=notes)
+
+
+def _data(data: DataHealth) -> Section:
+    """List the volumes and bind mounts, the selected ones first."""
+    rows = [_volume_row(data, volume) for volume in sorted(data.volumes, key=lambda volume: bool(volume.skipped))]
+    note = f"The latest complete recovery point is {data.complete_point}."
+    if not data.complete_point:
+        note = "✕ the repository could not be read" if data.problem else "✕ there is no complete recovery point"
+    columns = ("node", "volume or path", "services", "last backup", "last verification", "skipped")
+    return section("Application data", columns, rows, notes=[note])
+
+
+def _volume_row(data: DataHealth, volume: VolumeHealth) -> Row:
+    backup, verification = data.backup_text(volume), data.verification_text(volume)
+    has_failed = volume.verification is not None and volume.verification.result == "failed"
+    return [
+        volume.hostname,
+        volume.source,
+        ", ".join(volume.services),
+        backup if volume.backup or volume.skipped else problem_cell(backup),
+        problem_cell(verification) if has_failed else verification,
+        volume.skipped,
+    ]
 
 
 def _mark(days_ago: float, css_class: str, text: str, *, title: str = "") -> Element:

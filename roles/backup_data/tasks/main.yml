@@ -89,6 +89,15 @@
   register: __backup_data_report
   run_once: true
 
+- name: Write the metrics
+  ansible.builtin.include_role:
+    name: quorate.swarm.swarm
+    tasks_from: metrics
+  vars:
+    swarm_metrics_files: "{{ __backup_data_report.metrics }}"
+  when: __backup_data_report.metrics | length > 0
+  run_once: true
+
 - name: Fail when a recovery point is missing or incomplete
   ansible.builtin.fail:
     msg: "{{ __backup_data_report.failures | join('\n') }}"

@@ -92,6 +92,12 @@ argument_specs:
         description: Maximum age in hours of each swarm's newest valid archive. 0 disables the backup checks.
         type: float
         default: 0
+      health_data_hours:
+        description:
+          - Maximum age in hours of the last backup of each selected volume. 0 means no limit. Data backups are checked
+            only if C(swarm_data_repository) is set.
+        type: float
+        default: 26
       health_archives_on:
         description:
           - Inventory host that stores the archives of all swarms in C(swarm_backup_directory). V(localhost) is the

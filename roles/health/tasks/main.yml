@@ -13,6 +13,11 @@
   when: health_remedy != 'none'
   run_once: "{{ health_remedy == 'none' }}"
 
+- name: Check the data backups
+  ansible.builtin.include_tasks: data.yml
+  when: lookup('quorate.swarm.setting', 'swarm_data_repository') | default('', true) != ''
+  run_once: "{{ not lookup('quorate.swarm.setting', 'swarm_data_repository') }}" # skip once, not once per host
+
 - name: Set health_info and health_archives
   ansible.builtin.set_fact:
     health_info: "{{ __health_again if inventory_hostname in __health_plan.again else __health_info }}"

@@ -11,8 +11,19 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.metrics import HELP
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.gauges import health_metrics
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import (
+    DataHealth,
+    LastBackup,
+    LastVerification,
+    SwarmStats,
+    VolumeHealth,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.metrics import HELP, data_run_metrics, point_metrics
 from ansible_collections.quorate.swarm.plugins.plugin_utils.old_filters.health import prometheus_metrics
+from ansible_collections.quorate.swarm.tests.unit.recovery_points import POINT, copy, point
 
 COLLECTION = Path(__file__).resolve().parents[4]
 MEMBER = {
@@ -154,10 +165,22 @@ def test_a_drill_is_told_and_kept_by_verifications_of_less() -> None:
     assert verify_metrics([bad], "files", 100.0) == []
 
 
+def test_a_path_cannot_break_out_of_its_label() -> None:
+    text = point_metrics(point(copy('/srv/"a"\\\nup 1')), 9, 0.5).text
+    assert r'source="/srv/\"a\"\\\nup 1",method="pause"} 1769824805' in text.splitlines()[-1]
+
+
 def test_every_metric_is_written_by_some_run() -> None:
     backup = {"manifest": ARCHIVE["manifest"], "size": 9, "downtime": 3, "steps": []}
     backup["copies"] = [{"target": "restic", "problem": None}]
     files = [metrics_of_health(SWARM, 100.0), metrics_of_backup(backup), *verify_metrics([ARCHIVE], "boot", 100.0)]
+    last = (
+        LastBackup("1970-01-01T00:00:05Z", "dump", 9, POINT, True),
+        LastVerification("1970-01-01T00:00:07Z", POINT, "checked"),
+    )
+    data = DataHealth([VolumeHealth("id-m1", "m1", "volume", "data", [], "", False, *last)], POINT, [], POINT, "", "")
+    of_data = health_metrics(decode(SwarmStats, {}, partial=True), 100.0, data)
+    files += encode([of_data, data_run_metrics("blue", True, 100.0), point_metrics(point(copy()), 9, 0.5)])
     assert {name.partition("{")[0] for name in samples(*files)} == set(HELP)
 
 

@@ -1,0 +1,84 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Checks of the backups of application data. They run after all others, and only with swarm_data_repository."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.restoring_label import RESTORING, restored_point
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import BACKUP
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import SwarmData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import DataHealth, VolumeHealth
+
+_MOST_NAMED = 5
+_BACK_UP = "Run quorate.swarm.backup_data"
+
+
+def check_repository(data: DataHealth) -> Findings:
+    for problem in dict.fromkeys(filter(None, (data.problem, data.record_problem))):
+        remedy = "Check swarm_data_repository, and that the controller reaches it"
+        yield Finding("data_repository_unreadable", "error", problem.rstrip("."), remedy=remedy)
+    if data.newest_failures:
+        what = f"the newest recovery point, {data.newest_point}, is incomplete: {_some(data.newest_failures, ' ')}"
+        yield Finding("recovery_point_incomplete", "warning", what.rstrip("."), remedy=f"Correct that. {_BACK_UP}")
+
+
+def check_backups(data: DataHealth, hours: float, now: float) -> Findings:
+    selected = [volume for volume in data.volumes if not volume.skipped and not data.problem]
+    missing = [volume for volume in selected if not volume.backup]
+    if missing:
+        yield Finding("data_backup_missing", "warning", f"there is no backup of {_names(missing)}", remedy=_BACK_UP)
+    ages = [((now - moment(volume.backup.time)) / 3600, volume) for volume in selected if volume.backup]
+    old = [f"{volume} ({age:.1f} hours)" for age, volume in ages if hours and age > hours]
+    if old:
+        what = f"the last backup is older than {hours:g} hours for {_some(old)}"
+        yield Finding("data_backup_old", "warning", what, remedy=f"{_BACK_UP}, and find out why it has not run since")
+
+
+def check_verifications(data: DataHealth) -> Findings:
+    for volume in data.volumes:
+        last = volume.verification
+        if last and last.result == "failed" and not volume.skipped:
+            what = f"its copy in recovery point {last.point} failed the verification of {last.time}"
+            remedy = (
+                "Check the live data, back it up, and run: ansible-playbook quorate.swarm.verify_backup "
+                "-e verify_backup_host=HOST -e verify_backup_data=true"
+            )
+            yield Finding("data_verification_failed", "error", what, str(volume), remedy=remedy)
+
+
+def check_selection(data: DataHealth) -> Findings:
+    overlooked = [volume for volume in data.volumes if volume.is_overlooked]
+    if overlooked:
+        remedy = (
+            f"Select it with swarm_data_select or the service label {BACKUP}=true (bind mounts also need "
+            "swarm_data_bind_mounts=true), or list it in swarm_disposable_volumes"
+        )
+        yield Finding("data_not_selected", "info", f"data in use is not backed up: {_names(overlooked)}", remedy=remedy)
+
+
+def check_restores(swarm: SwarmData) -> Findings:
+    for name, service in swarm.services.items():
+        if RESTORING not in service.spec["Labels"]:
+            continue
+        try:
+            options = f"-e restore_data=service/{name} -e swarm_recovery_point={restored_point(service.spec)}"
+            remedy = f"Unless it is still running, run it again: ansible-playbook quorate.swarm.restore_data {options}"
+        except Refused as error:
+            remedy = str(error).rstrip(".")
+        what = "restore_data has stopped the service and has not finished, so its data may be half restored"
+        yield Finding("data_restore_unfinished", "error", what, name, remedy=remedy)
+
+
+def _names(volumes: t.Iterable[VolumeHealth]) -> str:
+    return _some(list(map(str, volumes)))
+
+
+def _some(texts: t.Sequence[str], separator: str = ", ") -> str:
+    more = f" and {len(texts) - _MOST_NAMED} more" if len(texts) > _MOST_NAMED else ""
+    return separator.join(texts[:_MOST_NAMED]) + more

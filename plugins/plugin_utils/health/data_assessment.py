@@ -1,0 +1,56 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Add the state of its data backups to the health of one swarm. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import SwarmData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import BackupStatus, SwarmBackups
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.selection import Selection
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.assessment import with_findings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks import data_backups
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import DataHealth, SwarmHealth
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.volumes import volumes_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.options.health import HealthOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import Swarm
+
+
+def assess_data(play: Play, health: SwarmHealth, swarm: Swarm | None) -> SwarmHealth:
+    """C(swarm) is what the hosts have said of their data; None if no manager of it has answered."""
+    status = play.outcome("backups", BackupStatus)
+    backups = status.value.swarms[health.cluster_id] if status.value else SwarmBackups([], [], status.cause)
+    data, findings = _of_repository(backups), []
+    try:
+        if swarm is None or not swarm.host:
+            raise Refused("list the volumes", "no manager with a leader has answered")
+        held = SwarmData(play, swarm)
+        findings += data_backups.check_restores(held)
+        data = dataclasses.replace(data, volumes=volumes_of(Selection(held, play.site), backups))
+    except Refused as error:
+        if health.host:  # otherwise quorum_lost has said it
+            what = f"could not {error.attempted}: {error.cause}"
+            findings.append(Finding("data_unchecked", "warning", what, remedy=error.remedy or "Run again"))
+    findings += [
+        *data_backups.check_repository(data),
+        *data_backups.check_verifications(data),
+        *data_backups.check_backups(data, play.options_for(HealthOptions).data_hours, play.now),
+        *data_backups.check_selection(data),
+    ]
+    return with_findings(play, dataclasses.replace(health, data=data), findings)
+
+
+def _of_repository(backups: SwarmBackups) -> DataHealth:
+    return DataHealth(
+        volumes=[],
+        newest_point=next((point.id for point in backups.points), ""),
+        newest_failures=next((point.failures for point in backups.points), []),
+        complete_point=next((point.id for point in backups.points if point.is_complete), ""),
+        problem=backups.problem,
+        record_problem=backups.record_problem,
+    )

@@ -1,0 +1,28 @@
+---
+# Not a part of judge.yml, which maintain also runs: a late backup is no reason to postpone maintenance.
+- name: List the volumes of every node
+  quorate.swarm.swarm_info:
+    gather: [nodes, identity, workloads, data]
+    settle_timeout: 0
+  vars:
+    __swarm_answer_timeout: "{{ health_ask_timeout }}"
+  register: __health_holdings
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- the other checks report a host that cannot answer
+  when: __health_info is reachable
+
+- name: Read the recovery points and their verifications
+  quorate.swarm.swarm_recovery_point:
+    step: status
+    cluster_ids: "{{ health_result.swarms | map(attribute='cluster_id') | list }}"
+  register: __health_backups
+  ignore_errors: true # noqa ignore-errors -- a failure becomes a finding
+  run_once: true
+
+- name: Check the backups of the data
+  quorate.swarm.swarm_plan:
+    operation: health
+    phase: judge_data
+    seen: [health_result, __health_info, __health_holdings, __health_backups]
+  register: health_result
+  run_once: true

@@ -1,0 +1,136 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import dataclasses
+
+import pytest
+
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import BackupStatus, SwarmBackups
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import Verified
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import health, report
+from ansible_collections.quorate.swarm.tests.unit.hosts import fleet, play
+from ansible_collections.quorate.swarm.tests.unit.recovery_points import POINT, copy, point, use
+from ansible_collections.quorate.swarm.tests.unit.workloads import database, running, with_workloads
+
+BACKED_UP = point(copy("data", use()))
+HEALTHY = {"cluster_id": "blue", "host": "m1", "summary": "swarm blue: healthy; leader m1"}
+
+
+def judged(*points, verified=(), status=None, hours=1, labels=None, volumes=(), **options):
+    """The health of a swarm whose service db has the volume data on m1, some hours after the backup."""
+    service = database()
+    service["Spec"]["Labels"] = {"quorate.swarm.backup": "true"} if labels is None else labels
+    infos = with_workloads(fleet(), [service], running("db", "m1"))
+    described = {"id": service["ID"], "replicas": [{"slot": 1, "node_id": "id-m1", "task": "task"}]}
+    for host, info in infos.items():
+        info["data"] = {"services": [described], "volumes": [{"name": "data"}, *volumes] if host == "m1" else []}
+    status = status or encode(BackupStatus({"blue": SwarmBackups(list(points), list(verified))}))
+    said = {
+        "result": {"m1": {"swarms": [HEALTHY], "metrics": [{"file": "earlier"}]}},
+        "holdings": infos,
+        "backups": {"m1": status},
+    }
+    now = moment("2026-01-31T02:00:05Z") + hours * 3600
+    return health.judge_data(dataclasses.replace(play(infos, said=said, **options), now=now))
+
+
+def findings(result):
+    return [(finding.id, finding.severity) for finding in result.swarms[0].findings]
+
+
+def verification(result, node="id-m1", time="2026-01-31T02:30:00Z"):
+    return Verified(node, "m1", "volume", "data", time, POINT, result)
+
+
+def page_rows(result):
+    page = report.plan(play({"m1": {}}, said={"health_result": {"m1": encode(result)}})).page
+    (section,) = (each for each in page.cards[0].sections if each.title == "Application data")
+    return [[cell.text for cell in row] for row in section.tables[0].rows]
+
+
+def test_a_recent_backup_is_shown_everywhere():
+    result = judged(point(copy("data", use(), method="live")), verified=[verification("restored")])
+    backup, verified = (
+        "2026-01-31T02:00:05Z (LIVE copy)",
+        f"2026-01-31T02:30:00Z (restored, not checked; point {POINT})",
+    )
+    assert (findings(result), result.worst) == ([], None)
+    lines = health.report(play({"m1": {}}, said={"result": {"m1": encode(result)}})).lines
+    assert lines[1] == f"  volume data on m1: last backup {backup}, last verification {verified}"
+    assert page_rows(result) == [["m1", "data", "db", backup, verified, ""]]
+    labels = 'cluster_id="blue",node_id="id-m1",hostname="m1",kind="volume",source="data"'
+    assert f'volume_backup_timestamp_seconds{{{labels},method="live"}} 1769824805' in result.metrics[0].text
+    assert f'volume_verification_timestamp_seconds{{{labels},result="restored"}} 1769826600' in result.metrics[0].text
+
+
+def test_selected_data_without_a_backup():
+    result = judged()
+    assert findings(result) == [("data_backup_missing", "warning")]
+    assert (result.worst, result.swarms[0].summary) == ("warning", "swarm blue: 1 warning; leader m1")
+    assert page_rows(result) == [["m1", "data", "db", "✕ none", "none", ""]]
+    assert judged(swarm_accepted_findings=["data_backup_missing"]).worst is None
+
+
+@pytest.mark.parametrize(("hours", "limit", "is_old"), [(25, 26, False), (27, 26, True), (999, 0, False)])
+def test_the_age_limit(hours, limit, is_old):
+    assert findings(judged(BACKED_UP, hours=hours, data_hours=limit)) == [("data_backup_old", "warning")] * is_old
+
+
+def test_a_copy_follows_its_host_name_across_a_restore():
+    former = point(copy("data", use(), node="former"), hostnames={"former": "m1"})
+    history = [verification("failed", "former"), verification("checked", time="2026-01-31T02:40:00Z")]
+    assert findings(judged(former, verified=history)) == []
+    assert findings(judged(former, verified=history[:1])) == [("data_verification_failed", "error")]
+
+
+@pytest.mark.parametrize(("node", "hostname"), [("former", "w9"), ("id-m2", "m1")])
+def test_the_copy_of_another_node_does_not_count(node, hostname):
+    other = point(copy("data", use(), node=node), hostnames={node: hostname})
+    assert findings(judged(other)) == [("data_backup_missing", "warning")]
+
+
+def test_what_an_incomplete_point_lacks_comes_from_the_complete_one():
+    result = judged(point(identifier="20260131T023000Z", failures=["The dump failed."]), BACKED_UP)
+    assert findings(result) == [("recovery_point_incomplete", "warning")]
+    assert "The dump failed" in result.swarms[0].findings[0].what
+    assert result.swarms[0].data.volumes[0].backup.point == POINT
+
+
+def test_an_unreadable_repository_leaves_the_backups_unknown():
+    result = judged(status={"failed": True, "msg": "wrong password"})
+    assert findings(result) == [("data_repository_unreadable", "error")]
+    assert page_rows(result)[0][3:5] == ["✕ unknown", "unknown"]
+    assert 'data_repository_readable{cluster_id="blue"} 0' in result.metrics[0].text
+
+
+@pytest.mark.parametrize(
+    ("options", "is_found"),
+    [
+        ({"labels": {}}, True),
+        ({"labels": {}, "swarm_disposable_volumes": ["data"]}, False),
+        ({"labels": {}, "swarm_shared_volumes": ["data"]}, False),
+        ({"labels": {"quorate.swarm.backup": "false"}}, False),
+        ({"volumes": [{"name": "idle"}, {"name": "nfs", "obstacle": "network volume", "containers": ["a"]}]}, False),
+        ({"volumes": [{"name": "standalone", "containers": ["a"]}]}, True),
+    ],
+)
+def test_data_in_use_that_is_not_selected(options, is_found):
+    assert findings(judged(BACKED_UP, **options)) == [("data_not_selected", "info")] * is_found
+
+
+def test_an_interrupted_restore_names_its_point():
+    label = f'{{"version":1,"point":"{POINT}","nodes":[]}}'
+    (finding,) = (
+        judged(BACKED_UP, labels={"quorate.swarm.backup": "true", "quorate.swarm.restoring": label}).swarms[0].findings
+    )
+    assert (finding.id, finding.object) == ("data_restore_unfinished", "db")
+    assert finding.remedy.endswith(f"-e restore_data=service/db -e swarm_recovery_point={POINT}")
+
+
+def test_an_invalid_selection_is_a_finding():
+    assert findings(judged(BACKED_UP, swarm_data_select=["secret/key"])) == [("data_unchecked", "warning")]

@@ -1,0 +1,172 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import dataclasses
+
+import pytest
+
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.evidence import choose_each
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import SavedImage
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import Listed
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint, ChosenPoints
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import verify_backup
+from ansible_collections.quorate.swarm.tests.unit.hosts import UNREACHABLE, play
+from ansible_collections.quorate.swarm.tests.unit.recovery_points import POINT, copy, point, use
+
+SHOP = point(copy("data", use()), copy("wal", use(template="wal", target="/wal")), copy("files", use("web", "files")))
+GOOD_ARCHIVE = {"results": [{"item": "/tmp/archive", "archives": [{"good": True}]}]}
+
+
+def asked(chosen, said=None, problems=(), **options):
+    points = encode(ChosenPoints([ChosenPoint(chosen, [], "/tmp/archive")], list(problems)))
+    return dataclasses.replace(play({"m1": {}}, **options), said={"points": {"m1": points}, **(said or {})}, now=86400)
+
+
+def trials(chosen, **options):
+    steps = verify_backup.plan(asked(chosen, **options)).data["blue"]
+    return [
+        (
+            each.check,
+            {mount.target: mount.source for mount in each.mounts},
+            [data.source for index in each.snapshots for data in steps.snapshots[index].data],
+        )
+        for each in steps.trials
+    ]
+
+
+def report(chosen, *results, tried=None, **more):
+    tried = tried or {
+        "results": [{"item": "blue", "trials": [{"result": one, "problem": why} for one, why in results]}]
+    }
+    return verify_backup.report(asked(chosen, {"found": {"m1": GOOD_ARCHIVE}, "tried": {"m1": tried}}, **more))
+
+
+def test_a_check_gets_all_volumes_of_its_task_and_the_rest_is_only_restored():
+    assert verify_backup.plan(asked(SHOP)).steps == {"m1": ["/tmp/archive"]}
+    assert trials(SHOP) == [("check-db", {"/data": "data", "/wal": "wal"}, ["data", "wal"]), ("", {}, ["files"])]
+
+
+def test_each_slot_and_node_has_its_own_trial_even_for_data_that_was_left_behind():
+    template = "data-{{.Task.Slot}}"
+    chosen = point(
+        copy("data-1", use(template=template)),
+        copy("data-2", use(template=template, slots=())),
+        copy("conf", use(template="conf", target="/conf")),
+        copy("data-3", use(template=template, slots=[3]), node="id-w1"),
+    )
+    assert [mounts for dummy, mounts, dummy in trials(chosen)] == [
+        {"/conf": "conf", "/data": "data-1"},
+        {"/conf": "conf", "/data": "data-2"},
+        {"/data": "data-3"},
+    ]
+
+
+def test_a_dump_is_restored_whole_and_a_saved_image_goes_by_its_id():
+    chosen = point(
+        copy("data", use(), method="dump", snapshot="one"),
+        copy(
+            "wal", use(template="wal", target="/wal"), use("web", "wal", read_only=True), method="dump", snapshot="one"
+        ),
+        checks=["web"],
+        images=[SavedImage("sha256:db", "two", 5, ["db:1"], ["db"], ["id-m1"])],
+    )
+    assert trials(chosen) == [("check-web", {"/data": "wal"}, ["data", "wal"]), ("", {}, ["data", "wal"])]
+    steps = verify_backup.plan(asked(chosen)).data["blue"]
+    assert (steps.snapshots[0].image, steps.trials[0].image) == ("sha256:db", "web:1")
+
+
+def test_the_inventory_replaces_and_adds_check_commands():
+    found = trials(SHOP, swarm_data_services={"db": {"check": "mine"}, "web": {"check": "new"}})
+    assert [check for check, dummy, dummy in found] == ["mine", "new"]
+
+
+@pytest.mark.parametrize(
+    ("selected", "restored"),
+    [("volume/wal", [["data", "wal"]]), ("service/w*", [["files"]]), ("stack/shop", [["data", "wal"], ["files"]])],
+)
+def test_narrowing(selected, restored):
+    assert [sources for dummy, dummy, sources in trials(SHOP, data_select=[selected])] == restored
+
+
+@pytest.mark.parametrize(
+    ("options", "cause"),
+    [({"data_select": ["service/dv"]}, "service/dv .* matches nothing"), ({"swarm_archive": "a"}, "its own archive")],
+)
+def test_refusals(options, cause):
+    with pytest.raises(Refused, match=cause):
+        verify_backup.plan(asked(SHOP, **options))
+
+
+def test_a_copy_without_a_check_is_never_called_verified():
+    result = report(SHOP, ("checked", ""), ("restored", ""))
+    assert result.good
+    assert f"the archive of recovery point {POINT} on m1: good" in result.lines
+    assert "2 of 3 copies of data verified, 1 restored but not checked" in result.lines
+    assert result.lines[-1] == f"volume files of m1 in recovery point {POINT}, on m1: restored, not checked"
+
+
+def test_a_failed_check_is_named_and_recorded_but_a_full_disk_is_not_recorded():
+    result = report(SHOP, ("failed", "bad page"), ("untested", "no space"))
+    assert not result.good and not result.stats.good
+    assert result.failures == [
+        f"volume data of m1 in recovery point {POINT}, on m1: NOT GOOD: service db: bad page",
+        f"volume wal of m1 in recovery point {POINT}, on m1: NOT GOOD: service db: bad page",
+        f"volume files of m1 in recovery point {POINT}, on m1: NOT VERIFIED: no space",
+    ]
+    assert [(each.source, each.result, each.time) for each in result.records[0].volumes] == [
+        ("data", "failed", "1970-01-02T00:00:00Z"),
+        ("wal", "failed", "1970-01-02T00:00:00Z"),
+    ]
+
+
+def test_one_failing_check_of_a_shared_volume_counts():
+    shared = point(copy("data", use(), use("web")), checks=["db", "web"])
+    assert [each.result for each in report(shared, ("checked", ""), ("failed", "bad")).data] == ["failed"]
+
+
+@pytest.mark.parametrize("tried", [UNREACHABLE, {"failed": True, "results": [{"item": "blue", "failed": True}]}])
+def test_a_host_without_a_result_has_verified_nothing(tried):
+    result = report(SHOP, tried=tried)
+    assert (result.good, len(result.failures), result.records) == (False, 3, [])
+
+
+def test_an_incomplete_point_or_another_swarm_without_one_fails_the_run():
+    chosen = point(copy("data", use()), failures=["w1 did not answer."])
+    result = report(chosen, ("checked", ""), problems=["swarm green has none"])
+    assert result.failures == ["swarm green has none", f"Recovery point {POINT} is INCOMPLETE. w1 did not answer."]
+
+
+LISTED = [
+    Listed("20260104T000000Z", "red", False, "a"),
+    Listed("20260103T000000Z", "blue", False, "b"),
+    Listed("20260102T000000Z", "green", True, "c"),
+    Listed("20260101T000000Z", "blue", True, "d"),
+]
+
+
+@pytest.mark.parametrize(
+    ("wanted", "swarms", "snapshots", "lacking"),
+    [
+        ("latest", [], "dc", ["swarm red"]),
+        ("latest", ["green"], "c", []),
+        ("20260103T000000Z", [], "b", []),
+        ("2026-01-01 12:00 +00:00", [], "d", []),
+    ],
+)
+def test_the_point_of_each_swarm(wanted, swarms, snapshots, lacking):
+    chosen, problems = choose_each(LISTED, wanted, swarms)
+    assert "".join(each.snapshot for each in chosen) == snapshots
+    assert [problem.partition(":")[0] for problem in problems] == lacking
+
+
+@pytest.mark.parametrize(
+    ("listed", "swarms", "cause"), [([], [], "has no recovery points"), (LISTED, ["pink"], "none is of swarm pink")]
+)
+def test_no_point_at_all_is_refused(listed, swarms, cause):
+    with pytest.raises(Refused, match=cause):
+        choose_each(listed, "latest", swarms)

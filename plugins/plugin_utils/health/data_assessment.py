@@ -25,7 +25,8 @@ def assess_data(play: Play, health: SwarmHealth, swarm: Swarm | None) -> SwarmHe
     """C(swarm) is what the hosts have said of their data; None if no manager of it has answered."""
     status = play.outcome("backups", BackupStatus)
     backups = status.value.swarms[health.cluster_id] if status.value else SwarmBackups([], [], status.cause)
-    data, findings = _of_repository(backups), []
+    data = _of_repository(backups)
+    findings: list[Finding] = []
     try:
         if swarm is None or not swarm.host:
             raise Refused("list the volumes", "no manager with a leader has answered")

@@ -147,7 +147,7 @@ def verify_result(results: Infos) -> Json:
         for host, result in results.items()
         for entry in result["archives"]
     ]
-    return dict(encode(verify_backup.VerifyStats.of(archives)))
+    return {"good": verify_backup.VerifyStats.of(archives).good, "archives": encode(archives)}
 
 
 def _verification(host: str, entry: Json) -> verify_backup.Verification:

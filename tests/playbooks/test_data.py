@@ -18,6 +18,7 @@ def has_started(site: Site) -> bool:
     return any("data_at_start" in swarm or swarm.get("brought_back") for swarm in site.world.swarms.values())
 
 
+@pytest.mark.trap
 @each_recovery
 def test_no_task_starts_before_every_host_has_its_data(site: Site, playbook, begin) -> None:
     """The name of a volume and the commands have braces, which ansible-core 2.16 must not take for templates."""

@@ -1,0 +1,136 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What the scenarios of data backups need: a repository read with plain restic, fresh hosts, and stand-ins for programs."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import os
+import subprocess
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+from quorate_lab import Host, Lab
+from quorate_lab.process import execute
+
+from .runner import AnsibleRun
+from .s3 import Bucket
+
+#: The runner fails a test in which this shows (helpers.watch.SECRET).
+PASSWORD = "kept-from-everybody-repository"
+
+
+@dataclass(frozen=True)
+class Point:
+    id: str
+    is_complete: bool
+    snapshot: str
+
+
+@dataclass(frozen=True)
+class Repository:
+    """A value of swarm_data_repository, opened as docs/data_format.md describes it."""
+
+    #: A directory of this machine, or the address of a backend.
+    location: str
+    environment: Mapping[str, str] = field(default_factory=dict, repr=False)
+
+    @classmethod
+    def in_bucket(cls, bucket: Bucket) -> Repository:
+        return cls(bucket.repository(), bucket.environment)
+
+    def variables(self, **keys: Any) -> dict[str, Any]:
+        """The variables of a run that uses it, with further keys such as keep_last."""
+        place = "directory" if self.location.startswith("/") else "repository"
+        value = {place: self.location, "password": PASSWORD, "environment": dict(self.environment), "initialize": True}
+        return {"swarm_data_repository": {**value, **keys}}
+
+    def restic(
+        self, part: str, *args: str, password: str | None = None, check: bool = True
+    ) -> subprocess.CompletedProcess[str]:
+        """Run restic on `points` or `volumes`, by default with the password of that part."""
+        if password is None:
+            password = PASSWORD if part == "points" else _volumes_password()
+        own = {"RESTIC_REPOSITORY": f"{self.location}/{part}", "RESTIC_PASSWORD": password}
+        environment = {"PATH": os.environ["PATH"], **self.environment, **own}
+        return execute(["restic", "--no-cache", "--no-lock", *args], env=environment, check=check, timeout=300)
+
+    def snapshots(self, part: str) -> list[dict[str, Any]]:
+        return list(json.loads(self.restic(part, "snapshots", "--json").stdout))
+
+    def points(self) -> list[Point]:
+        """The recovery points, oldest first."""
+        found = (Point(point_of(each), "complete" in each["tags"], each["id"]) for each in self.snapshots("points"))
+        return sorted(found, key=lambda point: point.id)
+
+    def manifest(self, point: Point) -> dict[str, Any]:
+        return dict(json.loads(self.restic("points", "dump", point.snapshot, "/manifest.json").stdout))
+
+    def extract(self, point: Point, source: str, target: Path) -> Path:
+        """Restore the files of one volume of a point below *target*, and return their directory."""
+        (copy,) = [each for each in self.manifest(point)["copies"] if each["source"] == source]
+        self.restic("volumes", "restore", f"--target={target}", copy["snapshot"])
+        return target / str(copy["entry"])
+
+
+def _volumes_password() -> str:
+    salt = b"quorate.swarm volumes"
+    return hashlib.scrypt(PASSWORD.encode(), salt=salt, n=32768, r=8, p=1, maxmem=64 << 20, dklen=32).hex()
+
+
+def point_of(snapshot: Mapping[str, Any]) -> str:
+    """The ID of the recovery point that a snapshot is tagged with."""
+    (tag,) = [tag for tag in snapshot["tags"] if tag.startswith("point=")]
+    return str(tag.removeprefix("point="))
+
+
+def typed(**variables: str) -> list[str]:
+    """Variables as an operator types them, which makes each a string."""
+    return [word for name, value in variables.items() for word in ("-e", f"{name}={value}")]
+
+
+def failure_of(run: AnsibleRun) -> str:
+    """What the last failed task of a failed run printed, on one line."""
+    assert run.rc == 2, run.readable()[-4000:]
+    return " ".join(run.stdout.rpartition("fatal: ")[2].partition("PLAY RECAP")[0].split())
+
+
+def replace_all_hosts(lab: Lab, names: Sequence[str]) -> None:
+    """Destroy every host, and boot fresh ones at addresses that none of them had."""
+    former = {host.address for host in lab.hosts.values()}
+    for name in list(lab.hosts):
+        lab.rm(name)
+    unused = (address for address in lab.network.addresses() if address not in former)
+    for name in names:
+        lab.add(name, address=next(unused))
+
+
+def paused(host: Host) -> list[str]:
+    return host.docker("ps", "--filter=status=paused", "--format={{.Names}}").split()
+
+
+def volumes(host: Host) -> list[str]:
+    return sorted(host.docker("volume", "ls", "--quiet").split())
+
+
+@contextmanager
+def wrapped(directory: Path, program: str, script: str) -> Iterator[None]:
+    """Put a shell script with the name of a program into *directory*. The program, `$real`, runs after it."""
+    wrapper = directory / program
+    wrapper.write_text(f'#!/bin/sh\nreal=/usr/bin/{program}\n{script}\nexec $real "$@"\n')
+    wrapper.chmod(0o755)
+    try:
+        yield
+    finally:
+        wrapper.unlink(missing_ok=True)
+
+
+def programs_of(host: Host) -> Path:
+    """The directory that comes first on the PATH of a host."""
+    return host.disk / "usr/local/bin"

@@ -1,0 +1,158 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Every host is lost while real databases are written to. One command on fresh hosts brings them back with their data."""
+
+from __future__ import annotations
+
+from contextlib import ExitStack
+from pathlib import Path
+
+import pytest
+from conftest import LabFactory
+from helpers import databases
+from helpers.backup import ask, nodes
+from helpers.data import PASSWORD, Repository, programs_of, replace_all_hosts, typed, volumes, wrapped
+from helpers.databases import LABEL, Service, Writer, recipe_labels
+from helpers.escrow import Escrow
+from helpers.restore import identity, managers
+from helpers.runner import Runner, RunPlaybook
+from helpers.s3 import s3_server
+
+WITH_IMAGE = {f"{LABEL}.image": "true"}
+RESTORE = typed(swarm_recovery_point="latest", restore_move_address="true", restore_confirmed="true")
+
+
+@pytest.fixture(scope="module")
+def playbook(tmp_path_factory: pytest.TempPathFactory) -> RunPlaybook:
+    return Runner(tmp_path_factory.mktemp("ansible"), reuse_modules=True).playbook
+
+
+def assert_is_back(service: Service, *, on: str, origin: str, commits: int) -> None:
+    """The same database runs on this host with these commits, takes new ones, and has never run anywhere else."""
+    container = service.container()
+    assert container.host.name == on
+    assert container.assert_sound(commits).identity == origin
+    assert service.empty_starts() == []
+    assert [host.name for host in service.lab.hosts.values() if f"{service.name}-data" in volumes(host)] == [on]
+    with Writer(container) as writer:
+        assert writer.wait_for_commits(3) > commits
+
+
+def test_five_hosts_are_lost(lab_factory: LabFactory, playbook: RunPlaybook, tmp_path: Path) -> None:
+    with lab_factory(managers=3, workers=2, autolock=True) as lab, s3_server(lab) as bucket:
+        m1, w1 = lab.host("m1"), lab.host("w1")
+        repository, escrow = Repository.in_bucket(bucket), Escrow(tmp_path)
+        escrow.put(ask(m1, "GET", "/swarm")["ID"], [str(lab.unlock_key)])
+        site = {**repository.variables(), **escrow.configuration}
+        m1.docker("node", "update", "--label-add=db=true", "w1")
+        pinned = databases.deploy(
+            m1,
+            "postgresql",
+            "pinned",
+            labels={**recipe_labels("postgresql", "dump"), **WITH_IMAGE},
+            constraints=["node.labels.db==true"],
+            hosts=[w1],
+        )
+        # Every node has its image, so after the restore any of them could start it on an empty volume.
+        unpinned = databases.deploy(
+            m1,
+            "sqlite",
+            "unpinned",
+            labels={**recipe_labels("sqlite", "pause"), **WITH_IMAGE},
+            constraints=["node.hostname==w2"],
+        )
+        m1.docker("service", "update", "--detach", "--constraint-rm=node.hostname==w2", "unpinned")
+        assert unpinned.container().host.name == "w2"
+        origins = {service.name: service.container().assert_sound().identity for service in (pinned, unpinned)}
+        before = identity(m1)
+
+        with (
+            wrapped(programs_of(w1), "restic", 'printf %s "$RESTIC_PASSWORD" > /root/given'),
+            Writer(pinned.container()) as postgresql,
+            Writer(unpinned.container()) as sqlite,
+        ):
+            commits = {"pinned": postgresql.wait_for_commits(50), "unpinned": sqlite.wait_for_commits(50)}
+            playbook(lab, "backup_data", site, escrow.args)
+            postgresql.wait_for_commits()
+            sqlite.wait_for_commits()
+
+        (point,) = repository.points()
+        methods = {copy["source"]: copy["method"] for copy in repository.manifest(point)["copies"]}
+        assert (point.is_complete, methods) == (True, {"pinned-data": "dump", "unpinned-data": "pause"})
+        given = (w1.disk / "root/given").read_text()
+        assert PASSWORD not in given
+        assert "manifest.json" not in repository.restic("volumes", "ls", "latest", password=given).stdout
+        assert "wrong password" in repository.restic("points", "snapshots", password=given, check=False).stderr
+
+        replace_all_hosts(lab, list(lab.hosts))
+        assert not any("lab-" in host.docker("image", "ls") for host in lab.hosts.values())
+        lost = typed(restore_lost_managers="m1,m2,m3")
+        playbook(lab, "restore", site, [*escrow.args, *RESTORE, *lost], timeout=900)
+
+        m1 = lab.host("m1")
+        assert_is_back(pinned, on="w1", origin=origins["pinned"], commits=commits["pinned"])
+        assert_is_back(unpinned, on="w2", origin=origins["unpinned"], commits=commits["unpinned"])
+        assert identity(m1) == before
+        assert managers(m1) == {"m1", "m2", "m3"}
+        assert len(ask(m1, "GET", "/nodes")) == 5
+        assert (nodes(m1)["w1"], nodes(m1)["w2"]) == ("ready", "ready")
+        assert ask(m1, "GET", "/nodes/w1")["Spec"]["Labels"] == {"db": "true"}
+
+
+@pytest.mark.parametrize(
+    "methods",
+    [
+        pytest.param({"sqlite": "pause"}, marks=pytest.mark.essential, id="sqlite"),
+        pytest.param({"sqlite": "dump", "postgresql": "pause"}, id="both"),
+    ],
+)
+def test_the_only_host_is_lost(
+    lab_factory: LabFactory, playbook: RunPlaybook, tmp_path: Path, methods: dict[str, str]
+) -> None:
+    with lab_factory(managers=1, workers=0) as lab:
+        m1 = lab.host("m1")
+        site = typed(swarm_data_repository=str(tmp_path / "data"))
+        services = [
+            databases.deploy(m1, kind, kind, labels={**recipe_labels(kind, method), **WITH_IMAGE})
+            for kind, method in methods.items()
+        ]
+        origins = [service.container().assert_sound().identity for service in services]
+        before = identity(m1)
+        with ExitStack() as writing:
+            writers = [writing.enter_context(Writer(service.container())) for service in services]
+            commits = [writer.wait_for_commits(20) for writer in writers]
+            playbook(lab, "backup_data", args=site)
+            for writer in writers:
+                writer.wait_for_commits()
+
+        replace_all_hosts(lab, ["m7"])
+        playbook(lab, "restore", args=[*site, *RESTORE, *typed(restore_lost_managers=m1.address)])
+
+        for service, origin, acknowledged in zip(services, origins, commits, strict=True):
+            assert_is_back(service, on="m7", origin=origin, commits=acknowledged)
+        assert identity(lab.host("m7")) == before
+        assert nodes(lab.host("m7")) == {"m7": "leader"}
+
+
+def test_mariadb_comes_back_from_its_dump(lab_factory: LabFactory, playbook: RunPlaybook, tmp_path: Path) -> None:
+    with lab_factory(managers=1, workers=0) as lab:
+        site = typed(swarm_data_repository=str(tmp_path / "data"))
+        service = databases.deploy(lab.host("m1"), "mariadb", labels=recipe_labels("mariadb", "dump"))
+        damaged = service.container()
+        origin = damaged.assert_sound().identity
+        with Writer(damaged) as writer:
+            commits = writer.wait_for_commits(50)
+            playbook(lab, "backup_data", args=site)
+            writer.wait_for_commits()
+        damaged.sql("DROP TABLE ledger;")
+
+        playbook(lab, "restore_data", args=[*site, *typed(restore_data="service/db", restore_data_confirmed="true")])
+
+        restored = service.container()
+        assert restored.id != damaged.id
+        assert restored.assert_sound(commits).identity == origin
+        assert {started for dummy, started in service.empty_starts()} <= {origin}
+        with Writer(restored) as writer:
+            assert writer.wait_for_commits(3) > commits

@@ -121,7 +121,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: The last complete recovery point of swarm {{ $labels.cluster_id }} is {{ $value | humanizeDuration }} old
+          summary: >-
+            The last complete recovery point of swarm {{ $labels.cluster_id }} is {{ $value | humanizeDuration }} old
           description: Run quorate.swarm.backup_data, and find out why the last runs failed.
       - alert: SwarmDataRepositoryIsUnreadable
         expr: quorate_swarm_data_repository_readable == 0
@@ -150,7 +151,8 @@ groups:
           severity: critical
         annotations:
           summary: The backup of {{ $labels.source }} on {{ $labels.hostname }} failed its verification
-          description: Check the live data, back it up, and run quorate.swarm.verify_backup with verify_backup_data=true.
+          description: >-
+            Check the live data, back it up, and run quorate.swarm.verify_backup with verify_backup_data=true.
       - alert: SwarmVolumeVerificationIsOld
         expr: >-
           time() - quorate_swarm_volume_verification_timestamp_seconds > 35 * 86400
@@ -158,5 +160,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The backup of {{ $labels.source }} on {{ $labels.hostname }} was last verified {{ $value | humanizeDuration }} ago
+          summary: >-
+            The backup of {{ $labels.source }} on {{ $labels.hostname }} was last verified {{ $value | humanizeDuration
+            }} ago
           description: Run quorate.swarm.verify_backup with verify_backup_data=true.

@@ -44,15 +44,15 @@ tests:
         values: "0+600x4000"
       - series: 'quorate_swarm_data_repository_readable{cluster_id="blue"}'
         values: "1x4000"
-      - series: 'quorate_swarm_volume_selected{cluster_id="blue",node_id="n1",source="db"}'
+      - series: 'quorate_swarm_volume_selected{cluster_id="blue",source="db"}'
         values: "1x4000"
-      - series: 'quorate_swarm_volume_backup_timestamp_seconds{cluster_id="blue",node_id="n1",source="db",method="dump"}'
+      - series: 'quorate_swarm_volume_backup_timestamp_seconds{cluster_id="blue",source="db",method="dump"}'
         values: "0+600x4000"
-      - series: 'quorate_swarm_volume_verification_timestamp_seconds{cluster_id="blue",node_id="n1",source="db",result="checked"}'
+      - series: 'quorate_swarm_volume_verification_timestamp_seconds{cluster_id="blue",source="db",result="checked"}'
         values: "0+600x4000"
-      - series: 'quorate_swarm_volume_selected{cluster_id="blue",node_id="n1",source="cache"}'
+      - series: 'quorate_swarm_volume_selected{cluster_id="blue",source="cache"}'
         values: "0x4000"
-      - series: 'quorate_swarm_volume_verification_timestamp_seconds{cluster_id="blue",node_id="n1",source="cache",result="failed"}'
+      - series: 'quorate_swarm_volume_verification_timestamp_seconds{cluster_id="blue",source="cache",result="failed"}'
         values: "0x4000"
     promql_expr_test:
       - expr: ALERTS
@@ -131,13 +131,13 @@ tests:
         values: "0x6000"
       - series: 'quorate_swarm_data_repository_readable{cluster_id="blue"}'
         values: "1x6000"
-      - series: 'quorate_swarm_volume_selected{cluster_id="blue",node_id="n1",source="db"}'
+      - series: 'quorate_swarm_volume_selected{cluster_id="blue",source="db"}'
         values: "1x6000"
-      - series: 'quorate_swarm_volume_selected{cluster_id="blue",node_id="n1",source="new"}'
+      - series: 'quorate_swarm_volume_selected{cluster_id="blue",source="new"}'
         values: "1x6000"
-      - series: 'quorate_swarm_volume_backup_timestamp_seconds{cluster_id="blue",node_id="n1",source="db",method="dump"}'
+      - series: 'quorate_swarm_volume_backup_timestamp_seconds{cluster_id="blue",source="db",method="dump"}'
         values: "0x6000"
-      - series: 'quorate_swarm_volume_verification_timestamp_seconds{cluster_id="blue",node_id="n1",source="db",result="failed"}'
+      - series: 'quorate_swarm_volume_verification_timestamp_seconds{cluster_id="blue",source="db",result="failed"}'
         values: "0x6000"
     promql_expr_test:
       - expr: count by (alertname, source) (ALERTS{alertstate="firing"})
@@ -154,7 +154,7 @@ tests:
     input_series:
       - series: 'quorate_swarm_data_repository_readable{cluster_id="blue"}'
         values: "0x400"
-      - series: 'quorate_swarm_volume_selected{cluster_id="blue",node_id="n1",source="db"}'
+      - series: 'quorate_swarm_volume_selected{cluster_id="blue",source="db"}'
         values: "1x400"
     promql_expr_test:
       - expr: count by (alertname) (ALERTS)

@@ -59,7 +59,8 @@ argument_specs:
         default: ""
       verify_backup_data:
         description:
-          - Verify the latest complete recovery point of each swarm, or C(swarm_recovery_point), which implies this option.
+          - Verify the latest complete recovery point of each swarm, or C(swarm_recovery_point), which implies this
+            option.
             Its data is restored into scratch volumes, and the check command of each service runs on it.
         type: bool
         default: false

@@ -172,11 +172,20 @@ class LiveRestore:
             is_used = any(
                 key == node.id and self._mounts(service, slot, node, target.data) for slot, key in homes.items()
             )
-            if not slots and len(homes) == 1 and self._mounts(service, min(homes), node, target.data):
-                slots = list(homes)  # it had no task at the time of the backup, or has another number now
+            if not slots and self._is_only_heir(service, homes, target):
+                slots = list(homes)
             is_homeless = {slot: not self._usable(homes[slot]) for slot in slots}
             moves.update({slot: node.id for slot in slots if not is_used or is_homeless[slot]})
         return moves
+
+    def _is_only_heir(self, service: Service, homes: t.Mapping[int, str], target: Target) -> bool:
+        """Whether a copy is meant for the only task of a service, although that had no or another slot at the backup."""
+        if len(homes) != 1:
+            return False
+        ((slot, node_id),) = homes.items()
+        owners = {use.service for use in target.copy.uses if use.slots} or {use.service for use in target.copy.uses}
+        is_mounted = self._mounts(service, slot, self._node_of[target.host], target.data)
+        return service.name in owners and is_mounted and not self._gets_data(service, slot, node_id)
 
     def _own_spec(self, service: Service) -> tuple[Json, list[str] | None]:
         """The spec as the user wrote it, and its constraints if they have to name the nodes that replace lost ones."""

@@ -106,3 +106,19 @@ def test_slots_with_gaps_are_refused_because_they_would_be_renumbered():
     del queue.tasks[1]
     with pytest.raises(Refused, match="docker service scale queue=3"):
         restore(QUEUES[:1], queue)
+
+
+def test_a_service_with_a_volume_of_the_same_name_on_another_node_is_left_alone():
+    assert outcome([DB], app("db", "db"), app("namesake", "db", on=["w2"]))[1] == {"db": ["w1"]}
+
+
+@pytest.mark.parametrize(
+    "copies",
+    [
+        [DB, copy_of("db", "w2", use("db", "db", 2))],
+        [copy_of("db", node, use("db", "db")) for node in ("w1", "w2")],
+    ],
+    ids=["scaled down since", "scaled to 0 then"],
+)
+def test_a_task_that_gets_data_on_its_node_does_not_move_to_another_copy(copies):
+    assert outcome(copies, app("db", "db"))[1] == {"db": ["w1"]}

@@ -37,7 +37,9 @@ class ActionModule(ModuleAction):
         return result
 
     def _needs_no_repository(self, options: Json) -> bool:
-        return options.get("state") == "cleaned" or (self._module == "data_backup" and bool(self._task.check_mode))
+        return options.get("state") in ("moved", "cleaned") or (
+            self._module == "data_backup" and bool(self._task.check_mode)
+        )
 
     def _execute_with(self, repository: Repository, options: Json, task_vars: t.Any) -> Json:
         execute, address = super()._execute, repository.address(VOLUMES)

@@ -10,7 +10,6 @@ from pathlib import Path
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import RepositoryInUse
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import evidence, points
@@ -47,47 +46,42 @@ class ActionModule(ActionBase):
         settings = Settings.of(self, task_vars)
         try:
             catalog = Catalog(Repository.parse(settings.get("swarm_data_repository")))
-            if args["step"] == "prepare":
-                return {**result, "changed": catalog.prepare(check_mode=self._task.check_mode)}
-            if args["step"] == "read":
-                return {**result, **encode(_read(catalog, args, settings))}
-            if args["step"] == "read_each":
-                named, wanted = settings.get("swarm_archive_cluster_id"), settings.get("swarm_recovery_point")
-                cluster_ids = [named] if named else args["cluster_ids"]
-                return {**result, **encode(evidence.read_each(catalog, wanted or "latest", cluster_ids))}
-            if args["step"] == "record":
-                records = [decode(VerificationRecord, each, "records") for each in args["records"]]
-                recorded = evidence.record(catalog, records, check_mode=self._task.check_mode)
-                for problem in recorded.problems:
-                    self._display.warning(printable(problem))
-                return {**result, **encode(recorded)}
-            if args["step"] == "status":
-                return {**result, **encode(evidence.status(catalog, args["cluster_ids"]))}
-            point = decode(Point, args["manifest"], "manifest")
-            stored = StoredPoint(point, []) if self._task.check_mode else _store(catalog, point, args["archive"])
-            return {**result, **encode(stored)}
+            return {**result, **encode(self._run_step(catalog, args, settings))}
         except SwarmError as error:
             return {**result, **failure(error)}
         except OSError as error:
             remedy = "Check the path, its permissions and the free space on the controller"
             return {**result, **failure(SwarmError("use swarm_data_repository", str(error), remedy))}
 
+    def _run_step(self, catalog: Catalog, args: Json, settings: Settings) -> object:
+        step, check_mode = args["step"], self._task.check_mode
+        wanted, named = settings.get("swarm_recovery_point") or "latest", settings.get("swarm_archive_cluster_id")
+        cluster_ids = [named] if named else args["cluster_ids"]
+        if step == "prepare":
+            return {"changed": catalog.prepare(check_mode=check_mode)}
+        if step == "read":
+            return _read(catalog, wanted, cluster_ids, with_archive=args["with_archive"])
+        if step == "read_each":
+            return evidence.read_each(catalog, wanted, cluster_ids)
+        if step == "status":
+            return evidence.status(catalog, args["cluster_ids"])
+        if step == "record":
+            records = [decode(VerificationRecord, each, "records") for each in args["records"]]
+            recorded = evidence.record(catalog, records, check_mode=check_mode)
+            for problem in recorded.problems:
+                self._display.warning(printable(problem))
+            return recorded
+        point, archive = decode(Point, args["manifest"], "manifest"), args["archive"]
+        if check_mode:
+            return StoredPoint(point, [])
+        return catalog.store(point, Path(archive) if archive else None, Path(stage()))
 
-def _store(catalog: Catalog, point: Point, archive: str) -> StoredPoint:
-    point = catalog.store(point, Path(archive) if archive else None, Path(stage()))
-    try:
-        return StoredPoint(point, catalog.apply_retention(point))
-    except SwarmError as error:
-        return StoredPoint(point, [], str(error), isinstance(error, RepositoryInUse))
 
-
-def _read(catalog: Catalog, args: Json, settings: Settings) -> ChosenPoint:
-    listed, named = catalog.listed(), settings.get("swarm_archive_cluster_id")
-    chosen = points.choose(
-        listed, settings.get("swarm_recovery_point") or "latest", [named] if named else args["cluster_ids"]
-    )
+def _read(catalog: Catalog, wanted: t.Any, cluster_ids: t.Sequence[str], *, with_archive: bool) -> ChosenPoint:
+    listed = catalog.listed()
+    chosen = points.choose(listed, wanted, cluster_ids)
     point, own = catalog.read(chosen), [each for each in listed if each.cluster_id == chosen.cluster_id]
-    if not args["with_archive"]:
+    if not with_archive:
         return ChosenPoint(point, own)
     if point.archive is None:
         remedy = f"Set swarm_recovery_point to another one of: {points.listing(own)}"

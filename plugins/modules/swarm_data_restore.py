@@ -29,9 +29,10 @@ options:
     description:
       - V(restored) downloads the data and moves it into place.
       - V(downloaded) only downloads it, which is possible while it is in use.
+      - V(moved) moves such downloads into place, and needs no repository.
       - V(cleaned) removes the downloads and the records of the progress.
     type: str
-    choices: [restored, downloaded, cleaned]
+    choices: [restored, downloaded, moved, cleaned]
     default: restored
   existing:
     description:
@@ -93,7 +94,7 @@ from ..module_utils.operations.data.download import DOWNLOAD_OPTIONS
 from ..module_utils.operations.data.restore import DataRestore
 
 ARGUMENTS: dict[str, t.Any] = {
-    "state": {"type": "str", "choices": ["restored", "downloaded", "cleaned"], "default": "restored"},
+    "state": {"type": "str", "choices": ["restored", "downloaded", "moved", "cleaned"], "default": "restored"},
     "existing": {"type": "str", "choices": ["keep", "set_aside"], "default": "keep"},
     "services": {"type": "list", "elements": "str", "default": []},
     "resume": {"type": "bool", "default": False},

@@ -82,7 +82,7 @@ def manager_outcome(play: Play, name: str) -> Outcome[BringBackResult]:
 
 
 def _has_archive(play: Play) -> bool:
-    return bool(play.site.swarm_archive or play.site.swarm_recovery_point)
+    return bool(play.site.swarm_archive) or play.required("plan", RecreationPlan).has_archive
 
 
 def dry_run(play: Play) -> Outcome[BringBackResult]:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import concurrent.futures
 import dataclasses
 import functools
+import itertools
 import json
 import os
 import shutil
@@ -16,11 +17,12 @@ from pathlib import Path
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import (
     READ_CONFIG,
+    RepositoryInUse,
     ResticProgram,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import OPEN_TIMEOUT
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, CopyFailed, Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, CopyFailed, Refused, SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.host.disk import sync_tree
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import points
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import (
@@ -32,6 +34,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import Listed
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import POINTS, VOLUMES, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import StoredPoint
 
 #: Tags of the snapshot of a recovery point.
 POINT_TAG, COMPLETE_TAG = "quorate-swarm-point", "complete"
@@ -40,6 +43,7 @@ DATA_TAG = "quorate-swarm-data"
 MANIFEST = "manifest.json"
 
 T = t.TypeVar("T")
+U = t.TypeVar("U")
 Snapshots = t.List[t.Dict[str, t.Any]]
 
 
@@ -68,9 +72,16 @@ class Catalog:
             if not check_mode:
                 repository.create_directory()
         # restic unlock opens a repository, and removes only the locks of processes that have died.
-        options: dict[str, t.Any] = {"check_mode": check_mode, "probe": READ_CONFIG if check_mode else ["unlock"]}
-        is_new = self._points.with_timeout(OPEN_TIMEOUT).prepare(initialize=repository.initialize, **options)
-        return self._volumes.with_timeout(OPEN_TIMEOUT).prepare(initialize=repository.initialize, **options) or is_new
+        probe = READ_CONFIG if check_mode else ("unlock",)
+
+        def is_missing(restic: ResticProgram) -> bool:
+            return restic.prepare(initialize=repository.initialize, check_mode=True, probe=probe)
+
+        parts = [restic.with_timeout(OPEN_TIMEOUT) for restic in (self._points, self._volumes)]
+        missing = _at_once(lambda: is_missing(parts[0]), lambda: is_missing(parts[1]))
+        for restic in itertools.compress(parts, missing) if not check_mode else ():
+            restic.run(["init"])  # one at a time: the first may create the bucket
+        return any(missing)
 
     def listed(self) -> list[Listed]:
         """All recovery points, newest first."""
@@ -94,43 +105,46 @@ class Catalog:
             raise BadArchive(f"read the archive of recovery point {listed.id}", cause, "Choose another recovery point")
         return path
 
-    def store(self, point: Point, archive: Path | None, directory: Path) -> Point:
-        """Write a point, last of all that belongs to it. C(directory) is empty and temporary.
+    def store(self, point: Point, archive: Path | None, directory: Path) -> StoredPoint:
+        """Write a point, last of all that belongs to it, and apply retention. C(directory) is empty and temporary.
 
-        Returns: the point as it was stored. It has full snapshot IDs, and a failure for each snapshot that is missing.
+        The stored point has full snapshot IDs, and a failure for each snapshot that is missing.
         """
-        point = with_full_ids(point, [each["id"] for each in self._data_snapshots(point.cluster_id, point.id)])
+        tags = f"{DATA_TAG},swarm={point.cluster_id}"
+        older, snapshots = _at_once(self.listed, lambda: self._volumes.snapshots("--no-lock", "--tag", tags))
+        point = with_full_ids(point, [each["id"] for each in snapshots if tag_value(each, "point") == point.id])
+        self._write(point, archive, directory)
+        try:
+            return StoredPoint(point, self._apply_retention(point, older, snapshots))
+        except SwarmError as error:
+            return StoredPoint(point, [], str(error), isinstance(error, RepositoryInUse))
+
+    def _write(self, point: Point, archive: Path | None, directory: Path) -> None:
         if self.repository.is_directory:
             sync_tree(Path(self.repository.address(VOLUMES)))  # the server does not
         (directory / MANIFEST).write_text(json.dumps(encode(point), indent=1), encoding="utf-8")
         if point.archive and archive:
-            os.link(archive, directory / point.archive.name)
+            shutil.copyfile(archive, directory / point.archive.name)
         tags = [POINT_TAG, *tags_of(point.cluster_id, point.id), *([COMPLETE_TAG] if point.is_complete else [])]
         created = point.created.replace("T", " ").rstrip("Z")
         command = ["backup", "--quiet", "--force", "--time", created, "--tag", ",".join(tags)]
         self._points.run([*command, "--", *sorted(os.listdir(directory))], directory=directory)
-        return point
 
-    def apply_retention(self, point: Point) -> list[str]:
+    def _apply_retention(self, point: Point, older: t.Sequence[Listed], snapshots: Snapshots) -> list[str]:
         """Remove the points that a new one supersedes, and then their data. Returns their IDs.
 
-        Raises RepositoryInUse without waiting. The next backup then removes them.
+        Raises RepositoryInUse without waiting. A later backup then removes them.
         """
         if not self.repository.keep:
             return []
-        listed, snapshots = _at_once(self.listed, lambda: self._data_snapshots(point.cluster_id))
         new = Listed(point.id, point.cluster_id, point.is_complete, "")
-        doomed = points.superseded(listed, new, self.repository.keep)
+        doomed = points.superseded([new, *older], new, self.repository.keep)
         removed = [each.id for each in doomed]
-        kept = {each.id for each in listed if each.cluster_id == point.cluster_id} - set(removed)
+        kept = {each.id for each in (new, *older) if each.cluster_id == point.cluster_id} - set(removed)
         unused = [each["id"] for each in snapshots if points.is_unused(tag_value(each, "point"), kept, removed, new)]
         _forget(self._points, [each.snapshot for each in doomed])
         _forget(self._volumes, unused)
         return removed
-
-    def _data_snapshots(self, cluster_id: str, identifier: str = "") -> Snapshots:
-        tags = tags_of(cluster_id, identifier)[: 2 if identifier else 1]
-        return self._volumes.snapshots("--no-lock", "--tag", ",".join([DATA_TAG, *tags]))
 
 
 def with_full_ids(point: Point, listed: t.Sequence[str]) -> Point:
@@ -162,7 +176,7 @@ def _forget(restic: ResticProgram, snapshots: t.Sequence[str]) -> None:
         raise CopyFailed("remove old recovery points", f"{len(left)} snapshots are still listed", remedy)
 
 
-def _at_once(first: t.Callable[[], T], second: t.Callable[[], Snapshots]) -> tuple[T, Snapshots]:
+def _at_once(first: t.Callable[[], T], second: t.Callable[[], U]) -> tuple[T, U]:
     """Each start of restic spends half a second on its password."""
     with concurrent.futures.ThreadPoolExecutor(1) as pool:
         pending = pool.submit(second)

@@ -73,7 +73,7 @@ class DataPlan:
 
 
 def chosen_point(play: Play) -> ChosenPoint | None:
-    """The point that roles/swarm/tasks/data/point.yml has read, if any. Raises Refused if an archive is named too."""
+    """The recovery point that the run has read, if any. Raises Refused if an archive is named too."""
     chosen = play.outcome("point", ChosenPoint).value
     if chosen and play.site.swarm_archive not in ("", "latest"):
         cause = "swarm_archive is set too, but a recovery point has its own archive"

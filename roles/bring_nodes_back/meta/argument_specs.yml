@@ -68,8 +68,8 @@ argument_specs:
         default: []
       bring_nodes_back_successors:
         description:
-          - For each host, the IDs of the lost nodes that it replaces although its name or address differs. It gets their
-            labels and availability, and takes over restored volumes that are named after them.
+          - For each host, the IDs of the lost nodes that it replaces although its name or address differs. It gets
+            their labels and availability, and takes over restored volumes that are named after them.
         type: dict
         default: {}
       bring_nodes_back_former:

@@ -78,7 +78,7 @@
 
     - name: Set the current data aside, and move the restored data into place
       quorate.swarm.swarm_data_restore:
-        state: restored
+        state: moved
         snapshots: "{{ __restore_data_plan.steps[inventory_hostname].snapshots }}"
         services: "{{ __restore_data_plan.services | map(attribute='id') | list }}"
         existing: set_aside

@@ -26,7 +26,8 @@
 - name: Fetch the archive from its source
   quorate.swarm.swarm_archive_fetch:
     archive: >-
-      {{ swarm_fetched_point | default('') or swarm_fetched | default(lookup('quorate.swarm.setting', 'swarm_archive')) }}
+      {{ swarm_fetched_point | default('')
+         or swarm_fetched | default(lookup('quorate.swarm.setting', 'swarm_archive')) }}
     cluster_ids: >-
       {{ [swarm_archive_cluster_id] if swarm_archive_cluster_id | default('')
          else swarm_fetched_for if swarm_fetched_for is defined

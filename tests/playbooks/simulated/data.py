@@ -107,14 +107,24 @@ def swarm_data_restore(call: Call) -> Json:
     """A host with C(download_fails) passes the check, and fails afterwards. C(commands) records the restore commands."""
     host, options, result = call.host, call.options, DataRestoreResult()
     if options["state"] == "cleaned":
+        host.pop("downloads", None)
         return encode(DataRestoreResult(changed=host.pop("downloaded", None) is not None))
     for snapshot in options["snapshots"]:
         for source in (data["source"] for data in snapshot["data"]):
             action = _restore(call, snapshot, source)
-            is_aside = action == "replaced" and options["state"] == "restored" and not call.check
+            is_aside = action == "replaced" and options["state"] != "downloaded" and not call.check
             result.data.append(RestoredData("volume", source, action, f"{source}.before-restore" if is_aside else ""))
             result.changed |= action != "kept"
     return encode(result)
+
+
+def _content(call: Call, snapshot: Json, source: str) -> str:
+    if call.options["state"] == "moved":
+        return call.host["downloads"][source]
+    try:
+        return _repository(call).read([snapshot["snapshot"], snapshot["entry"]]).decode()
+    except SwarmError as error:
+        raise Failed(str(error)) from None
 
 
 def _restore(call: Call, snapshot: Json, source: str) -> str:
@@ -122,10 +132,7 @@ def _restore(call: Call, snapshot: Json, source: str) -> str:
     exists = source in host.get("data", ())
     if exists and options["existing"] == "keep":
         return "kept"
-    try:
-        content = _repository(call).read([snapshot["snapshot"], snapshot["entry"]]).decode()
-    except SwarmError as error:
-        raise Failed(str(error)) from None
+    content = _content(call, snapshot, source)
     action = "replaced" if exists else "restored"
     if call.check or (options["resume"] and host.get("downloaded", {}).get(source) == "in place"):
         return action
@@ -133,6 +140,7 @@ def _restore(call: Call, snapshot: Json, source: str) -> str:
         raise Failed(f"Could not download volume {source}: {host['download_fails']}.", "copy_failed")
     if options["state"] == "downloaded":
         host.setdefault("downloaded", {})[source] = "ready"
+        host.setdefault("downloads", {})[source] = content
         return action
     if exists:
         _require_unused(call, source)

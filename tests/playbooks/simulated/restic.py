@@ -28,8 +28,7 @@ class Restic:
             self.snapshots()
             return False
         if not check_mode:
-            self.folder.mkdir(parents=True, exist_ok=True)
-            (self.folder / "key").write_text(self.key)
+            self.run(["init"])
         return True
 
     def snapshots(self, *options):
@@ -55,6 +54,10 @@ class Restic:
         return found[0]["files"][path.lstrip("/")].encode()
 
     def run(self, words, *, output=None, directory=None):
+        if words[0] == "init":
+            self.folder.mkdir(parents=True, exist_ok=True)
+            (self.folder / "key").write_text(self.key)
+            return ""
         if words[0] == "dump":
             content = self.read(words)
             output.write(content)

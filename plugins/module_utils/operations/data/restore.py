@@ -54,12 +54,15 @@ class DataRestore:
             images = [image for image in self._params["images"] if is_up and self._downloader.lacks(image)]
             missing = [download for download in wanted if not self._is_downloaded(download)]
             stagings = [staging for download in wanted for staging in download.stagings]
+            moves = self._params["state"] != "downloaded"
+            if self._params["state"] == "moved" and (missing or images):
+                raise Refused(_ATTEMPTED, "a download is missing, or was removed", "Run again from the beginning")
             with self._steps.step("check"):
                 self._check(stagings, missing, images)
             actions = {staging.location.data: self._action(staging) for staging in stagings}
             if not self._host.check:
                 self._download(missing, images)
-                if self._params["state"] == "restored":
+                if moves:
                     self._put_in_place(stagings)
             result = DataRestoreResult(
                 data=[
@@ -71,7 +74,7 @@ class DataRestore:
                 steps=steps_taken(self._steps),
                 changed=bool(stagings or images),
             )
-            if self._params["state"] == "restored" and not self._params["resume"]:
+            if moves and not self._params["resume"]:
                 self._clean(downloads)
             return result
 

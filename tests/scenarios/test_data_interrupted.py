@@ -1,0 +1,207 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A data backup that is killed at any step leaves nothing paused and loses nothing."""
+
+from __future__ import annotations
+
+import os
+import signal
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+import pytest
+import yaml
+from conftest import LabFactory
+from helpers import databases
+from helpers.backup import meanwhile, modules, traces
+from helpers.data import Point, Repository, failure_of, paused, programs_of, volumes, wrapped
+from helpers.databases import Writer, assert_sound_copy, recipe_labels
+from helpers.interruption import interruption
+from helpers.runner import AnsibleRun, Runner, RunPlaybook, kill_ansible
+
+from quorate_lab import Host, Lab
+from quorate_lab.cgroup import processes
+from quorate_lab.process import wait_until
+
+ROLE = Path(__file__).resolve().parents[2] / "roles/backup_data/tasks/main.yml"
+#: The tasks of a backup that come after the first change, up to the one that stores the point.
+TASKS = [task["name"] for task in yaml.safe_load(ROLE.read_text())]
+TASKS = TASKS[TASKS.index("Open the repository") : TASKS.index("Store the recovery point, and apply retention") + 1]
+
+#: Wrappers that hold a module at a step, and then create /run/reached. Transfers are real, and slowed down to 64 KiB/s.
+HOLD = "touch /run/reached; while [ -e /run/reached ]; do sleep 0.1; done"
+STEPS = {
+    "pause": ("cp", f'if [ "$1" = --archive ]; then {HOLD}; exit 1; fi'),
+    "copy": ("cp", f'if [ "$1" = --archive ]; then $real "$@"; {HOLD}; exit 1; fi'),
+    "upload": ("restic", 'case " $* " in *" backup "*) set -- --limit-upload=64 "$@"; SOON;; esac'),
+}
+
+
+@contextmanager
+def held(host: Host, step: str) -> Iterator[Path]:
+    """Yield the file that appears when a module on *host* is at *step*."""
+    program, script = STEPS[step]
+    reached = host.disk / "run/reached"
+    try:
+        with wrapped(programs_of(host), program, script.replace("SOON", "(sleep 4; touch /run/reached) >&- 2>&- &\n")):
+            yield reached
+    finally:
+        reached.unlink(missing_ok=True)
+
+
+def command_lines(pids: Iterator[int] | list[int]) -> list[str]:
+    found = []
+    for pid in pids:
+        with suppress(OSError):
+            found.append(Path(f"/proc/{pid}/cmdline").read_bytes().replace(b"\0", b" ").decode(errors="replace"))
+    return found
+
+
+def transfers(host: Host, repository: Repository) -> list[str]:
+    """The servers of this repository on the controller, and restic on *host*."""
+    everywhere = command_lines(int(name) for name in os.listdir("/proc") if name.isdigit())
+    servers = [line for line in everywhere if "rclone serve" in line and repository.location in line]
+    return servers + [line for line in command_lines(processes(host.machine.name)) if "restic " in line]
+
+
+@dataclass
+class Site:
+    """One host with a database that is being written to, and a repository with a complete point."""
+
+    lab: Lab
+    playbook: RunPlaybook
+    repository: Repository
+    inventory: Path
+    writer: Writer
+    #: The last commit that was acknowledged before the latest complete backup began.
+    commits: int = 0
+
+    @property
+    def host(self) -> Host:
+        return self.lab.host("m1")
+
+    def run(self, env: Mapping[str, str] | None = None, **variables: Any) -> AnsibleRun:
+        variables = {**self.repository.variables(), **variables}
+        return self.playbook(self.lab, "backup_data", variables, check_rc=False, inventory=self.inventory, env=env)
+
+    def complete(self) -> list[Point]:
+        return [point for point in self.repository.points() if point.is_complete]
+
+    def back_up(self) -> None:
+        commits = self.writer.last_before()
+        run = self.run()
+        assert run.rc == 0, run.readable()[-4000:]
+        self.commits = commits
+
+    def assert_unharmed(self, within: float = 30) -> None:
+        """Without any help, the application runs again and nothing of the backup does."""
+        wait_until(lambda: not paused(self.host), timeout=within, what="the end of the pause")
+        self.writer.wait_for_commits(3)
+        wait_until(lambda: not modules(self.host), timeout=30, what="the end of the module")
+        wait_until(lambda: not transfers(self.host, self.repository), timeout=30, what="the end of rclone and restic")
+        wait_until(lambda: not traces(self.host), timeout=30, what="the end of the dead man's switch")
+
+    def assert_restorable(self, point: Point, directory: Path) -> None:
+        assert_sound_copy(self.host, "sqlite", self.repository.extract(point, "db-data", directory), self.commits)
+
+    @contextmanager
+    def losing_nothing(self, directory: Path) -> Iterator[None]:
+        """The block interrupts backups. The previous point stays the latest complete one, and the next run succeeds."""
+        before = self.complete()
+        # Something new to upload.
+        (self.host.docker_directory / "volumes/db-data/_data/attachment").write_bytes(os.urandom(4 << 20))
+        yield
+        self.assert_unharmed()
+        assert self.complete() == before
+        self.assert_restorable(before[-1], directory / "previous")
+        self.back_up()
+        assert self.complete()[:-1] == before
+        assert volumes(self.host) == ["db-data"]
+
+
+@pytest.fixture(scope="module")
+def playbook(tmp_path_factory: pytest.TempPathFactory) -> RunPlaybook:
+    return Runner(tmp_path_factory.mktemp("ansible"), reuse_modules=True).playbook
+
+
+@pytest.fixture(scope="class")
+def site(lab_factory: LabFactory, playbook: RunPlaybook, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
+    directory = tmp_path_factory.mktemp("interrupted")
+    with lab_factory(managers=1, workers=0) as lab:
+        service = databases.deploy(lab.host("m1"), "sqlite", labels=recipe_labels("sqlite", "pause"))
+        with Writer(service.container(), rate=5) as writer:
+            inventory = lab.write_inventory(directory / "inventory")
+            made = Site(lab, playbook, Repository(str(directory / "data")), inventory, writer)
+            made.back_up()
+            yield made
+
+
+def wait_for(reached: Path) -> None:
+    wait_until(reached.exists, timeout=180, what="the step")
+
+
+class TestBackup:
+    @pytest.mark.parametrize("step", ["pause", "copy", "upload"])
+    def test_the_module_is_killed(self, site: Site, tmp_path: Path, step: str) -> None:
+        with site.losing_nothing(tmp_path), held(site.host, step) as reached, meanwhile(site.run) as result:
+            wait_for(reached)
+            assert bool(paused(site.host)) == (step != "upload")
+            (module,) = modules(site.host)
+            os.kill(module, signal.SIGKILL)
+            wait_until(lambda: not paused(site.host), timeout=15, what="the end of the pause")
+            assert "INCOMPLETE" in failure_of(result())
+
+    def test_the_module_freezes_during_the_pause(self, site: Site, tmp_path: Path) -> None:
+        with (
+            site.losing_nothing(tmp_path),
+            held(site.host, "pause") as reached,
+            meanwhile(lambda: site.run(backup_data_pause_limit=6)) as result,
+        ):
+            wait_for(reached)
+            (module,) = modules(site.host)
+            os.kill(module, signal.SIGSTOP)
+            assert paused(site.host)
+            wait_until(lambda: not paused(site.host), timeout=40, what="the end of the pause")
+            assert "INCOMPLETE" in failure_of(result())
+
+    def test_the_controller_is_killed_before_each_task(self, site: Site, tmp_path: Path) -> None:
+        with site.losing_nothing(tmp_path):
+            for task in TASKS:
+                assert site.run(interruption("kill_before", QUORATE_KILL_BEFORE=task)).rc == -signal.SIGKILL, task
+                site.assert_unharmed()
+
+    @pytest.mark.parametrize("step", ["pause", "upload"])
+    def test_the_controller_is_killed_while_a_node_works(self, site: Site, tmp_path: Path, step: str) -> None:
+        with (
+            site.losing_nothing(tmp_path),
+            held(site.host, step) as reached,
+            meanwhile(lambda: site.run(backup_data_pause_limit=10)) as result,
+        ):
+            wait_for(reached)
+            assert any("rclone serve" in line for line in transfers(site.host, site.repository))
+            kill_ansible(site.inventory)
+            assert result().rc == -signal.SIGKILL
+            site.assert_unharmed()
+
+    def test_the_controller_is_killed_while_it_stores_the_point(self, site: Site, tmp_path: Path) -> None:
+        slow = 'case " $* " in *" backup "*) set -- --limit-upload=1 "$@"; touch "$0.reached";; esac'
+        locks = Path(site.repository.location, "points/locks")
+        with (
+            site.losing_nothing(tmp_path),
+            wrapped(tmp_path, "restic", slow),
+            meanwhile(lambda: site.run({"PATH": f"{tmp_path}:{os.environ['PATH']}"})) as result,
+        ):
+            wait_for(tmp_path / "restic.reached")
+            wait_until(lambda: any(locks.iterdir()), timeout=60, what="the lock of restic")
+            kill_ansible(site.inventory)
+            assert result().rc == -signal.SIGKILL
+
+    def test_the_repositories_are_intact_after_all_that(self, site: Site, tmp_path: Path) -> None:
+        site.repository.restic("points", "check", "--read-data")
+        site.repository.restic("volumes", "check", "--read-data")
+        site.assert_restorable(site.complete()[-1], tmp_path)

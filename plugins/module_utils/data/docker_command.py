@@ -51,18 +51,18 @@ class DockerCommand:
             f"--mount={_csv('type=bind', f'source={path}', f'target={target}')}" for target, path in mounts.items()
         ]
         self.remove_one_off()
-        try:
-            with running(
-                [*argv, "--", image, *_SHELL],
-                attempted=attempted,
-                remedy=remedy,
-                timeout=self._timeout,
-                environment={_VARIABLE: script},
-                pipe="stdin",
-            ) as stream:
-                yield stream
-        finally:
-            self.remove_one_off()
+        with contextlib.ExitStack() as cleanup:
+            cleanup.callback(self.remove_one_off)
+            yield cleanup.enter_context(
+                running(
+                    [*argv, "--", image, *_SHELL],
+                    attempted=attempted,
+                    remedy=remedy,
+                    timeout=self._timeout,
+                    environment={_VARIABLE: script},
+                    pipe="stdin",
+                )
+            )
 
     def remove_one_off(self) -> None:
         """Remove the container of one_off(), which outlives a docker command that is killed."""

@@ -16,8 +16,8 @@ IMAGE = {"id": "sha256:1", "snapshot": "image", "size": 5}
 SAVED = {"w1": {"stored": [stored("q1")], "images": [IMAGE]}, "w2": {"stored": [stored("q2", "w2")]}}
 
 
-def manifest(archived=ARCHIVE, fetched="abc", settings=None, **saved):
-    said = {"archived": {"m1": archived}, "fetched": {"m1": {"checksum": fetched}}, "saved": {**SAVED, **saved}}
+def manifest(archived=None, fetched="abc", settings=None, **saved):
+    said = {"archived": {"m1": archived or ARCHIVE}, "fetched": {"m1": {"checksum": fetched}}, "saved": {**SAVED, **saved}}
     play = data_play(
         app("queue", "q{{.Task.Slot}}", on=["w1", "w2"], backup="true", **(settings or {})),
         volumes={"w1": ["q1", "private"], "w2": ["q2"]},

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A data backup that is killed at any step leaves nothing paused and loses nothing."""
+"""A data backup that is killed at any step leaves nothing paused and loses nothing. A killed restore continues."""
 
 from __future__ import annotations
 
@@ -18,10 +18,11 @@ import pytest
 import yaml
 from conftest import LabFactory
 from helpers import databases
-from helpers.backup import meanwhile, modules, traces
-from helpers.data import Point, Repository, failure_of, paused, programs_of, volumes, wrapped
-from helpers.databases import Writer, assert_sound_copy, recipe_labels
+from helpers.backup import meanwhile, modules, nodes, traces
+from helpers.data import Point, Repository, failure_of, paused, programs_of, replace_all_hosts, typed, volumes, wrapped
+from helpers.databases import LABEL, Writer, assert_sound_copy, recipe_labels
 from helpers.interruption import interruption
+from helpers.restore import identity, local
 from helpers.runner import AnsibleRun, Runner, RunPlaybook, kill_ansible
 
 from quorate_lab import Host, Lab
@@ -39,6 +40,7 @@ STEPS = {
     "pause": ("cp", f'if [ "$1" = --archive ]; then {HOLD}; exit 1; fi'),
     "copy": ("cp", f'if [ "$1" = --archive ]; then $real "$@"; {HOLD}; exit 1; fi'),
     "upload": ("restic", 'case " $* " in *" backup "*) set -- --limit-upload=64 "$@"; SOON;; esac'),
+    "download": ("restic", 'case " $* " in *" restore "*) set -- --limit-download=64 "$@"; SOON;; esac'),
 }
 
 
@@ -205,3 +207,48 @@ class TestBackup:
         site.repository.restic("points", "check", "--read-data")
         site.repository.restic("volumes", "check", "--read-data")
         site.assert_restorable(site.complete()[-1], tmp_path)
+
+
+def test_a_killed_restore_continues(lab_factory: LabFactory, playbook: RunPlaybook, tmp_path: Path) -> None:
+    with lab_factory(managers=1, workers=1) as lab:
+        repository, m1 = Repository(str(tmp_path / "data")), lab.host("m1")
+        labels = {**recipe_labels("sqlite", "pause"), f"{LABEL}.image": "true"}
+        service = databases.deploy(m1, "sqlite", labels=labels, constraints=["node.hostname==w1"])
+        m1.docker("service", "update", "--detach", "--constraint-rm=node.hostname==w1", "db")
+        service.container().fill(8)
+        with Writer(service.container()) as writer:
+            writer.wait_for_commits(20)
+        content, before = service.container().assert_sound(), identity(m1)
+        playbook(lab, "backup_data", repository.variables())
+        lost = typed(restore_lost_managers=m1.address)
+        replace_all_hosts(lab, ["m1", "w1"])
+        m1, w1, inventory = lab.host("m1"), lab.host("w1"), lab.write_inventory(tmp_path / "inventory")
+        options = typed(swarm_recovery_point="latest", restore_move_address="true", restore_confirmed="true")
+        options += lost
+
+        def restore(env: Mapping[str, str] | None = None, *, check_rc: bool = False) -> AnsibleRun:
+            return playbook(lab, "restore", repository.variables(), options, check_rc, inventory=inventory, env=env)
+
+        with held(w1, "download") as reached, meanwhile(restore) as result:
+            wait_for(reached)
+            kill_ansible(inventory)
+            assert result().rc == -signal.SIGKILL
+        wait_until(lambda: not transfers(w1, repository), timeout=30, what="the end of rclone and restic")
+        assert "db-data" not in volumes(w1)
+
+        for task, state in (
+            ("Swap the state, start the engine, force a new cluster, compare", "inactive"),
+            ("Join the workers", "active"),
+        ):
+            killed = restore(interruption("kill_before", QUORATE_KILL_BEFORE=task))
+            assert killed.rc == -signal.SIGKILL, killed.readable()[-4000:]
+            assert (local(m1)["LocalNodeState"], local(w1)["LocalNodeState"]) == (state, "inactive")
+            assert service.containers(ended_too=True) == []
+
+        restore(check_rc=True)
+        assert service.container().host.name == "w1"
+        assert service.container().assert_sound() == content
+        assert service.empty_starts() == []
+        assert (volumes(m1), volumes(w1)) == ([], ["db-data"])
+        assert nodes(m1) == {"m1": "leader", "w1": "ready"}
+        assert identity(m1) == before

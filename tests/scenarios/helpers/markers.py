@@ -29,11 +29,11 @@ class Task:
     container: str
 
 
-def create(manager: Host, name: str, source: str, *options: str, label: str = "true") -> None:
+def create(manager: Host, name: str, source: str, *options: str, label: str = "true", image: str = "busybox") -> None:
     """Create a service with a volume, or with a bind mount if *source* is a path."""
     mount = f"--mount=type={'bind' if source.startswith('/') else 'volume'},source={source},target=/data"
     common = ("--detach", "--no-resolve-image", "--restart-delay=1s", f"--label=quorate.swarm.backup={label}")
-    manager.docker("service", "create", f"--name={name}", *common, mount, *options, "busybox", "sh", "-c", SCRIPT)
+    manager.docker("service", "create", f"--name={name}", *common, mount, *options, image, "sh", "-c", SCRIPT)
 
 
 def _running(lab: Lab) -> Iterable[Host]:

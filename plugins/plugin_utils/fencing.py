@@ -137,10 +137,14 @@ def _unverified_outsiders(
         if state == "other" or (state == "closed" and manager.hostname in stopped_names):
             continue
         symptom = "does not answer" if state == "silent" else "refuses connections"
+        has_namesake = manager.hostname in stopped_names
+        outside = (
+            "may be another machine than the host of that name" if has_namesake else "is not a host of this inventory"
+        )
         yield _Unverified(
             manager.aliases,
-            f"manager {manager.hostname or manager.id} ({manager.address}) of the swarm {symptom} and is not a host of "
-            f"this inventory, so it may still be running; {_IF_LOST} its address in {variable}",
+            f"manager {manager.hostname or manager.id} ({manager.address}) of the swarm {symptom} and {outside}, "
+            f"so it may still be running; {_IF_LOST} its address in {variable}",
         )
 
 

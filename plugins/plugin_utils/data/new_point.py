@@ -113,7 +113,10 @@ class NewPoint:
             missing += [
                 f"image {each[:19]}" for each in self.images_from(node_id) if all(each != one.id for one in images)
             ]
-            cause = self._play.outcome("saved", object, host).cause
+            outcome = self._play.outcome("saved", object, host)
+            cause = outcome.cause
+            if outcome.failed and not outcome.error:
+                cause = f"its module was killed or has crashed ({cause}). See the journal of {host}, and run again"
             if cause or (missing and not self._play.check):
                 lacking = f"{', '.join(missing)} of {host} is missing" if missing else host
                 yield f"{lacking}: {cause or 'the host did not answer'}."

@@ -14,7 +14,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository impo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
 
-SETTINGS = ("copy", "fetch", "data")
+SETTINGS = ("copy", "fetch", "repository")
 #: What Python 3.6 says about our modules, and what Ansible says about a Python that is too old for it.
 _OLD_PYTHON = ("future feature annotations is not defined", "requires a minimum of Python", "Ansible requires Python")
 

@@ -174,12 +174,10 @@ argument_specs:
         description: File on the controller with the age identity or SSH key that decrypts C(.age) archives.
         type: path
         default: ""
-  data:
-    short_description: Settings of data backups
+  repository:
+    short_description: The repository of data backups
     description:
-      - The roles P(quorate.swarm.backup_data#role) and P(quorate.swarm.restore_data#role) read them, and so do
-        P(quorate.swarm.restore#role), P(quorate.swarm.replay#role), P(quorate.swarm.verify_backup#role) and
-        P(quorate.swarm.health#role).
+      - It may be in a vault, so it is read only by the steps that open the repository.
     options:
       swarm_data_repository:
         description:
@@ -190,6 +188,13 @@ argument_specs:
             Files are read on the controller.
         type: raw
         default: ""
+  data:
+    short_description: Settings of data backups
+    description:
+      - The roles P(quorate.swarm.backup_data#role) and P(quorate.swarm.restore_data#role) read them, and so do
+        P(quorate.swarm.restore#role), P(quorate.swarm.replay#role), P(quorate.swarm.verify_backup#role) and
+        P(quorate.swarm.health#role).
+    options:
       swarm_data_select:
         description:
           - Data to back up, in addition to that of services with the label C(quorate.swarm.backup).

@@ -21,7 +21,7 @@ ROOT := $(if $(filter-out 0,$(shell id -u)),sudo) env PATH="$(CURDIR)/.venv/bin:
 help: ## show the targets
 	@sed -n 's/^\([a-z-]*\):.*## /  make \1\t/p' Makefile | expand -t 22
 
-demo: demo-ready ## back up a swarm of three managers, lose all three, bring it back
+demo: demo-ready ## back up a swarm with a database, lose every host, bring both back
 	@$(ROOT) QUORATE_ANSIBLE="$(CURDIR)/build/demo-environment/bin" tools/demo/demo $(ARGS)
 
 test: scenarios-ready ## run all checks and all tests

@@ -22,7 +22,7 @@ from quorate_lab import Lab
 
 TITLE = "Repeated restores"
 ABOUT = """
-The `restore` playbook in the layout of `make demo`, on a new lab each time: all three managers of an autolocked swarm are lost, a
+The `restore` playbook, on a new lab each time: all three managers of an autolocked swarm are lost, a
 worker survives, and three managers and a second worker are fresh hosts. In every third round the surviving worker cannot
 reach a manager until the restore has begun to wait for it. A round fails unless the playbook succeeds, all five nodes are ready,
 the worker has kept its node ID, and the objects, root CA and join tokens are the same as before. It also fails if the wait for

@@ -13,7 +13,7 @@ from pathlib import Path
 
 from ..engine.client import Engine
 from ..engine.model import Json
-from ..engine.storage import LocalData, bound_path, is_system_path
+from ..engine.storage import LocalData, bound_path, is_system_path, paths_overlap
 from ..engine.workload import volumes_of
 from ..errors import Refused
 
@@ -49,8 +49,7 @@ class Location:
             return self.data == LocalData("volume", mount.get("Name") or "")
         if mount.get("Type") != "bind" or is_system_path(mount["Source"]):
             return False
-        source = Path(os.path.realpath(mount["Source"]))
-        return source == self.path or self.path in source.parents or source in self.path.parents
+        return paths_overlap(os.path.realpath(mount["Source"]), str(self.path))
 
 
 def obstacle_of(volume: Json, shared: t.Container[str]) -> str:

@@ -75,6 +75,15 @@ def is_system_path(path: str) -> bool:
     return _SYSTEM_PATHS.fullmatch(posixpath.normpath(path)) is not None
 
 
+def paths_overlap(one: str, other: str) -> bool:
+    """Whether two absolute paths are the same, or one is below the other."""
+    return (
+        posixpath.isabs(one)
+        and posixpath.isabs(other)
+        and posixpath.commonpath([one, other]) in map(posixpath.normpath, (one, other))
+    )
+
+
 def bound_path(options: Json) -> str:
     """The host directory behind a volume of the local driver with the option C(o=bind); empty for any other volume."""
     is_bind = {"bind", "rbind"}.intersection((options.get("o") or "").split(","))

@@ -27,6 +27,11 @@ _ID = "[0-9a-z]{25}"
 ANONYMOUS = "anonymous volume"
 
 
+def point_directory(play: Play) -> str:
+    """Where a manager keeps the raft archive of its last recovery point, apart from the archives of backup."""
+    return f"{play.site.swarm_backup_directory.rstrip('/')}.recovery-point"
+
+
 @dataclasses.dataclass(frozen=True)
 class Service:
     """A service, without what may be secret."""
@@ -111,6 +116,7 @@ class SwarmData:
             raise Refused(f"read the services of swarm {swarm.cluster_id}", "its manager did not answer", "Run again")
         self.swarm, self.workloads = swarm, workloads_of(play, swarm.view, swarm.infos.values())
         self.nodes = self.workloads.nodes
+        self._archive_directories = (play.site.swarm_backup_directory, point_directory(play))
         self.hosts = {
             key: host for key, host in hosts_of(swarm.infos, self.nodes.values()).items() if key in self.nodes
         }
@@ -150,8 +156,19 @@ class SwarmData:
                 is_shared = storage.is_shared_volume(*storage.driver_of(mount), ())
                 yield self._holding(node, data, "network volume" if is_shared else "", [])
             elif not storage.is_system_path(data.source):
-                is_shared = storage.is_named(data.source, self.workloads.shared.get(node.id, ()))
-                yield self._holding(node, data, "network file system" if is_shared else "", [])
+                yield self._holding(node, data, self._obstacle_of_path(node, data.source), [])
+
+    def _obstacle_of_path(self, node: Node, path: str) -> str:
+        if storage.is_named(path, self.workloads.shared.get(node.id, ())):
+            return "network file system"
+        if node.role == "manager" and any(storage.paths_overlap(path, each) for each in self._private_paths(node)):
+            return "it has the swarm's state or archives, which the workers must not be able to read"
+        return ""
+
+    def _private_paths(self, node: Node) -> list[str]:
+        host = self.hosts.get(node.id)
+        state = self.swarm.infos[host].state_directory.path if host else ""
+        return [state or "", *self._archive_directories]
 
     def _holding(self, node: Node, data: LocalData, obstacle: str, containers: list[str]) -> Holding:
         policy, uses, is_local = self.workloads.policy, [], False

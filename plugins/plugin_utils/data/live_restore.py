@@ -18,7 +18,12 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.restoring_lab
     with_constraints,
     without_restoring,
 )
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData, is_system_path, local_data
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import (
+    LocalData,
+    is_system_path,
+    local_data,
+    paths_overlap,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.successors import Successors
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads.place import (
@@ -105,7 +110,7 @@ class LiveRestore:
         if any(service.mount_names(mount, data, node, slot) for mount in service.mounts):
             return True
         paths = (service.data_of(mount, node, slot) for mount in service.mounts if mount["Type"] == "bind")
-        return any(_overlap(path.source, data.source) for path in paths)
+        return any(paths_overlap(path.source, data.source) and not is_system_path(path.source) for path in paths)
 
     def _node_for(self, copy: Copy) -> Node:
         """The node that the user names; else where a task uses the volume now; else the node that had it."""
@@ -243,9 +248,3 @@ class LiveRestore:
 
     def _names(self, node_ids: t.Iterable[str]) -> str:
         return ", ".join(self._swarm.workloads.hostname(key) for key in node_ids)
-
-
-def _overlap(mounted: str, restored: str) -> bool:
-    return not is_system_path(mounted) and (
-        f"{mounted}/".startswith(f"{restored}/") or restored.startswith(f"{mounted}/")
-    )

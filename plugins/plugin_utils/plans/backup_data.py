@@ -13,7 +13,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_backup import DataBackupResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import DATA_TAG
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import SwarmData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import SwarmData, point_directory
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import (
     Copy,
     Point,
@@ -95,7 +95,7 @@ def plan(play: Play) -> BackupDataPlan:
         skipped = [f"skipped {line}" for point in points for line in point.selection.skipped]
         reasons = "; ".join([*_unmatched(play, points), *skipped])
         raise Refused("back up data", f"no data is selected{f' ({reasons})' if reasons else ''}", remedy)
-    decided = BackupDataPlan(managers={}, directory=f"{play.site.swarm_backup_directory.rstrip('/')}.recovery-point")
+    decided = BackupDataPlan(managers={}, directory=point_directory(play))
     for point in (each for each in points if not each.is_empty):
         swarm = point.selection.swarm
         decided.managers[point.manager] = point.cluster_id

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import collections
 import contextlib
+import os
 import select
 import stat
 import typing as t
@@ -18,6 +19,7 @@ from ...data.locations import Location, Volumes
 from ...data.repository import STREAM, DataRepository, Snapshot
 from ...data.workspace import Workspace, exclusive, remove_leftovers
 from ...engine.model import Json
+from ...engine.storage import paths_overlap
 from ...errors import CopyFailed, DaemonFailed, Refused, SwarmError
 from ...host.critical import ended_with_controller
 from ...host.disk import require_room
@@ -79,6 +81,9 @@ class DataBackup:
         locations = [self._volumes.locate(data) for data in group["data"]]
         names = ", ".join(map(str, locations))
         for location in locations:
+            if paths_overlap(str(location.path), os.path.realpath(self._host.state.path)):
+                cause = "it has the swarm's state and keys, and every node can read the repository"
+                raise Refused(f"back up {location}", cause, "List it in swarm_disposable_volumes, or do not select it")
             if not location.path.exists():
                 raise Refused(f"back up {location}", f"{location.path} does not exist", "Check the service's mounts")
         try:

@@ -166,3 +166,12 @@ def test_the_inventory_overrides_labels():
     db = app("db", "db", backup="true", **COMMANDS)
     found = select(db, volumes={"w1": ["db"]}, swarm_data_services={"db": {"dump": "other"}})
     assert found.groups["id-w1"][0].dump == "other"
+
+
+@pytest.mark.parametrize(
+    "path", ["/var/backups", "/var/backups/quorate-swarm", "/var/backups/quorate-swarm.recovery-point"]
+)
+def test_the_archives_of_a_manager_never_go_where_workers_can_read_them(path):
+    found = select(app("agent", path, on=["m1", "w1"], backup=path))
+    assert [str(each) for each in found.wanted] == [f"bind mount {path} on w1"]
+    assert "on m1 (agent): it has the swarm's state or archives" in found.skipped[0]

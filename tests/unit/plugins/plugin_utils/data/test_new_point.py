@@ -17,7 +17,11 @@ SAVED = {"w1": {"stored": [stored("q1")], "images": [IMAGE]}, "w2": {"stored": [
 
 
 def manifest(archived=None, fetched="abc", settings=None, **saved):
-    said = {"archived": {"m1": archived or ARCHIVE}, "fetched": {"m1": {"checksum": fetched}}, "saved": {**SAVED, **saved}}
+    said = {
+        "archived": {"m1": archived or ARCHIVE},
+        "fetched": {"m1": {"checksum": fetched}},
+        "saved": {**SAVED, **saved},
+    }
     play = data_play(
         app("queue", "q{{.Task.Slot}}", on=["w1", "w2"], backup="true", **(settings or {})),
         volumes={"w1": ["q1", "private"], "w2": ["q2"]},

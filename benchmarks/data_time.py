@@ -17,6 +17,10 @@ which rclone serves through ssh. Each backup goes into an empty repository, and 
 script opens the repositories, archives the raft state, pauses, copies, unpauses, runs `restic backup --force`, stores manifest
 and archive, and lists the snapshots for retention. The restore script reads the manifest, runs `restic restore` and `sync`, stops
 the service, moves the data, and starts the service and waits until it runs.
+
+`restore_data` misses its goal by a fixed overhead of about ten seconds, which does not grow with the data. The script needs one ssh
+command. The playbook needs seven module calls, because the hosts check and download before a manager stops any service, and all data
+is in place before it starts one. Without the dry run, the checks between the steps and the cleanup, it still took 1.9 times as long.
 """
 DEFAULT_ROUNDS = 3
 GOAL = 1.5

@@ -63,6 +63,7 @@ def data_play(*apps, volumes=None, images=None, down=(), drained=(), keeps_diges
     nodes = [
         api_node(name, state=states[name], availability="drain" if name in drained else "active") for name in NODES
     ]
+    nodes[0]["Spec"]["Role"] = "manager"
     found = workloads([each.service for each in apps], [task for each in apps for task in each.tasks], nodes)
     services = [service_data(each.service, map(Task.from_api, each.tasks)) for each in apps]
     listed = [hosts.node("m1"), *(hosts.node(name, role="worker", state=states[name]) for name in NODES[1:])]

@@ -49,7 +49,8 @@ def tasks(lab: Lab, count: int) -> dict[str, Task]:
         for host in _running(lab):
             for container in host.docker("ps", "--quiet", "--filter=label=com.docker.swarm.task.id").split():
                 name = host.docker("inspect", f"--format={_NAME}", container, check=False)
-                if identity := host.docker("exec", container, "cat", "/data/id", check=False):
+                read = host.run(["docker", "exec", container, "cat", "/data/id"], check=False)
+                if read.returncode == 0 and (identity := read.stdout.strip()):
                     service, slot, dummy = name.split(".")
                     key = f"{service}.{slot}" if slot.isdigit() else f"{service}@{host.name}"
                     found[key] = Task(host.name, identity, container)

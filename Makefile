@@ -45,7 +45,7 @@ faults: scenarios-ready ## hit every operation with faults at its steps, for two
 docs: checks-ready ## build the documentation site
 	@$(CHECKS) docs
 
-bench: scenarios-ready ## benchmark against shell scripts, for 90 minutes; ARGS="downtime fleet" measures some of it
+bench: scenarios-ready ## benchmark against shell scripts, for 105 minutes; ARGS="downtime fleet" measures some of it
 	@$(ROOT) $(PYTHON) benchmarks $(ARGS)
 	@$(PYTHON) benchmarks/page.py
 

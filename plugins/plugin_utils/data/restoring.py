@@ -11,7 +11,7 @@ import posixpath
 import re
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData, rendered
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData, bound_path, rendered
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore import DataRestoreResult, RestoredData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Point, SavedImage, size_text
@@ -111,6 +111,8 @@ def host_steps(
             raise Refused(attempted, cause, "Map these nodes to different hosts, or one of them to none")
         by_snapshot[target.host, copy.snapshot].append(target)
         details = f"{size_text(copy.size)}, {_ORIGINS[copy.method]} of {copy.created}"
+        if path := bound_path(copy.options):
+            details += f", bound to {path}"
         steps[target.host].origins[str(target.data)] = f"from {point.hostname(copy.node_id)} ({details})"
     for (host, dummy), own in by_snapshot.items():
         steps[host].snapshots.append(snapshot_step(play, point, own))

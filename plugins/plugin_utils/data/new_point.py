@@ -28,6 +28,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.selection impor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import Selector
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
 
+#: How Ansible reports a module that ended without a result, before and since ansible-core 2.19.
+_NO_RESULT = ("MODULE FAILURE", "Module result deserialization failed")
+
 
 class NewPoint:
     """The recovery point that a run of backup_data makes of one swarm.
@@ -113,9 +116,8 @@ class NewPoint:
             missing += [
                 f"image {each[:19]}" for each in self.images_from(node_id) if all(each != one.id for one in images)
             ]
-            outcome = self._play.outcome("saved", object, host)
-            cause = outcome.cause
-            if outcome.failed and not outcome.error:
+            cause = self._play.outcome("saved", object, host).cause
+            if cause.startswith(_NO_RESULT):
                 cause = f"its module was killed or has crashed ({cause}). See the journal of {host}, and run again"
             if cause or (missing and not self._play.check):
                 lacking = f"{', '.join(missing)} of {host} is missing" if missing else host

@@ -56,6 +56,11 @@ def test_a_result_counts_only_for_what_its_node_was_asked():
         ({"skipped": True}, "volume q2 of w2 is missing: the host did not answer."),
         ({"failed": True, "msg": "The disk is full."}, "volume q2 of w2 is missing: The disk is full."),
         ({**SAVED["w2"], "failed": True, "msg": "Still paused"}, "w2: Still paused."),
+        (
+            {"failed": True, "msg": "MODULE FAILURE"},
+            "volume q2 of w2 is missing: its module was killed or has crashed (MODULE FAILURE). See the journal of w2, "
+            "and run again.",
+        ),
     ],
 )
 def test_a_node_that_fails_is_named(result, failure):

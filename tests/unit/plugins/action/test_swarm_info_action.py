@@ -159,7 +159,8 @@ def test_each_module_that_runs_on_a_host_has_this_plugin() -> None:
     assert (
         set(routing) | without_settings == {path.stem for path in COLLECTION.glob("plugins/modules/swarm_*.py")} - own
     )
-    assert routing.pop("swarm_data_restore") == {"action_plugin": "quorate.swarm.swarm_data_backup"}
+    for name in ("swarm_data_restore", "swarm_data_verify"):
+        assert routing.pop(name) == {"action_plugin": "quorate.swarm.swarm_data_backup"}
     assert {entry["action_plugin"] for entry in routing.values()} == {"quorate.swarm.swarm_info"}
 
 

@@ -95,6 +95,10 @@ def _plain(text: str) -> str:
     return _SAME_ARCHITECTURE.get(text.lower(), text.lower())
 
 
+def constraints_of(spec: Json) -> list[str]:
+    return list((spec["TaskTemplate"].get("Placement") or {}).get("Constraints") or ())
+
+
 def is_active(task: Task) -> bool:
     """Whether a task runs or is on its way, so that the scheduler counts it."""
     return task.state not in ENDED and task.desired not in REPLACED

@@ -10,6 +10,7 @@ import typing as t
 
 from ..errors import Refused
 from .model import Json
+from .placement import constraints_of
 
 RESTORING = "quorate.swarm.restoring"
 _VERSION = 1
@@ -59,10 +60,6 @@ def without_restoring(spec: Json) -> dict[str, t.Any]:
             constraints.remove(added)
     labels = {name: value for name, value in (spec.get("Labels") or {}).items() if name != RESTORING}
     return with_constraints({**spec, "Labels": labels}, constraints[::-1])
-
-
-def constraints_of(spec: Json) -> list[str]:
-    return list((spec["TaskTemplate"].get("Placement") or {}).get("Constraints") or ())
 
 
 def with_constraints(spec: Json, constraints: t.Sequence[str]) -> dict[str, t.Any]:

@@ -11,9 +11,8 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.hold_label import without_hold
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, is_job
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.parking import Parking, without_parking
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import may_run
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import constraints_of, may_run
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.restoring_label import (
-    constraints_of,
     excluded_nodes,
     with_constraints,
     without_restoring,

@@ -20,7 +20,15 @@ from ...module import Host
 from ...results.data_restore import DataServicesResult
 from ...wait import watch
 from ..objects.recreate import runs
-from ..workloads.place import Placer, confined, recorded_slots, resume_nodes, without_placing, write_spec
+from ..workloads.place import (
+    Placer,
+    confined,
+    recorded_slots,
+    resume_nodes,
+    without_placing,
+    write_final_spec,
+    write_spec,
+)
 
 
 def stop(host: Host) -> DataServicesResult:
@@ -86,13 +94,7 @@ def _begin(host: Host, service_id: str, spec: Json) -> t.Callable[[], None]:
         Placer(engine, service_id, own, slots, timeout).start()
         return Placer(engine, service_id, without_restoring(own), slots, timeout).finish
     write_spec(engine, service_id, with_restoring(spec, restored_point(spec)))
-    return functools.partial(_write_twice, host, service_id, without_restoring(spec))
-
-
-def _write_twice(host: Host, service_id: str, spec: dict[str, t.Any]) -> None:
-    """Once would leave the temporary spec for docker service rollback."""
-    write_spec(host.engine, service_id, spec)
-    write_spec(host.engine, service_id, spec)
+    return functools.partial(write_final_spec, engine, service_id, without_restoring(spec))
 
 
 def _not_running(host: Host, service_ids: t.Container[str]) -> dict[str, str]:

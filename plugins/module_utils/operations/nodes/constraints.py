@@ -19,7 +19,7 @@ from ...engine.client import Engine
 from ...engine.hold_label import HOLD, Hold, without_hold
 from ...engine.model import Json, Node, Task, is_job
 from ...engine.parking import PARKED
-from ...engine.placement import is_active
+from ...engine.placement import constraints_of, is_active
 from ...errors import ELECTION_ERRORS
 from ...wait import watch
 
@@ -64,7 +64,7 @@ def constraints_on(
     found = []
     for service in sorted(services, key=lambda service: service["Spec"]["Name"]):
         spec = without_hold(service["Spec"])
-        texts = [text for text in _constraints(spec) if _node_id(text) in node_ids]
+        texts = [text for text in constraints_of(spec) if _node_id(text) in node_ids]
         if texts:
             obstacle = _obstacle(service, tasks, is_pinned=any("==" in text for text in texts))
             found += [NodeConstraint(service["ID"], spec["Name"], text, is_job(spec), obstacle) for text in texts]
@@ -88,7 +88,7 @@ def _obstacle(service: Json, tasks: t.Iterable[Task], *, is_pinned: bool) -> str
 def with_node_replaced(spec: Json, old_ids: t.Collection[str], new_id: str) -> dict[str, t.Any]:
     """The spec of a service with the new node ID in its constraints and in its hold. Pure."""
     changed = copy.deepcopy(dict(spec))
-    constraints = [_with_id(text, new_id) if _node_id(text) in old_ids else text for text in _constraints(spec)]
+    constraints = [_with_id(text, new_id) if _node_id(text) in old_ids else text for text in constraints_of(spec)]
     if constraints:
         changed["TaskTemplate"]["Placement"]["Constraints"] = constraints
     if Hold.of(spec.get("Labels")):
@@ -141,10 +141,6 @@ def _wait_until_given_up(
         timeout=timeout,
         tolerate=ELECTION_ERRORS,
     )
-
-
-def _constraints(spec: Json) -> list[str]:
-    return list((spec["TaskTemplate"].get("Placement") or {}).get("Constraints") or ())
 
 
 def _node_id(constraint: str) -> str | None:

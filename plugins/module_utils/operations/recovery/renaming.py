@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...engine.restoring_label import constraints_of
+from ...engine.placement import constraints_of
 from ...engine.successors import Successors
 from ...raft import edits
 from ...raft.protobuf import Region

@@ -126,6 +126,12 @@ def write_spec(engine: Engine, service_id: str, spec: Json, *, registry_login: s
     wait_for(write, lambda dummy: True, attempted=attempted, timeout=30, tolerate=(OutOfSequence,))
 
 
+def write_final_spec(engine: Engine, service_id: str, spec: Json) -> None:
+    """Replace a temporary spec. It is written twice, or docker service rollback would return to the temporary one."""
+    write_spec(engine, service_id, spec)
+    write_spec(engine, service_id, spec)
+
+
 def is_paused_here(node: Json) -> bool:
     """Whether a run has paused a node, and not resumed it."""
     return PAUSED in (node["Spec"].get("Labels") or {})
@@ -197,9 +203,7 @@ class Placer:
 
     def finish(self) -> None:
         """Give the service its final spec. Raises UpdateFailed when a task has left its node meanwhile."""
-        # Twice, or docker service rollback would return to the temporary spec.
-        write_spec(self._engine, self._id, self._spec)
-        write_spec(self._engine, self._id, self._spec)
+        write_final_spec(self._engine, self._id, self._spec)
         name = self._spec["Name"]
         moved = [
             f"task {name}.{slot} was restarted away from {self._nodes[self._slots[slot]].hostname}"

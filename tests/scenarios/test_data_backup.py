@@ -18,7 +18,19 @@ import pytest
 from conftest import LabFactory
 from helpers import databases
 from helpers.backup import archives, ask, create_service, repeated, traces, untouched
-from helpers.data import PASSWORD, Point, Repository, failure_of, paused, point_of, programs_of, typed, volumes, wrapped
+from helpers.data import (
+    PASSWORD,
+    Point,
+    Repository,
+    failure_of,
+    local_repository,
+    paused,
+    point_of,
+    programs_of,
+    typed,
+    volumes,
+    wrapped,
+)
 from helpers.databases import Service, Writer, assert_sound_copy
 from helpers.restore import entries
 from helpers.runner import STATS, AnsibleRun, RunModule, Runner, RunPlaybook
@@ -247,12 +259,6 @@ def test_metadata_and_a_single_file_survive(lab: Lab, playbook: RunPlaybook, tmp
         m1.docker("service", "rm", "odd")
 
 
-def local_repository(host: Host, path: str) -> dict[str, str]:
-    """Create a restic repository on a host, and return the module options for it."""
-    host.run(["restic", "init", f"--repo={path}", "--password-file=/dev/stdin"], input=PASSWORD)
-    return {"repository": path, "password": PASSWORD}
-
-
 def test_a_container_with_a_health_check_is_healthy_again(lab: Lab, module: RunModule) -> None:
     m1 = lab.host("m1")
     health = ("--health-cmd=true", "--health-interval=2s", "--health-timeout=20s", "--health-retries=2")
@@ -283,8 +289,8 @@ def test_twenty_copies_under_load_are_sound(lab: Lab, module: RunModule, postgre
     with Writer(container, rate=200) as writer, checkpoints:
         writer.wait_for_commits(50)
         result = module(lab, "m1", "swarm_data_backup", groups=[{"data": [{"source": "db-data"}]}] * 20, **options)
+        assert not result["failed"], result
         writer.wait_for_commits()
-    assert not result["failed"], result
     assert len(result["stored"]) == 20
 
     commits = []

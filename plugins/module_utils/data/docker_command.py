@@ -14,6 +14,7 @@ import typing as t
 from pathlib import Path
 
 from ..errors import CopyFailed
+from .freezer import Freezer
 from .programs import output_of, running
 
 #: The script travels in this variable, so that it is in the arguments of no process.
@@ -30,9 +31,19 @@ class DockerCommand:
         self._docker = ["docker", "--host", params["docker_host"]]
         self._timeout = params["transfer_timeout"]
 
-    def unpause_commands(self, container_ids: t.Iterable[str]) -> list[str]:
-        """Shell commands for the dead man's switch."""
-        return [shlex.join([*self._docker, "unpause", each]) for each in container_ids]
+    def unpause_command(self, container_id: str, freezer: Freezer | None) -> str:
+        """A shell command for the dead man's switch.
+
+        A thaw frees an engine that is deadlocked. It then still takes the container for paused, and unpauses only one
+        that is frozen.
+        """
+        unpause = shlex.join([*self._docker, "unpause", container_id])
+        if freezer is None:
+            return unpause
+        inspect = shlex.join([*self._docker, "inspect", "--format={{.State.Paused}}", container_id])
+        thaw, freeze = freezer.thaw_command, freezer.freeze_command
+        again = f'{thaw}; [ "$(timeout 60 {inspect})" = true ] || break; {freeze}'
+        return f"for attempt in $(seq 10); do timeout 5 {unpause} && break; {again}; done; {thaw}"
 
     def execute(self, container_id: str, script: str, *, attempted: str) -> t.ContextManager[t.IO[bytes]]:
         """Run a script in a running container, and yield its output."""

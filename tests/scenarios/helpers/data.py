@@ -111,6 +111,12 @@ def replace_all_hosts(lab: Lab, names: Sequence[str]) -> None:
         lab.add(name, address=next(unused))
 
 
+def local_repository(host: Host, path: str) -> dict[str, str]:
+    """Create a restic repository on a host, and return the module options for it."""
+    host.run(["restic", "init", f"--repo={path}", "--password-file=/dev/stdin"], input=PASSWORD)
+    return {"repository": path, "password": PASSWORD}
+
+
 def paused(host: Host) -> list[str]:
     return host.docker("ps", "--filter=status=paused", "--format={{.Names}}").split()
 
@@ -123,7 +129,7 @@ def volumes(host: Host) -> list[str]:
 def wrapped(directory: Path, program: str, script: str) -> Iterator[None]:
     """Put a shell script with the name of a program into *directory*. The program, `$real`, runs after it."""
     wrapper = directory / program
-    wrapper.write_text(f'#!/bin/sh\nreal=/usr/bin/{program}\n{script}\nexec $real "$@"\n')
+    wrapper.write_text(f'#!/bin/sh\nreal=$(PATH=/usr/sbin:/usr/bin command -v {program})\n{script}\nexec $real "$@"\n')
     wrapper.chmod(0o755)
     try:
         yield

@@ -15,10 +15,11 @@ import typing as t
 from pathlib import Path
 
 from ...data.docker_command import DockerCommand
+from ...data.freezer import Freezer
 from ...data.locations import Location, containers_using, name_of
 from ...data.trees import copy_tree
 from ...engine.model import Json
-from ...errors import CopyFailed, DaemonFailed, EngineError, SwarmError
+from ...errors import CopyFailed, DaemonFailed, EngineError, SwarmError, Unsettled
 from ...host.critical import uninterrupted
 from ...module import Host
 from ...wait import watch
@@ -26,10 +27,12 @@ from ...wait import watch
 _ATTEMPTS = 3
 #: Seconds beyond the pause limit after which the dead man's switch takes this process for frozen.
 _FROZEN_AFTER = 15
+#: Seconds after which an engine that does not describe a paused container is taken for deadlocked, for each attempt.
+_PATIENCE = (1, 1, 1, 1, 2, 2, 4, 8)
 
 
 class _Disturbed(CopyFailed):
-    """A container started, stopped or was resumed during the copy."""
+    """A container could not be paused, or started, stopped or was resumed during the copy."""
 
 
 class Pause:
@@ -42,6 +45,7 @@ class Pause:
     def __init__(self, host: Host) -> None:
         self._host, self._engine, self._limit = host, host.engine, host.params["pause_limit"]
         self._was_healthy: dict[str, str] = {}  # names by ID
+        self._freezers: dict[str, Freezer | None] = {}
         self.longest = 0.0
 
     def copy(self, targets: t.Sequence[tuple[Location, Path]], *, clear: t.Callable[[], None]) -> None:
@@ -102,36 +106,56 @@ class Pause:
         if not containers:
             yield time.monotonic() + self._host.params["transfer_timeout"]
             return
-        ids = [container["Id"] for container in containers]
-        self._was_healthy.update(
-            (each["Id"], name_of(each)) for each in containers if _health(self._state(each["Id"])) == "healthy"
-        )
+        for container in containers:
+            state = self._state(container["Id"])
+            self._freezers[container["Id"]] = Freezer.of(container["Id"], state.get("Pid", 0))
+            if _health(state) == "healthy":
+                self._was_healthy[container["Id"]] = name_of(container)
+        docker = DockerCommand(self._host.params)
+        undo = [docker.unpause_command(each["Id"], self._freezers[each["Id"]]) for each in containers]
         seconds = math.ceil((self._limit + _FROZEN_AFTER) / 3) if self._host.params["dead_man_timeout"] else 0
-        self._host.daemon.arm(seconds=seconds, undo=DockerCommand(self._host.params).unpause_commands(ids))
+        self._host.daemon.arm(seconds=seconds, undo=undo)
         began = time.monotonic()
         with uninterrupted():
             try:
-                for each in ids:
-                    self._pause(each, attempted)
+                for container in containers:
+                    self._pause(container, attempted)
                 yield began + self._limit
             finally:
                 self._unpause(containers)
                 self.longest = max(self.longest, round(time.monotonic() - began, 3))
                 self._host.daemon.release()
 
-    def _pause(self, container_id: str, attempted: str) -> None:
+    def _pause(self, container: Json, attempted: str) -> None:
         try:
-            self._engine.call("POST", f"/containers/{container_id}/pause", attempted="pause a container")
-        except EngineError:
-            if self._state(container_id).get("Status") == "running":
-                raise
-            raise _disturbed(attempted) from None
+            self._engine.call("POST", f"/containers/{container['Id']}/pause", attempted="pause a container")
+        except EngineError as error:
+            if self._paused_state(container["Id"]).get("Status") != "running":
+                raise _disturbed(attempted) from None
+            cause = f"the engine could not pause {name_of(container)} ({error.cause})"
+            raise _Disturbed(attempted, cause, "Run again, or use a dump command") from error
+        self._paused_state(container["Id"])
+
+    def _paused_state(self, container_id: str) -> Json:
+        """The state of a container that may be paused. Once the engine has told it, the engine can also unpause it.
+
+        If it does not answer, the container runs until the execs that were caught while starting have started.
+        """
+        freezer = self._freezers[container_id]
+        if freezer is not None:
+            for patience in _PATIENCE:
+                with contextlib.suppress(Unsettled):
+                    return self._state(container_id, timeout=patience)
+                freezer.thaw()
+                if self._state(container_id).get("Paused"):
+                    freezer.freeze()
+        return self._state(container_id)
 
     def _unpause(self, containers: t.Iterable[Json]) -> None:
         failures = []
         for container in containers:
             try:
-                if self._state(container["Id"]).get("Paused"):
+                if self._paused_state(container["Id"]).get("Paused"):
                     self._engine.call("POST", f"/containers/{container['Id']}/unpause", attempted="unpause it")
             except SwarmError as error:
                 failures.append(f"{name_of(container)}: {error}")
@@ -146,10 +170,11 @@ class Pause:
         started = {each: state for each, state in states.items() if state.get("Status", "created") != "created"}
         return {each: (state["Status"], state["StartedAt"]) for each, state in started.items()}
 
-    def _state(self, container_id: str) -> Json:
+    def _state(self, container_id: str, timeout: float | None = None) -> Json:
         """The state of a container; empty if it has been removed."""
+        path = f"/containers/{container_id}/json"
         try:
-            return dict(self._engine.call("GET", f"/containers/{container_id}/json", attempted="inspect it")["State"])
+            return dict(self._engine.call("GET", path, attempted="inspect a container", timeout=timeout)["State"])
         except EngineError as error:
             if error.details.get("status") != 404:
                 raise

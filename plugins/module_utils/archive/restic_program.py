@@ -19,6 +19,7 @@ import typing as t
 from pathlib import Path
 
 from ..errors import CopyFailed, Refused, SwarmError
+from ..host.children import ending_with_parent
 from ..host.files import chunks_of, sha256_of
 from ..host.time_limit import TimeLimit
 from ..wait import wait_for
@@ -187,6 +188,7 @@ class ResticProgram:
                 stdin=source or subprocess.DEVNULL,
                 stdout=subprocess.PIPE,
                 stderr=stderr,
+                preexec_fn=ending_with_parent(signal.SIGINT),  # noqa: PLW1509 -- one C call, which takes no lock
             )
         except OSError as error:
             raise CopyFailed(

@@ -7,12 +7,14 @@ from __future__ import annotations
 
 import contextlib
 import os
+import signal
 import subprocess
 import tempfile
 import threading
 import typing as t
 
 from ..errors import CopyFailed
+from ..host.children import ending_with_parent
 
 #: Bytes of a program's messages that an error quotes.
 _QUOTED = 600
@@ -38,7 +40,11 @@ def running(
         try:
             # run_command() cannot stream, and expands variables in arguments.
             process = subprocess.Popen(  # pylint: disable=ansible-bad-function
-                argv, env={**os.environ, "LC_ALL": "C", **(environment or {})}, stderr=messages, **streams
+                argv,
+                env={**os.environ, "LC_ALL": "C", **(environment or {})},
+                stderr=messages,
+                preexec_fn=ending_with_parent(signal.SIGKILL),  # noqa: PLW1509 -- one C call, which takes no lock
+                **streams,
             )
         except OSError as error:
             raise CopyFailed(attempted, f"{argv[0]}: {error.strerror}", f"Install {argv[0]} on this host") from error

@@ -188,3 +188,31 @@ def test_a_service_that_a_restore_has_left_parked_gets_its_data(lab_factory, pla
         assert markers.identities(markers.tasks(lab, 1)) == markers.identities(before)
         assert markers.empty_starts([fresh]) == []
         assert "parked" not in markers.specs(fresh)["db"]
+
+
+def test_bring_back_does_not_start_a_service_whose_data_is_half_restored(lab_factory, module):
+    with lab_factory(1, 0) as lab:
+        manager = lab.hosts["m1"]
+        markers.create(manager, "db", "db")
+        markers.tasks(lab, 1)
+        own = markers.specs(manager)
+        before = module(lab, "m1", "swarm_backup", method="hot")["archive"]
+        service = {
+            "id": manager.docker("service", "inspect", "--format={{.ID}}", "db"),
+            "nodes": [manager.docker("node", "ls", "--quiet")],
+        }
+        module(lab, "m1", "swarm_data_services", state="stopped", recovery_point="20260131T020304Z", services=[service])
+        stopped = markers.specs(manager)
+        assert stopped != own
+        meanwhile = module(lab, "m1", "swarm_backup", method="hot")["archive"]
+        manager.run("echo blue | docker config create colour - && docker config rm colour")
+
+        assert module(lab, "m1", "swarm_bring_back", objects=["config/colour"])["changed"]
+        assert markers.specs(manager) == stopped
+        manager.docker("service", "update", "--detach", "--label-add=team=a", "db")
+        refused = module(lab, "m1", "swarm_bring_back", objects=["service/db"], archive=before)
+        assert refused["failed"] and "restore_data" in refused["msg"]
+
+        manager.docker("service", "rm", "db")
+        assert not module(lab, "m1", "swarm_bring_back", objects=["service/db"], archive=meanwhile)["failed"]
+        assert markers.specs(manager) == own

@@ -8,29 +8,16 @@ from __future__ import annotations
 import json
 import typing as t
 
-from ..errors import Refused
 from .model import Json
 from .placement import constraints_of
+from .record_label import record_in
 
 RESTORING = "quorate.swarm.restoring"
 _VERSION = 1
 
 
 def _record_of(spec: Json) -> Json | None:
-    text = (spec.get("Labels") or {}).get(RESTORING)
-    if text is None:
-        return None
-    try:
-        record: Json = json.loads(text)
-        if record["version"] == _VERSION and record.keys() >= {"point", "nodes"}:
-            return record
-    except (ValueError, TypeError, KeyError):
-        pass
-    raise Refused(
-        f"read the label {RESTORING} of service {spec['Name']}",
-        "it is damaged, or was written by a newer release of quorate.swarm",
-        f"Use that release, or correct the service and run docker service update --label-rm {RESTORING} {spec['Name']}",
-    )
+    return record_in(spec, RESTORING, version=_VERSION, keys={"point", "nodes"}, damaged="the service")
 
 
 def restored_point(spec: Json) -> str:

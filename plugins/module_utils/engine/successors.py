@@ -15,6 +15,15 @@ Json = t.Dict[str, t.Any]
 _ON_A_NODE = re.compile(r"(\s*node\.(id|hostname)\s*[=!]=\s*)(.*?)\s*", re.IGNORECASE)
 
 
+def constraint_changes(service: str, pairs: t.Iterable[tuple[str, str]]) -> list[str]:
+    """A line of a plan for each of these old and new constraints that differ."""
+    return [
+        f"service {service} will get the constraint {new} instead of {old}. Change your stack file too"
+        for old, new in pairs
+        if old != new
+    ]
+
+
 class Successors:
     """A node that joins again gets a new ID, so nodes are matched by host name where their ID is gone.
 

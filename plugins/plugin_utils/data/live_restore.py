@@ -8,14 +8,12 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.hold_label import without_hold
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, is_job
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.parking import Parking, without_parking
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.parking import Parking
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import constraints_of, may_run
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.restoring_label import (
     excluded_nodes,
     with_constraints,
-    without_restoring,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import (
     LocalData,
@@ -23,11 +21,11 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage impor
     local_data,
     paths_overlap,
 )
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.successors import Successors
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.successors import Successors, constraint_changes
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads.lasting import lasting_spec
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads.place import (
     recorded_slots,
-    without_placing,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import Service, SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Point
@@ -193,7 +191,7 @@ class LiveRestore:
 
     def _own_spec(self, service: Service) -> tuple[Json, list[str] | None]:
         """The spec as the user wrote it, and its constraints if they have to name the nodes that replace lost ones."""
-        spec = without_restoring(without_placing(without_hold(without_parking(service.spec))))
+        spec = lasting_spec(service.spec)
         nodes = {node.id: node for node in self._point.nodes}
         moved = {key: node for key in {each.copy.node_id for each in self.targets} if (node := self._moved_to(key))}
         renamed = {nodes[key].hostname: node.hostname for key, node in moved.items()}
@@ -201,11 +199,8 @@ class LiveRestore:
         carried = Successors(hostnames, list(self._swarm.nodes.values()), renamed).carry_over(spec)[0]
         # An exclusion of the lost node must not become one of its replacement.
         pairs = [(old, old if "!=" in old else new) for old, new in zip(constraints_of(spec), constraints_of(carried))]
-        changes = [(old, new) for old, new in pairs if old != new]
-        self.lines += [
-            f"service {service.name} will get the constraint {new} instead of {old}. Change your stack file too"
-            for old, new in changes
-        ]
+        changes = constraint_changes(service.name, pairs)
+        self.lines += changes
         constraints = [new for dummy, new in pairs]
         return with_constraints(spec, constraints), constraints if changes else None
 

@@ -11,15 +11,14 @@ from __future__ import annotations
 import functools
 import typing as t
 
-from ...engine.hold_label import without_hold
 from ...engine.model import Json
-from ...engine.parking import without_parking
 from ...engine.restoring_label import restored_point, with_constraints, with_restoring, without_restoring
 from ...errors import ELECTION_ERRORS, TimedOut, UpdateFailed
 from ...module import Host
 from ...results.data_restore import DataServicesResult
 from ...wait import watch
 from ..objects.recreate import runs
+from ..workloads.lasting import lasting_spec
 from ..workloads.place import (
     Placer,
     confined,
@@ -37,7 +36,7 @@ def stop(host: Host) -> DataServicesResult:
     node_ids = [node.id for node in engine.nodes()]
     for wanted in host.params["services"]:
         now = engine.service(wanted["id"])["Spec"]
-        own = without_restoring(without_placing(without_hold(without_parking(now))))
+        own = lasting_spec(now)
         if wanted["constraints"] is not None:
             own = with_constraints(own, wanted["constraints"])
         if "Replicated" in own["Mode"]:

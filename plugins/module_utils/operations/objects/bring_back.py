@@ -24,11 +24,10 @@ from ...engine.creation import (
     with_created,
     with_ids,
 )
-from ...engine.hold_label import without_hold
 from ...engine.homes import Homes, Site, Whereabouts, find_homes
 from ...engine.model import Node
-from ...engine.parking import without_parking
 from ...engine.placement import Place, may_run, qualifies
+from ...engine.restoring_label import restored_point
 from ...engine.storage import Policy, local_data, mounts_of
 from ...engine.successors import Successors
 from ...engine.workload import volumes_of
@@ -38,7 +37,8 @@ from ...parsing.object_names import parse_object_names
 from ...raft.lookup import Lookup
 from ...raft.past import KINDS, PastObject
 from ...results.bring_back import Entry, LeftOut, SelectionPart, SourcePart, SuccessPart, SwarmObject
-from ..workloads.place import is_paused_here, occupied_slots, recorded_slots, resume_nodes, resumed, without_placing
+from ..workloads.lasting import lasting_spec
+from ..workloads.place import is_paused_here, occupied_slots, recorded_slots, resume_nodes, resumed
 from .former_swarm import Json, Objects, former_swarm, look_up_here, read_objects
 from .recreate import Change, Recreation
 from .selection import PREDEFINED, Selection, choose, key_of, named, needed_by, resolved_words
@@ -47,11 +47,6 @@ _DATA_REMEDY = (
     "Nothing was changed. Make the node available, or put the only copy of the data on a node that may run the service. "
     "If the data is not needed, list it in disposable_volumes, or set allow_empty_volumes to true"
 )
-
-
-def lasting_spec(service: Json) -> Json:
-    """The spec of a service without the temporary changes of this collection."""
-    return without_placing(without_hold(without_parking(service["Spec"])))
 
 
 def wants_tasks(spec: Json) -> bool:
@@ -182,7 +177,7 @@ class BringBack:
         """The body that recreates an object, and what is substituted in it."""
         answer = self.answers[past.id]
         if past.kind == "services":
-            return self.successors.carry_over(lasting_spec(answer))
+            return self.successors.carry_over(lasting_spec(answer["Spec"]))
         if past.kind == "networks":
             # NetworkSpec{driver_config=2{options=2}}: only the spec shows that somebody chose them.
             has_vxlan_ids = any(option.part(1).text() == VXLAN_IDS for option in past.spec.part(2).parts(2))
@@ -236,7 +231,7 @@ class BringBack:
                 change.entry.substitutions.append(f"the existing {what}, which is not the one that it had")
 
     def _plan_update(self, change: Change, past: PastObject) -> None:
-        now = lasting_spec(change.now)
+        now = lasting_spec(change.now["Spec"])
         # Another count of docker service update --force would restart the tasks.
         template = {**change.body["TaskTemplate"], "ForceUpdate": now["TaskTemplate"].get("ForceUpdate", 0)}
         change.body = {**change.body, "TaskTemplate": template}
@@ -257,11 +252,13 @@ class BringBack:
             change.entry.substitutions.append("its current registry login")
 
     def _unfinished(self, planned: t.Container[str]) -> list[Change]:
-        """The services that an earlier run has left with a temporary placement."""
+        """The services that an earlier run has left with a temporary placement. restore_data resumes its own."""
         return [
-            Change(Entry("services", name_of(now), exists=True, resumed=True), now["ID"], lasting_spec(now), now)
+            Change(
+                Entry("services", name_of(now), exists=True, resumed=True), now["ID"], lasting_spec(now["Spec"]), now
+            )
             for now in self.live["services"]
-            if recorded_slots(now["Spec"]) and now["ID"] not in planned
+            if recorded_slots(now["Spec"]) and not restored_point(now["Spec"]) and now["ID"] not in planned
         ]
 
     def _nodes(self) -> list[Json]:
@@ -347,6 +344,10 @@ class BringBack:
         return was
 
     def _require_possible(self, changes: t.Sequence[Change]) -> None:
+        restoring = [change.entry.name for change in changes if change.now and restored_point(change.now["Spec"])]
+        if restoring:
+            cause = f"restore_data has stopped {', '.join(restoring)} and has not finished, so the data may be half restored"
+            raise Refused(self.attempted, cause, "Nothing was changed. Run restore_data again first")
         services = [found for found in self.wanted.values() if found.kind == "services"]
         relied_on = {key_of(found) for found in [*self.selection.present, *needed_by(services, self.known.values())]}
         problems = [

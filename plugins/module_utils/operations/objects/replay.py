@@ -19,9 +19,10 @@ from ...parsing.object_names import parse_object_names
 from ...raft.past import PastObject
 from ...results.bring_back import Entry, ReplayedNode, SettingsPart
 from ..nodes.rules import changed_spec
+from ..workloads.lasting import lasting_spec
 from ..workloads.move_first import constrained
 from ..workloads.place import resumed
-from .bring_back import BringBack, lasting_spec
+from .bring_back import BringBack
 from .former_swarm import Json
 from .recreate import Change, differences_from
 from .selection import Selection, choose_all, is_meant, key_of, resolved_words
@@ -132,7 +133,7 @@ class Replay(BringBack):
         super()._plan_update(change, past)
         change.entry.released, change.entry.created = True, None
         if change.entry.differences:
-            edited = differences(held(with_ids(change.body, self.ids)), lasting_spec(change.now))
+            edited = differences(held(with_ids(change.body, self.ids)), lasting_spec(change.now["Spec"]))
             change.entry.substitutions += [f"the archive's {path} instead of the current value" for path in edited]
 
     def _plan_tasks(self, change: Change) -> None:
@@ -159,7 +160,7 @@ class Replay(BringBack):
                     _is_held(now),
                     self._why_not_runnable(wanted if _is_held(now) else now["Spec"]),
                 )
-                wanted, now = held(wanted) if entry.held else wanted, {"Spec": lasting_spec(now)}
+                wanted, now = held(wanted) if entry.held else wanted, {"Spec": lasting_spec(now["Spec"])}
             entry.differences = differences_from(past.kind, wanted, now)
             if self._has_other_value(past):
                 entry.differences.append("RegistryLogin" if past.kind == "services" else "Data")

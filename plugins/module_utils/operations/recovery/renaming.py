@@ -9,7 +9,7 @@ import dataclasses
 import typing as t
 
 from ...engine.placement import constraints_of
-from ...engine.successors import Successors
+from ...engine.successors import Successors, constraint_changes
 from ...raft import edits
 from ...raft.protobuf import Region
 from ...raft.workloads import StoredWorkloads, api_node, api_service
@@ -35,14 +35,11 @@ class Renaming:
         for key, service in stored.services.items() if known else ():
             before = api_service(service)["Spec"]
             after = successors.carry_over(before)[0]
-            changes = [(old, new) for old, new in zip(constraints_of(before), constraints_of(after)) if old != new]
+            changes = constraint_changes(before["Name"], zip(constraints_of(before), constraints_of(after)))
             if changes:
                 spec = edits.changed_spec(service, labels=after["Labels"], placement=after["TaskTemplate"]["Placement"])
                 services[key] = edits.with_spec(service, spec)
-                lines += [
-                    f"service {before['Name']} will get the constraint {new} instead of {old}. Change your stack file too"
-                    for old, new in changes
-                ]
+                lines += changes
         changed = dataclasses.replace(
             stored,
             nodes={**stored.nodes, **{key: Region.of(node) for key, node in nodes.items()}},

@@ -20,7 +20,8 @@ import typing as t
 from ...engine.client import Engine
 from ...engine.creation import is_restarted
 from ...engine.model import Task
-from ...errors import OutOfSequence, Refused, Unsettled, UpdateFailed
+from ...engine.record_label import record_in
+from ...errors import OutOfSequence, Unsettled, UpdateFailed
 from ...wait import wait_for
 from ..nodes.rules import changed_spec
 
@@ -36,20 +37,8 @@ _VERSION = 1
 
 
 def _record_of(spec: Json) -> Json | None:
-    text = (spec.get("Labels") or {}).get(PLACING)
-    if text is None:
-        return None
-    try:
-        record: Json = json.loads(text)
-        if record["version"] == _VERSION and record.keys() >= {"replicas", "placement", "nodes"}:
-            return record
-    except (ValueError, TypeError, KeyError):
-        pass
-    raise Refused(
-        f"read the label {PLACING} of service {spec['Name']}",
-        "it is damaged, or was written by a newer release of quorate.swarm",
-        f"Use that release, or correct the service's replicas and constraints and run docker service update --label-rm {PLACING} {spec['Name']}",
-    )
+    keys = {"replicas", "placement", "nodes"}
+    return record_in(spec, PLACING, version=_VERSION, keys=keys, damaged="the service's replicas and constraints")
 
 
 def recorded_slots(spec: Json) -> dict[int, str]:

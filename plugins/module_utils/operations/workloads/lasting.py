@@ -1,0 +1,18 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The spec of a service as its user wrote it. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...engine.hold_label import without_hold
+from ...engine.parking import without_parking
+from ...engine.restoring_label import without_restoring
+from .place import Json, without_placing
+
+
+def lasting_spec(spec: t.Mapping[str, t.Any]) -> Json:
+    """A spec without the temporary changes of this collection."""
+    return without_restoring(without_placing(without_hold(without_parking(spec))))

@@ -32,6 +32,8 @@ KINDS = (CONFIGURATION, ADDRESS, STATE, CERTIFICATE, RAFT_STORE)
 
 #: Seconds for which the same place of a file must look damaged. A running engine may be in the middle of writing it.
 _CONFIRM = 3.0
+#: Seconds for a node to get the certificate of its new role.
+_ROLE_CHANGE = 30.0
 _REPAIR = "Run quorate.swarm.repair, which first shows what it would change"
 _REPAIR_MANAGER = f"Do not start or restart this engine. {_REPAIR}"
 _SET_CLOCK = "Set the clock of this host: timedatectl set-ntp true"
@@ -100,7 +102,7 @@ def _state_problems(host: Host, *, with_raft: bool) -> t.Iterator[StartProblem]:
     directory = host.state.path
     if not _has_state(host):
         return
-    facts = read_state(directory, with_raft=False)
+    facts = _facts_after_a_role_change(host)
     if facts.docker_state.get("JoinInProgress") and not (directory / NODE_CERTIFICATE).exists():
         return  # a join that never succeeded leaves nothing to lose
     is_manager = facts.role == "manager" if facts.role else (directory / WAL).exists()
@@ -112,6 +114,19 @@ def _state_problems(host: Host, *, with_raft: bool) -> t.Iterator[StartProblem]:
     if is_manager and _is_gone(host, listen_address):
         message = f"the listen address {listen_address} of the manager is not on this host"
         yield StartProblem(ADDRESS, message, _address_remedy(facts, host_of(listen_address)))
+
+
+def _facts_after_a_role_change(host: Host) -> StateFacts:
+    """Wait while a node that is being demoted or promoted has the certificate of a manager, but no raft store."""
+    directory = host.state.path
+
+    def is_settled(facts: StateFacts) -> bool:
+        if facts.role != "manager" or any((directory / WAL).glob("*.wal")):
+            return True
+        engine = LocalState.from_info(_info(host))
+        return engine.local_node_state != "active" or engine.control_available
+
+    return watch(lambda: read_state(directory, with_raft=False), is_settled, first=StateFacts(), timeout=_ROLE_CHANGE)
 
 
 def _address_remedy(facts: StateFacts, listen_address: str) -> str:

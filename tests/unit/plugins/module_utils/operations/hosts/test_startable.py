@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import json
 import shutil
 import time
@@ -13,6 +14,7 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.host import data_root
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts import startable
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts.startable import (
     CONFIGURATION,
     require_startable,
@@ -51,7 +53,7 @@ def machine(request, tmp_path, api, clock, monkeypatch):
     machine = Machine(tmp_path / "docker", api)
     state = real_states.lay_out(getattr(request, "param", "28.5-snapshot"), machine.state.path)
     monkeypatch.setattr(time, "time", lambda: state.recorded)
-    api.answers["/info"] = [200, api_info(state="active")]
+    api.answers["/info"] = [200, api_info(state="active", control=True)]
     return machine
 
 
@@ -86,6 +88,21 @@ def test_damage_is_named_with_its_kind(machine, pattern, damage, kind):
     assert machine.problems(kinds=[CONFIGURATION]) == []
     with pytest.raises(Refused, match="would not start again.*quorate.swarm.repair"):
         require_startable(machine.as_seen())
+
+
+@pytest.mark.parametrize("is_renewed", [True, False])
+def test_a_demoted_manager_gets_time_for_its_new_certificate(machine, api, clock, monkeypatch, is_renewed):
+    """It deletes its raft store at once, but has the certificate of a manager for some more seconds."""
+    shutil.rmtree(machine.state.path / "raft")
+    api.answers["/info"] = [200, api_info(state="active", control=False)]
+    began, read = clock.now, startable.read_state
+
+    def with_a_late_certificate(*arguments, **options):
+        facts = read(*arguments, **options)
+        return dataclasses.replace(facts, role="worker") if is_renewed and clock.now > began + 16 else facts
+
+    monkeypatch.setattr(startable, "read_state", with_a_late_certificate)
+    assert bool(machine.problems()) is not is_renewed
 
 
 def test_an_expired_certificate(machine, monkeypatch):

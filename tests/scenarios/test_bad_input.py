@@ -26,7 +26,7 @@ import pytest
 import yaml
 from conftest import LabFactory
 from helpers.restore import engine_off, engine_on, give, leftovers, local, snapshot
-from helpers.runner import COLLECTION, RunModule, RunPlaybook, collections_path
+from helpers.runner import ACTIONS, COLLECTION, RunModule, RunPlaybook, collections_path
 
 from quorate_lab import Host, Lab
 from quorate_lab.process import wait_until
@@ -68,6 +68,8 @@ def to_roles() -> Iterator[Input]:
     for path in sorted(roles.glob("*/meta/argument_specs.yml")):
         role = path.parents[1].name
         for entry, spec in yaml.safe_load(path.read_text())["argument_specs"].items():
+            if entry != "main" and not (path.parents[1] / f"tasks/{entry}.yml").exists():
+                continue  # it only documents variables, which the plans check
             for option, about in (spec.get("options") or {}).items():
                 wrong = "nonsense" if about.get("choices") else WRONG_TYPES.get(about.get("type", "str"))
                 if wrong is not None:
@@ -165,15 +167,11 @@ def answers_to(lab: Lab, playbook: RunPlaybook, inputs: list[Input], directory: 
     """Give the host all inputs in one run of Ansible, and return the result of each that failed, as JSON."""
     tasks: list[dict[str, Any]] = []
     for number, given in enumerate(inputs):
-        note = [
-            {"ansible.builtin.set_fact": {"answers": f"{{{{ (answers | default([])) + [{what}] }}}}"}}
-            for what in ("''", "ansible_failed_result | to_json")
-        ]
-        tasks.append({"block": [{"name": f"input {number}", **given.task}, note[0]], "rescue": [note[1]]})
-    keep = {"content": "{{ answers | to_json }}", "dest": str(directory / "answers.json"), "mode": "0600"}
-    tasks.append({"ansible.builtin.copy": keep, "delegate_to": "localhost"})
-    playbook(lab, [{"hosts": "m1", "gather_facts": False, "tasks": tasks}], timeout=3000)
-    return list(json.loads((directory / "answers.json").read_text()))
+        keep = {"write_text": {"text": "{{ ansible_failed_result | to_json }}", "path": str(directory / str(number))}}
+        tasks.append({"block": [{"name": f"input {number}", **given.task}], "rescue": [keep]})
+    playbook(lab, [{"hosts": "m1", "gather_facts": False, "tasks": tasks}], env=ACTIONS, timeout=3000)
+    kept = {int(path.name): path.read_text() for path in directory.iterdir()}
+    return [kept.get(number, "") for number in range(len(inputs))]
 
 
 def check(inputs: list[Input], answers: list[str]) -> None:

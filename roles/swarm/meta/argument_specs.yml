@@ -178,6 +178,7 @@ argument_specs:
     short_description: The repository of data backups
     description:
       - It may be in a vault, so it is read only by the steps that open the repository.
+      - This entry point only documents the variable, and cannot be called.
     options:
       swarm_data_repository:
         description:
@@ -194,6 +195,7 @@ argument_specs:
       - The roles P(quorate.swarm.backup_data#role) and P(quorate.swarm.restore_data#role) read them, and so do
         P(quorate.swarm.restore#role), P(quorate.swarm.replay#role), P(quorate.swarm.verify_backup#role) and
         P(quorate.swarm.health#role).
+      - This entry point only documents the variables, and cannot be called.
     options:
       swarm_data_select:
         description:

@@ -291,8 +291,8 @@ def test_lost_managers_boot_again_in_the_middle(lab_factory: LabFactory, module:
 # -- workers that do not find the managers -----------------------------------------------------------------------------
 
 
-def test_a_worker_that_does_not_find_the_managers_joins_again(lab_factory: LabFactory, playbook: RunPlaybook) -> None:
-    """It knows addresses only that are gone. It keeps its labels, and the worker beside it is left alone."""
+def test_a_worker_that_does_not_find_the_managers_is_told(lab_factory: LabFactory, playbook: RunPlaybook) -> None:
+    """It knows addresses only that are gone. It keeps its ID and labels, and the worker beside it is left alone."""
     with lab_factory(1, 2) as lab:
         m1, w1, w2 = (lab.host(name) for name in ("m1", "w1", "w2"))
         ids = {host.name: node_id(host) for host in (w1, w2)}
@@ -301,11 +301,11 @@ def test_a_worker_that_does_not_find_the_managers_joins_again(lab_factory: LabFa
         state = w1.docker_directory / "swarm/state.json"
         state.write_text(state.read_text().replace(m1.address, lab.network.addresses()[-1]))
         w1.run(["systemctl", "start", "docker.service"])
+        wait_until(lambda: nodes(m1)["w1"] == "down", timeout=60, what="the missing heartbeat of w1", interval=1)
         variables = {"swarm_wait_timeout": 20}
         playbook(lab, "bring_nodes_back", variables)
         assert nodes(m1) == {"m1": "leader", "w1": "ready", "w2": "ready"}
-        assert node_id(w1) != ids["w1"]
-        assert node_id(w2) == ids["w2"]
+        assert {host.name: node_id(host) for host in (w1, w2)} == ids
         labels = {node["Description"]["Hostname"]: node["Spec"]["Labels"] for node in ask(m1, "GET", "/nodes")}
         assert labels["w1"] == {"zone": "a"}
         assert local(w1)["LocalNodeState"] == "active"

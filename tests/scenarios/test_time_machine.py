@@ -30,15 +30,22 @@ from quorate_lab.errors import LabError
 DIRECTORY = "/srv/hot"
 BOOTED = 15
 MOMENTS = 100
+#: So many configs of each manager are never removed while they are the newest, which is for half a minute or more.
+RECENT = 100
 
 
 @dataclass
 class Load:
-    """Configs that are created through a manager, each with the time at which that was acknowledged; and how long reads take."""
+    """Configs that are created through a manager, each with the time at which that was acknowledged; and how long reads take.
+
+    Most are removed again. Otherwise each backup would take longer than the last, and a slow machine would never finish.
+    """
 
     manager: Host
     random: Random
     acknowledged: dict[str, float] = field(default_factory=dict)
+    #: When the removal of each was requested.
+    removed: dict[str, float] = field(default_factory=dict)
     slowest: float = 0.0
 
     def write(self) -> None:
@@ -48,6 +55,10 @@ class Load:
             status, answer = self.manager.api("POST", "/configs/create", config, timeout=20)
             if status == 201:
                 self.acknowledged[answer["ID"]] = time.time()
+                if len(self.acknowledged) > RECENT and len(self.acknowledged) % 20:
+                    old = list(self.acknowledged)[-RECENT - 1]
+                    self.removed[old] = time.time()
+                    self.manager.api("DELETE", f"/configs/{old}", timeout=20)
 
     def read(self) -> None:
         began = time.monotonic()
@@ -87,6 +98,7 @@ def test_backups_that_stop_nothing(
         ][:5]
         made = [(host, path) for host in hosts for path in archives(host, DIRECTORY)]
         acknowledged = {own: when for load in loads for own, when in load.acknowledged.items()}
+        removed = {own: when for load in loads for own, when in load.removed.items()}
         slowest = {load.manager.name: round(load.slowest, 2) for load in loads}
         print(json.dumps({"archives": len(made), "written": len(acknowledged), "slowest reads": slowest}))
         assert len(made) >= count
@@ -95,7 +107,11 @@ def test_backups_that_stop_nothing(
             manifest = manifest_of(host, path)
             created = calendar.timegm(time.strptime(manifest["created"], "%Y-%m-%dT%H:%M:%SZ"))
             there = {entry["id"] for entry in manifest["inventory"]["configs"]}
-            assert not [own for own, when in acknowledged.items() if when < created and own not in there], path
+            finished = (host.disk / path.lstrip("/")).stat().st_mtime
+            due = {
+                own for own, when in acknowledged.items() if when < created and removed.get(own, math.inf) > finished
+            }
+            assert due <= there, path
         after = {host.name: host.run("systemctl show --property=MainPID docker.service").stdout for host in hosts}
         assert after == before, "an engine was stopped"
 

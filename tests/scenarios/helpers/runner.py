@@ -30,6 +30,8 @@ from .watch import SECRET, TEMPORARY, files_with_secret, watched_arguments
 COLLECTION = "quorate.swarm"
 #: Environment of a run that prints what it hands over, in the form that AnsibleRun.stats reads.
 STATS = {"ANSIBLE_SHOW_CUSTOM_STATS": "true", "ANSIBLE_CALLBACK_RESULT_FORMAT": "json"}
+#: The environment of a run that uses the action write_text.
+ACTIONS = {"ANSIBLE_ACTION_PLUGINS": str(Path(__file__).parent / "action")}
 # Lines of -vvvv that tell what ssh does, not what the playbook does.
 NOISE = re.compile(r"<[^>]+> |task path: |Using module file |Pipelining is enabled|redirecting |Loading collection ")
 
@@ -177,8 +179,7 @@ class Runner:
         }
         keep = {"write_text": {"text": "{{ result | to_json }}", "path": str(result)}}
         play = {"hosts": host, "gather_facts": False, "tasks": [task, keep]}
-        actions = {"ANSIBLE_ACTION_PLUGINS": str(Path(__file__).parent / "action")}
-        run = self.playbook(lab, [play], check_rc=False, env=actions, timeout=timeout)
+        run = self.playbook(lab, [play], check_rc=False, env=ACTIONS, timeout=timeout)
         if not result.exists():
             raise AssertionError(f"{name} on {host}: no result\n{run.readable()[-8000:]}")
         answer: dict[str, Any] = json.loads(result.read_text())
@@ -292,7 +293,11 @@ def _execute(
         try:
             stdout, stderr = process.communicate(timeout=timeout)
         except subprocess.TimeoutExpired:
-            os.killpg(process.pid, signal.SIGKILL)
+            # Since ansible-core 2.19, each worker has a session of its own.
+            workers = Path(f"/proc/{process.pid}/task/{process.pid}/children").read_text().split()
+            for leader in (process.pid, *map(int, workers)):
+                with suppress(ProcessLookupError):
+                    os.killpg(leader, signal.SIGKILL)
             stdout, stderr = process.communicate()
             stderr += f"\nended by the test: still running after {timeout:g} s\n"
     return AnsibleRun(process.returncode, stdout, stderr), shown

@@ -99,7 +99,8 @@ def test_a_demoted_manager_gets_time_for_its_new_certificate(machine, api, clock
 
     def with_a_late_certificate(*arguments, **options):
         facts = read(*arguments, **options)
-        return dataclasses.replace(facts, role="worker") if is_renewed and clock.now > began + 16 else facts
+        renewed = dataclasses.replace(facts, certificate=dataclasses.replace(facts.certificate, role="worker"))
+        return renewed if is_renewed and clock.now > began + 16 else facts
 
     monkeypatch.setattr(startable, "read_state", with_a_late_certificate)
     assert bool(machine.problems()) is not is_renewed

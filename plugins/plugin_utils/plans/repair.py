@@ -245,8 +245,10 @@ def _lost_hosts(play: Play) -> list[str]:
 def _has_absent_nodes(play: Play, choice: Choice, diagnoses: Diagnoses) -> bool:
     view = play.infos[choice.through]
     back = {node.id for node in view.nodes if node.is_back}
+    replaced = (node for host in diagnoses for node in node_changes.former_nodes(play.infos[host], view.nodes))
     return (
         any(found.node_id not in back for found in diagnoses.values())
+        or any(map(node_changes.is_left_out, replaced))
         or any(joining.unfinished_rejoin(info, choice.cluster_id) for info in play.infos.values())
         or any(map(is_parked, workloads_of(play, view, ()).services))
     )

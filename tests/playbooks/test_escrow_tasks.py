@@ -71,9 +71,10 @@ def test_backup_uses_a_store_that_only_a_later_swarm_has(site, store):
     site.world.add_swarm(RED, ["m2"], key=KEY)
     (site.world.folder / "host_vars").mkdir()
     (site.world.folder / "host_vars/m2.json").write_text(json.dumps(store))
+    hold_key(site)
     run = site.play("backup")
     assert run.status == 0, run.output
-    assert stored(site) == {KEY: False}
+    assert run.output.partition("Read the file] ")[2].splitlines()[1:2] == ["ok: [m2]"], run.output
 
 
 @thorough

@@ -410,8 +410,9 @@ def alone() -> Outcome:
 
 
 def long_scenarios() -> Outcome:
-    """All other tests on real hosts, which take an hour and more."""
-    return pytest_run("long", [*TOGETHER, "-m", "not essential and not alone and not matrix", *REAL_HOSTS])
+    """All other tests on real hosts, which take hours."""
+    arguments = [*TOGETHER, "-m", "not essential and not alone and not matrix", *REAL_HOSTS]
+    return pytest_run("long", arguments, environment={"QUORATE_REUSE_MODULES": "1"})
 
 
 def long_alone() -> Outcome:

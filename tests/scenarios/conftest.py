@@ -77,8 +77,8 @@ def lab_factory(engine: str) -> Iterator[LabFactory]:
 
 @pytest.fixture(scope="session")
 def runner(tmp_path_factory: pytest.TempPathFactory) -> Runner:
-    """The one that runs Ansible in this session."""
-    return Runner(tmp_path_factory.mktemp("ansible"))
+    """The one that runs Ansible in this session. With $QUORATE_REUSE_MODULES it packs each module only once."""
+    return Runner(tmp_path_factory.mktemp("ansible"), reuse_modules="QUORATE_REUSE_MODULES" in os.environ)
 
 
 @pytest.fixture(scope="session")

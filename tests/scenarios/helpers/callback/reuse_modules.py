@@ -4,7 +4,7 @@
 
 """Saves CPU time in a long series of runs: modules are packed and compiled once, and kept in $QUORATE_MODULE_CACHE.
 
-Neither they nor the controller collect garbage. It does nothing without that variable.
+Neither they nor the controller collect garbage. It does nothing without that variable, or in a project that has its own collections.
 The collection must not change while the cache exists.
 """
 
@@ -43,7 +43,7 @@ class CallbackModule(CallbackBase):
     CALLBACK_NAME = "reuse_modules"
 
     def v2_playbook_on_start(self, playbook):
-        if "QUORATE_MODULE_CACHE" not in os.environ:
+        if not os.environ.keys() >= {"QUORATE_MODULE_CACHE", "ANSIBLE_COLLECTIONS_PATH"}:
             return
         gc.disable()
         collection = hashlib.sha256(os.environ["ANSIBLE_COLLECTIONS_PATH"].encode()).hexdigest()[:16]

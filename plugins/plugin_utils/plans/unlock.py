@@ -206,7 +206,10 @@ def _describe_swarm(swarm: SwarmStatus, *, check: bool) -> str:
     unlocked = f"{len(swarm.unlocked)} of {quorum.managers or 'its'} managers"
     if check and swarm.can_have_quorum:
         return f"{unlocked} would be unlocked"
-    return f"FAILED: no quorum: {unlocked} known to be unlocked, {quorum.majority or 'a majority'} needed"
+    failure = f"FAILED: no quorum: {unlocked} known to be unlocked, {quorum.majority or 'a majority'} needed"
+    if swarm.can_have_quorum:
+        return f"{failure}. They have elected no leader yet: run again, and then quorate.swarm.health to find the cause"
+    return failure
 
 
 def _describe_host(play: Play, host: str, status: HostStatus, *, swarm_has_leader: bool) -> str:

@@ -137,6 +137,12 @@ def test_engines_that_are_down_and_hosts_that_fail_are_failures() -> None:
     assert "FAILED: no swarm was found" in unlock.report(seen({"w1": info("w1", "worker")})).failures[0]
 
 
+def test_an_unlocked_majority_without_a_leader_gets_a_remedy() -> None:
+    waiting = dict.fromkeys(("m1", "m2"), tried("pending", "unlocked_without_quorum", stuck=True))
+    (failure,) = unlock.report(seen(locked("m1", "m2"), tried=waiting, waited=waiting)).failures
+    assert "2 of 3 managers known to be unlocked, 2 needed. They have elected no leader yet: run again" in failure
+
+
 def test_check_mode_tells_whether_there_would_be_a_quorum() -> None:
     answers = {host: tried("locked", quorum=numbers()) for host in ("m1", "m2")}
     answer = unlock.report(seen(locked("m1", "m2", "m3"), check=True, tried={**answers, "m3": failed()}))

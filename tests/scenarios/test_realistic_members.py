@@ -138,8 +138,7 @@ def test_a_worker_is_added_brought_back_and_removed(swarm, playbook, tmp_path):
 
         wait_until(container, timeout=60, what="the queue")
         w2.docker("exec", container(), "touch", "/queue/message")
-        w2.run("systemctl stop docker.socket docker.service")
-        w2.run("""echo '[{"node_id": "gone", "addr": "127.0.0.1:9"}]' >/var/lib/docker/swarm/state.json""")
+        w2.docker("swarm", "leave")
         wait_until(lambda: nodes(m1)["w2"] == "down", timeout=60, what="w2 to be down")
         playbook(lab, "bring_nodes_back", {"swarm_wait_timeout": 20}, groups=groups)
         assert node_id(w2) != old

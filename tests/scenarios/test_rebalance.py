@@ -114,7 +114,7 @@ def test_check_mode_tells_and_changes_nothing(lab: Lab, playbook: RunPlaybook, m
     (web,) = (entry for entry in result["services"] if entry["name"] == "web")
     assert (web["moves"], web["before"], web["after"]) == (2, UNEVEN, EVEN)
     run = playbook(lab, "rebalance", {"rebalance_labels": ["com.example"]}, ["--check", "--diff"])
-    assert "none of its services was chosen" in run.stdout
+    assert "no service has the label com.example" in run.stdout
     assert identities(lab, *SERVICES) == before
 
 

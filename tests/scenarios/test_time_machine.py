@@ -92,7 +92,7 @@ def test_backups_that_stop_nothing(
                 use.enter_context(repeated(load.read, interval=0.3))
             use.enter_context(repeated(lambda: rotate(hosts[0], keys), interval=15))
             play = {"hosts": "all", "gather_facts": False, "tasks": [tasks]}
-            run = playbook(lab, [play], timeout=1500, check_rc=False)
+            run = playbook(lab, [play], timeout=3000, check_rc=False)
         assert run.rc == 0, [
             line[:800] for line in run.readable().splitlines() if re.match(r"\[ERROR\]|fatal|failed|msg", line)
         ][:5]

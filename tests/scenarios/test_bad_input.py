@@ -35,6 +35,8 @@ from quorate_lab.process import wait_until
 WRONG_TYPES: dict[str, Any] = {"int": "many", "float": "much", "bool": "perhaps", "dict": "no dictionary"}
 #: Bytes that an archive declares and does not have.
 DECLARED = 10_000_000_000
+#: Without one, the data modules are refused on the controller before their options are checked.
+UNUSED_REPOSITORY = {"repository": "rest:http://127.0.0.1:9/", "password": "never-used-for-a-repository"}
 
 
 @dataclass(frozen=True)
@@ -60,7 +62,8 @@ def to_modules(seed: int) -> Iterator[Input]:
             chosen[module, option] = value
     for (module, option), value in sorted(chosen.items()):
         arguments = {**units.valid(module), option: value}
-        yield Input(f"{module} {option} {value!r}", {f"{COLLECTION}.{module}": arguments}, (option,))
+        task = {f"{COLLECTION}.{module}": arguments, "vars": {"swarm_data_repository": UNUSED_REPOSITORY}}
+        yield Input(f"{module} {option} {value!r}", task, (option,))
 
 
 def to_roles() -> Iterator[Input]:

@@ -127,7 +127,8 @@ def test_a_worker_is_added_brought_back_and_removed(swarm, playbook, tmp_path):
     lab, m1 = swarm.lab, swarm.lab.hosts["m1"]
     w2 = swarm.add_host("w2")
     groups = {"swarm_managers": ["m1", "m2"], "swarm_workers": ["w1", "w2"]}
-    playbook(lab, "bootstrap", inventory=swarm.write_inventory(tmp_path / "inventory", groups))
+    inventory = swarm.write_inventory(tmp_path / "inventory", groups)
+    playbook(lab, "bootstrap", inventory=inventory)
     swarm.check(added=["node/w2"])
 
     old = node_id(w2)
@@ -140,7 +141,7 @@ def test_a_worker_is_added_brought_back_and_removed(swarm, playbook, tmp_path):
         w2.docker("exec", container(), "touch", "/queue/message")
         w2.docker("swarm", "leave")
         wait_until(lambda: nodes(m1)["w2"] == "down", timeout=60, what="w2 to be down")
-        playbook(lab, "bring_nodes_back", {"swarm_wait_timeout": 20}, groups=groups)
+        playbook(lab, "bring_nodes_back", {"swarm_wait_timeout": 20}, inventory=inventory)
         assert node_id(w2) != old
         wait_until(container, timeout=60, what="the queue on the new node")
         assert w2.docker("exec", container(), "ls", "/queue") == "message"

@@ -291,17 +291,20 @@ def test_lost_managers_boot_again_in_the_middle(lab_factory: LabFactory, module:
 # -- workers that do not find the managers -----------------------------------------------------------------------------
 
 
-def test_a_worker_that_does_not_find_the_managers_is_told(lab_factory: LabFactory, playbook: RunPlaybook) -> None:
+@pytest.mark.parametrize(("heartbeat", "listed"), [("5s", "down"), ("10m", "ready")])
+def test_a_worker_that_does_not_find_the_managers_is_told(lab_factory, playbook, heartbeat, listed):
     """It knows addresses only that are gone. It keeps its ID and labels, and the worker beside it is left alone."""
     with lab_factory(1, 2) as lab:
         m1, w1, w2 = (lab.host(name) for name in ("m1", "w1", "w2"))
         ids = {host.name: node_id(host) for host in (w1, w2)}
         m1.run(["docker", "node", "update", "--label-add", "zone=a", "w1"])
+        m1.docker("swarm", "update", f"--dispatcher-heartbeat={heartbeat}")
+        time.sleep(12)  # a node gets the new period with its next heartbeat
         w1.run(["systemctl", "stop", "docker.socket", "docker.service"])
         state = w1.docker_directory / "swarm/state.json"
         state.write_text(state.read_text().replace(m1.address, lab.network.addresses()[-1]))
         w1.run(["systemctl", "start", "docker.service"])
-        wait_until(lambda: nodes(m1)["w1"] == "down", timeout=60, what="the missing heartbeat of w1", interval=1)
+        wait_until(lambda: nodes(m1)["w1"] == listed, timeout=60, what=f"w1 to be listed as {listed}", interval=1)
         variables = {"swarm_wait_timeout": 20}
         playbook(lab, "bring_nodes_back", variables)
         assert nodes(m1) == {"m1": "leader", "w1": "ready", "w2": "ready"}

@@ -141,10 +141,12 @@ def wait(play: Play) -> WaitPlan:
     options, swarm = play.options_for(BringNodesBackOptions), _target_swarm(play)
     view = swarm.view
     plan = WaitPlan(through=swarm.through, awaited=[], seconds=0, goal="")
-    away = {node.id: node for node in view.nodes if node.state != "ready"}
+    addresses, infos = _addresses_after_joins(play, view), play.latest("swarm_workers_group")
+    # The managers list a lost worker as ready until its heartbeat expires.
+    searching = {info.node_id for info in infos.values() if info.state == "pending" and is_cut_off(info, addresses)}
+    away = {node.id: node for node in view.nodes if node.state != "ready" or node.id in searching}
     returning = []
-    addresses = _addresses_after_joins(play, view)
-    for host, info in play.latest("swarm_workers_group").items():
+    for host, info in infos.items():
         if info.node_id not in away or (info.state == "daemon_down" and not options.join):
             continue
         if not joining.can_reconnect(info, view):

@@ -359,6 +359,16 @@ def test_only_a_worker_that_knows_no_current_manager_is_restarted(address: str, 
     assert (found.reconnect, found.awaited) == (expected, ["id-w1"])
 
 
+@pytest.mark.parametrize(
+    ("state", "address", "expected"),
+    [("pending", "10.9.0.1", ["w1"]), ("pending", address_of("m1"), []), ("worker", "10.9.0.1", [])],
+)
+def test_a_worker_that_is_listed_as_ready_is_restarted_only_if_it_searches_in_vain(state, address, expected):
+    nodes = [node("m1"), node("w1", role="worker")]
+    found = module.wait(play({"m1": leader(nodes), "w1": knowing(info("w1", state), address, role="worker")}))
+    assert found.reconnect == expected
+
+
 @pytest.mark.parametrize(("address", "expected"), [("10.9.0.1", []), (address_of("m1"), ["m2", "m3"])])
 def test_old_managers_that_would_not_find_the_moved_one_stay_stopped(address: str, expected: list[str]) -> None:
     """Two of them would elect a leader of their own."""

@@ -140,7 +140,7 @@ objects:
     data: {description: "On which node, and with which local data, each task starts.", type: list, elements: str}
     stops_first: {description: Whether all tasks of a service stop before the new ones start., type: bool}
 left_out:
-  description: Requested objects that are not created.
+  description: Requested objects that are not created or started.
   returned: success
   type: list
   elements: dict
@@ -148,7 +148,9 @@ left_out:
     kind: {description: "As in RV(objects), or V(volumes) or V(settings).", type: str}
     name: {description: Its name., type: str}
     reason:
-      description: V(job), V(excluded), V(ingress), V(cluster_volume), V(setting), or V(removed_separately) from its stack.
+      description:
+        - V(job), V(excluded), V(ingress), V(cluster_volume), V(setting), or V(removed_separately) from its stack.
+        - V(restoring) for a service that stays stopped until the playbook C(quorate.swarm.restore_data) has finished.
       type: str
 replaced:
   description: The secrets and configs that were asked for and exist with another value, which they keep.

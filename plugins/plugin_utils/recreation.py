@@ -28,6 +28,7 @@ _LEFT_OUT = {
     "cluster_volume": "because cluster volumes are not recreated. Create it with docker volume create",
     "setting": "and differs in this swarm. Set it with docker swarm init or docker swarm update",
     "removed_separately": "because it was not removed together with its stack. To create it: bring_back={selector}",
+    "restoring": "and STOPPED, because restore_data has not finished. Run restore_data again",
 }
 
 

@@ -209,6 +209,10 @@ def test_bring_back_does_not_start_a_service_whose_data_is_half_restored(lab_fac
 
         assert module(lab, "m1", "swarm_bring_back", objects=["config/colour"])["changed"]
         assert markers.specs(manager) == stopped
+        for options in ({"objects": ["service/db"]}, {"objects": [], "everything": True}):
+            result = module(lab, "m1", "swarm_bring_back", archive=before, **options)
+            assert result["left_out"] == [{"kind": "services", "name": "db", "reason": "restoring"}]
+            assert markers.specs(manager) == stopped
         manager.docker("service", "update", "--detach", "--label-add=team=a", "db")
         refused = module(lab, "m1", "swarm_bring_back", objects=["service/db"], archive=before)
         assert refused["failed"] and "restore_data" in refused["msg"]

@@ -91,6 +91,7 @@ class BringBack:
             if change.entry.kind == "services":
                 self._plan_tasks(change)
         self._require_possible(changes)
+        self._leave_out_restoring()
         entries = [*(change.entry for change in changes), *self._unchanged(changes)]
         paused = [node["Description"]["Hostname"] for node in self.live["nodes"] if is_paused_here(node)]
         left_out = [LeftOut(kind, name, why) for (kind, name), why in sorted(self.selection.left_out.items())]
@@ -373,6 +374,12 @@ class BringBack:
         ]
         if problems and not self.site.policy.allow_empty:
             raise Refused(self.attempted, "; ".join(problems), _DATA_REMEDY)
+
+    def _leave_out_restoring(self) -> None:
+        """Name the services that were asked for, and stay stopped until restore_data has finished."""
+        for key in map(key_of, self.selection.present):
+            if key[0] == "services" and restored_point(self.by_name[key]["Spec"]):
+                self.selection.left_out[key] = "restoring"
 
     def _replaced(self) -> list[SwarmObject]:
         """The secrets and configs that were asked for, and exist with another value than the last former one."""

@@ -151,7 +151,7 @@ class Replay(BringBack):
         changed = {(change.entry.kind, change.entry.name) for change in changes}
         entries = []
         for past in sorted(self.selection.present, key=key_of):
-            if key_of(past) in changed:
+            if key_of(past) in changed or key_of(past) in self.selection.left_out:
                 continue
             entry, now = Entry(past.kind, past.name, exists=True), self.by_name[key_of(past)]
             wanted = with_ids(self._former_body(past)[0], self.ids)

@@ -70,11 +70,14 @@ def rotate(manager: Host, keys: list[str]) -> None:
     keys.append(manager.docker("swarm", "unlock-key", "--rotate", "--quiet"))
 
 
-@pytest.mark.parametrize(("version", "count"), [("28.5", 200), ("20.10", 100)])
+@pytest.mark.parametrize(("version", "count"), [pytest.param("28.5", 200, marks=pytest.mark.alone), ("20.10", 100)])
 def test_backups_that_stop_nothing(
     lab_factory: LabFactory, playbook: RunPlaybook, module: RunModule, version: str, count: int
 ) -> None:
-    """On followers and the leader, with frequent snapshots, and rotations of the unlock key."""
+    """On followers and the leader, with frequent snapshots, and rotations of the unlock key.
+
+    The log grows with time, and each backup reads it. Beside other labs, two hundred of them take most of an hour.
+    """
     with lab_factory(managers=3, workers=0, autolock=True, engine=version) as lab:
         hosts, random = list(lab.hosts.values()), Random(21)
         hosts[0].docker("swarm", "update", "--snapshot-interval", "200")

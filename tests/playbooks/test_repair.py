@@ -52,6 +52,7 @@ def test_an_intact_majority_needs_no_forced_cluster(site: Site) -> None:
     site.world.stop("m1")
     damage(site, "m2", "state_file")
     damage(site, "m3", "snapshot")
+    assert "on another node, with an empty volume" in refusal(site, "repair_confirmed=false")
     assert repair(site) == {"m3"}
     assert all_up(site, 3, 3) and "continued_from" not in site.world.swarms[RED]
 

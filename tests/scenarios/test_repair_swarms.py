@@ -22,7 +22,8 @@ CONFIRMED = ["-e", "repair_confirmed=true"]
 def test_expired_and_missing_certificates_keep_every_node_id(lab_factory, playbook, managers, autolock):
     with lab_factory(managers, 2, autolock) as lab:
         m1, w1, w2 = (lab.hosts[name] for name in ("m1", "w1", "w2"))
-        application = Application.deploy(m1, w1)
+        # Only a manager that leads alone parks services.
+        application = Application.deploy(m1, w1, *(["--constraint=node.hostname==w1"] if managers > 1 else []))
         in_parallel(Host.kill, [w1, w2])
         in_parallel(engine_off, [host for name, host in lab.hosts.items() if name.startswith("m")])
         for host in lab.hosts.values():

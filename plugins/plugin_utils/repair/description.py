@@ -69,6 +69,11 @@ def action_lines(choice: Choice, diagnoses: Diagnoses) -> t.Iterator[str]:
         yield f"{host}: will join again with fresh state"
     if not choice.alone:
         yield "No raft log will be edited"
+    if not choice.alone and not choice.through:
+        yield (
+            "WARNING: when the quorum returns, Swarm may start an unpinned service on another node, with an empty volume. "
+            "Its data stays on the old node. Afterwards, check with 'docker service ps' where such services run"
+        )
 
 
 def loss_lines(choice: Choice, diagnoses: Diagnoses, archive: Archive | None) -> t.Iterator[str]:

@@ -25,7 +25,7 @@ from quorate_lab.state import home
 pytestmark = pytest.mark.alone
 
 COMMAND = str(Path(__file__).resolve().with_name("lab"))
-DEMONSTRATION = str(Path(__file__).resolve().parents[1] / "demo/demo")
+DEMONSTRATION = str(Path(__file__).resolve().parents[2] / "tools/demo/demo")
 ENGINE = os.environ.get("QUORATE_ENGINE") or "20.10"
 
 
@@ -303,7 +303,7 @@ def test_borrower_that_is_ended_from_outside_leaves_nothing(way: signal.Signals)
 
 
 def test_demonstration_that_is_ended_from_outside_leaves_nothing() -> None:
-    _end_from_outside([DEMONSTRATION, "--engine", ENGINE], "PLAY [", signal.SIGTERM)
+    _end_from_outside([DEMONSTRATION, "--engine", ENGINE], "Open the repository", signal.SIGTERM)
 
 
 def _end_from_outside(argv: list[str], mark: str, way: signal.Signals) -> None:

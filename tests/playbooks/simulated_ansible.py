@@ -19,6 +19,7 @@ from __future__ import annotations
 import contextlib
 import gc
 import importlib
+import inspect
 import io
 import json
 import os
@@ -36,6 +37,7 @@ from ansible.cli import playbook
 from ansible.errors import AnsibleConnectionFailure
 from ansible.executor import task_executor
 from ansible.module_utils import basic
+from ansible.plugins import loader
 from ansible.plugins.action import ActionBase
 from ansible.plugins.connection import local
 from ansible.utils.unsafe_proxy import wrap_var
@@ -156,13 +158,26 @@ def fetch_file(self: local.Connection, in_path: str, out_path: str) -> None:
     shutil.copyfile(path_on(WORLD, current["host"], in_path), out_path)
 
 
-def serve() -> None:
-    """Run ansible-playbook for each line of the input, in a process and a process group of its own."""
+def preload() -> None:
+    """Load what the process of each task would otherwise load again."""
     for name in ("command", "copy", "file", "find", "slurp", "stat"):
         importlib.import_module(f"ansible.modules.{name}")
-    for package in (MODULES_OF_COLLECTION, PLANS):  # else each task would compile its own
+    for package in (MODULES_OF_COLLECTION, PLANS):
         for file in Path(importlib.import_module(package).__path__[0]).glob("[!_]*.py"):
             importlib.import_module(f"{package}.{file.stem}")
+    loader.filter_loader.get("bool")
+    loader.test_loader.get("failed")
+    loader.lookup_loader.get("items", class_only=True)
+    loader.shell_loader.get("sh")
+    loader.connection_loader.get("local", class_only=True)
+    for name in ("assert", "debug", "fail", "normal", "set_fact", "set_stats", "validate_argument_spec"):
+        loader.action_loader.get(name, class_only=True)
+    inspect.stack()  # Ansible calls it for a skipped task, and the first call resolves the path of every module
+
+
+def serve() -> None:
+    """Run ansible-playbook for each line of the input, in a process and a process group of its own."""
+    preload()
     gc.collect()  # what is there by now is never looked at again, nor copied for that by the processes that follow
     gc.freeze()
     gc.disable()

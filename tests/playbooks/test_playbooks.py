@@ -110,7 +110,7 @@ def test_it_works_on_some_hosts_or_says_why_not(site: Site, playbook: str) -> No
 def test_it_goes_on_after_it_was_killed(site: Site, playbook: str) -> None:
     """After one change, then after two more, and so on."""
     case = CASES[playbook](site)
-    for changes in range(1, 10):
+    for changes in range(1, 20):
         site.world.kill_at = site.world.changes + changes
         run = site.play(playbook, **case.options)
         if run.status != KILLED:

@@ -52,6 +52,20 @@ options:
       - Count data that an earlier run has moved into place as restored, and keep the record of it until O(state=cleaned).
     type: bool
     default: false
+  keep_going:
+    description:
+      - Restore all other data and images if one snapshot, restore command or image fails, and report that one in RV(data) or
+        RV(failed_images). Nothing is put in its place. Check mode reports the failures that can be known beforehand.
+      - A problem of the whole host is still an error, such as a repository that cannot be opened or a lack of space.
+    type: bool
+    default: false
+    version_added: 1.1.0
+  required_paths:
+    description: Paths that services mount on this host. RV(missing_paths) has those that do not exist after the restore.
+    type: list
+    elements: str
+    default: []
+    version_added: 1.1.0
   wait_timeout:
     description: Seconds to wait until the containers of O(services) have stopped.
     type: int
@@ -79,9 +93,21 @@ data:
   contains:
     kind: {description: V(volume) or V(bind mount)., type: str}
     source: {description: Its name or path., type: str}
-    action: {description: "V(restored), V(replaced) if it had content, or V(kept).", type: str}
+    action: {description: "V(restored), V(replaced) if it had content, V(kept), or V(failed).", type: str}
+    problem: {description: Why it failed. Empty for other actions., type: str, version_added: 1.1.0}
     set_aside: {description: The volume or path with the previous content. Empty if none was moved., type: str}
 images: {description: Names of the images that were missing., returned: success, type: list, elements: str}
+failed_images:
+  description: The problem of each image that could not be loaded, by its name.
+  returned: success
+  type: dict
+  version_added: 1.1.0
+missing_paths:
+  description: The entries of O(required_paths) that do not exist after the restore.
+  returned: success
+  type: list
+  elements: str
+  version_added: 1.1.0
 steps: {description: The C(step) and the C(seconds) of each phase., returned: success, type: list, elements: dict}
 """
 
@@ -98,6 +124,8 @@ ARGUMENTS: dict[str, t.Any] = {
     "existing": {"type": "str", "choices": ["keep", "set_aside"], "default": "keep"},
     "services": {"type": "list", "elements": "str", "default": []},
     "resume": {"type": "bool", "default": False},
+    "keep_going": {"type": "bool", "default": False},
+    "required_paths": {"type": "list", "elements": "str", "default": []},
 }
 
 

@@ -18,8 +18,10 @@ class RestoredData:
     kind: str
     source: str
     #: C(kept): existing data stays. C(restored): there was none. C(replaced): existing data is set aside.
-    action: t.Literal["kept", "restored", "replaced"]
+    #: C(failed): the copy cannot be restored, and nothing is put in its place.
+    action: t.Literal["kept", "restored", "replaced", "failed"]
     set_aside: str = ""  #: the volume or path with the previous data, once it has been moved
+    problem: str = ""  #: why it failed, with the remedy
 
 
 @dataclasses.dataclass
@@ -28,6 +30,10 @@ class DataRestoreResult:
     images: list[str] = dataclasses.field(default_factory=list)  #: the names of those that are loaded
     steps: list[Step] = dataclasses.field(default_factory=list)
     changed: bool = False
+    failed_images: dict[str, str] = dataclasses.field(default_factory=dict)  #: the problem of each, by name
+    missing_paths: list[str] = dataclasses.field(
+        default_factory=list
+    )  #: the required paths that do not exist afterwards
 
 
 @dataclasses.dataclass(frozen=True)

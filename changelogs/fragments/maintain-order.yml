@@ -1,3 +1,0 @@
----
-bugfixes:
-  - maintain - take the nodes in the order that the plan shows.

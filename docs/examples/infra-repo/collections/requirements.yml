@@ -1,4 +1,4 @@
 ---
 collections:
   - name: quorate.swarm
-    version: ">=1.0.0"
+    version: ">=1.1.0"

@@ -27,7 +27,7 @@ class Restic:
 
     def __init__(self, environment: t.Mapping[str, str], *, timeout: float, prune: bool = True) -> None:
         self._restic = ResticProgram(environment, timeout=timeout)
-        self._forget_options = ["--prune"] if prune else []
+        self._prune = prune
         self._read_options = ["--no-lock"]
         #: The IDs of the snapshots that have each archive.
         self._snapshots: dict[str, list[str]] = {}
@@ -74,6 +74,4 @@ class Restic:
 
     def remove(self, names: t.Sequence[str]) -> None:
         """Forget archives, and free their room. restic is told which ones: its rules would count those of a clock that was ahead."""
-        self._restic.run(
-            ["forget", *self._forget_options, *(snapshot for name in names for snapshot in self._snapshots[name])]
-        )
+        self._restic.forget([snapshot for name in names for snapshot in self._snapshots[name]], prune=self._prune)

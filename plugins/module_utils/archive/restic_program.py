@@ -8,6 +8,7 @@ The repository, its password and the credentials of its backend are in the envir
 
 from __future__ import annotations
 
+import dataclasses
 import io
 import json
 import os
@@ -30,6 +31,8 @@ READ_CONFIG = ("cat", "config", "--no-lock")
 _LOCK_WAIT = 300
 #: The exit status of restic backup when it has stored a snapshot without some files.
 _INCOMPLETE = 3
+#: Snapshot IDs for one command: 130 kB, which is half of the smallest limit for arguments (macOS).
+_IDS_AT_ONCE = 2000
 _CREDENTIALS = re.compile(r"(\w[\w+.-]*://[^/\s:@]*):[^/\s@]+@")
 #: Names of variables whose values nobody may see, such as C(AWS_SECRET_ACCESS_KEY).
 _SECRET = re.compile(r"(KEY|PASS|PASSWORD|SAS|SECRET|TOKEN)$")
@@ -47,6 +50,15 @@ class RepositoryInUse(SwarmError):
 
 class FilesVanished(CopyFailed):
     """restic has stored a snapshot without some files, which were removed while it ran."""
+
+
+@dataclasses.dataclass(frozen=True)
+class Listing:
+    """Snapshots of a repository, oldest first."""
+
+    snapshots: list[dict[str, t.Any]]
+    is_whole: bool  #: every snapshot file of the repository was read, whatever its tags
+    unreadable: tuple[str, ...] = ()  #: the IDs of the others
 
 
 def without_credentials(text: str) -> str:
@@ -138,6 +150,36 @@ class ResticProgram:
     def snapshots(self, *options: str) -> list[dict[str, t.Any]]:
         """The snapshots that these options of restic snapshots select, oldest first."""
         return list(json.loads(self.read(["snapshots", "--json", *options])) or ())
+
+    def listing(self, *options: str) -> Listing:
+        """The same as snapshots(), with evidence that none was skipped. The only options are --no-lock and --tag TAGS.
+
+        restic snapshots ignores a file that it cannot read, and exits with 0. restic list names the files without reading
+        them. To compare the two, all snapshots are read, and the tags are matched here.
+        """
+        words = [option for option in options if option != "--no-lock"]
+        if words[::2] != ["--tag"] * len(words[1::2]):
+            raise ValueError(f"a listing cannot be selected by {' '.join(words)}")
+        wanted = [set(tags.split(",")) for tags in words[1::2]]
+        files = self._snapshot_files()
+        snapshots = self.snapshots(*(["--no-lock"] if "--no-lock" in options else []))
+        unreadable = files.difference(snapshot["id"] for snapshot in snapshots)
+        if unreadable:
+            unreadable &= self._snapshot_files()  # another restic may have removed them meanwhile
+        if wanted:
+            snapshots = [each for each in snapshots if any(tags.issubset(each.get("tags") or ()) for tags in wanted)]
+        return Listing(snapshots, is_whole=not unreadable, unreadable=tuple(sorted(unreadable)))
+
+    def _snapshot_files(self) -> set[str]:
+        return set(self.read(["list", "snapshots", "--no-lock"]).decode().split())
+
+    def forget(self, snapshots: t.Sequence[str], *, prune: bool = True, wait: bool = True) -> None:
+        """Remove any number of snapshots by their IDs. Without C(wait), a locked repository raises RepositoryInUse at once."""
+        run = self.run if wait else self.run_once
+        for start in range(0, len(snapshots), _IDS_AT_ONCE):
+            end = start + _IDS_AT_ONCE
+            options = ["--prune"] if prune and end >= len(snapshots) else []
+            run(["forget", "--quiet", *options, *snapshots[start:end]])
 
     def run(self, command: t.Sequence[str], *, directory: Path | None = None, output: t.IO[bytes] | None = None) -> str:
         """Run restic, waiting while the repository is locked. Writes what it prints to C(output), and returns its SHA-256."""

@@ -47,6 +47,29 @@ def rules_of(keep: t.Any) -> dict[str, int]:
     return rules
 
 
+def series_of(rules: t.Mapping[str, int]) -> str:
+    """The name under which these rules are recorded, such as last8-hourly24-daily7. It is valid in tags and file names."""
+    parts = [f"{name[len('keep_') :]}{rules[name]}" for name in KEEP if rules.get(name)]
+    return "-".join(parts) or "all"
+
+
+def adopts_unrecorded(rules: t.Mapping[str, int], created: t.Mapping[str, str], has_other_series: bool) -> bool:
+    """Whether a run counts what was stored without a record of its rules as part of its own series.
+
+    It does if its rules would keep all of it, which was then kept under rules at least as strict, and if no other series
+    could claim it.
+
+    Args:
+        rules: The rules of this run.
+        created: The time of each name that has no recorded rules, ISO 8601, in any order.
+        has_other_series: Something is recorded under other rules than these.
+    """
+    if has_other_series:
+        return False
+    newest_first = dict(sorted(created.items(), key=lambda item: (item[1], item[0]), reverse=True))
+    return len(kept_by(rules, newest_first)) == len(created)
+
+
 def archive_copies(paths: t.Iterable[str], now: float | None = None) -> list[str]:
     """Those paths that have the name of an archive, encrypted or not, newest first; last those whose time has not come."""
     found = [path for path in paths if time_of_name(path)]

@@ -114,3 +114,34 @@ def test_copies_of_a_clock_that_was_ahead_stay_and_do_not_count() -> None:
     names = [name(f"2026-01-0{day}T00:00:00Z") for day in (1, 2, 3, 4)]
     assert module.superseded_copies(names, f"/tmp/{names[1]}", {"keep_last": 2}) == []
     assert module.superseded_copies(names, f"/tmp/{names[1]}", {"keep_daily": 1}) == [names[0]]
+
+
+# Series
+
+
+@pytest.mark.parametrize(
+    ("rules", "series"),
+    [
+        ({}, "all"),
+        ({"keep_last": 14, "keep_daily": 0}, "last14"),
+        ({"keep_daily": 7, "keep_last": 8, "keep_hourly": 24}, "last8-hourly24-daily7"),
+        ({"keep_monthly": 12, "keep_weekly": 4}, "weekly4-monthly12"),
+    ],
+)
+def test_equal_rules_have_one_name(rules: dict[str, int], series: str) -> None:
+    assert module.series_of(rules) == series
+
+
+@pytest.mark.parametrize(
+    ("rules", "has_other_series", "adopts"),
+    [
+        ({"keep_last": 3}, False, True),
+        ({"keep_last": 3}, True, False),
+        ({"keep_last": 2}, False, False),
+        ({"keep_last": 1, "keep_monthly": 2}, False, False),
+        ({"keep_last": 2, "keep_monthly": 2}, False, True),
+    ],
+)
+def test_a_run_adopts_only_what_its_rules_would_have_kept(rules, has_other_series, adopts) -> None:
+    oldest_first = {day: day for day in (DAYS[0], DAYS[-2], DAYS[-1])}
+    assert module.adopts_unrecorded(rules, oldest_first, has_other_series) is adopts

@@ -41,6 +41,7 @@ class ServiceDataInfo:
     user: str
     settings: dict[str, str]  #: the labels quorate.swarm.backup.NAME, by NAME
     replicas: list[Replica]
+    environment: dict[str, str] = dataclasses.field(default_factory=dict)  #: the variables that say where its data is
 
 
 @dataclasses.dataclass(frozen=True)

@@ -33,6 +33,7 @@ class DataPlan:
         succession: Succession,
         node_ids: t.Mapping[str, str],
         is_wanted: t.Callable[[t.Collection[str]], bool] = lambda services: True,
+        environments: t.Mapping[str, t.Mapping[str, str]] | None = None,
     ) -> DataPlan:
         """Plan the copies and images for whose services, by name, C(is_wanted) is true. Raises Refused."""
         point = chosen.point

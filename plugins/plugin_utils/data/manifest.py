@@ -27,6 +27,7 @@ class Use:
     target: str
     slots: list[int]  #: those that were on the node; 0 for a global service. Empty if the data was left behind
     read_only: bool = False
+    subpath: str = ""  #: the part of a volume that is mounted; empty for all of it
 
 
 @dataclasses.dataclass(frozen=True)
@@ -35,6 +36,10 @@ class Copy(StoredData):
 
     node_id: str
     uses: list[Use]
+    lineage: str = ""  #: identifies the data, whatever its node and name are later
+    path: str = ""  #: where a bind mount or a bound volume was on its node, without symbolic links
+    is_proven: bool = False  #: whether the producer of a dump has confirmed its length
+    point: str = ""  #: the ID of its recovery point, if it was taken over from an older one
 
     @property
     def data(self) -> LocalData:
@@ -67,6 +72,9 @@ class PointService:
     user: str
     restore: str = ""
     check: str = ""
+    recipe: str = ""
+    #: The variables that say where its data is. None in version 1, which did not record them.
+    environment: dict[str, str] | None = None
 
 
 @dataclasses.dataclass(frozen=True)
@@ -113,6 +121,16 @@ class Point:
     @property
     def snapshots(self) -> set[str]:
         return {*(copy.snapshot for copy in self.copies), *(image.snapshot for image in self.images)}
+
+    @property
+    def caveats(self) -> list[str]:
+        """What is not known of its copies."""
+        return [
+            f"The length of the dump of {self.describe(copy)} is unproven: release 1.0.0 could lose the end of a dump. "
+            "Check the restored data, and make a new recovery point"
+            for copy in self.copies
+            if copy.method == "dump" and not copy.is_proven
+        ]
 
     def hostname(self, node_id: str) -> str:
         return next((node.hostname for node in self.nodes if node.id == node_id), node_id)

@@ -13,6 +13,7 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import FetchedArchive
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup import BackupResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_backup import DataBackupResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.commands import recorded_service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.images import wanted_images
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import (
@@ -124,6 +125,4 @@ class NewPoint:
                 yield f"{lacking}: {cause or 'the host did not answer'}."
 
     def _service(self, name: str) -> PointService:
-        facts, settings = self._swarm.services[name].facts, self.selection.settings[name]
-        restore = settings.restore if settings.method == "dump" else ""
-        return PointService(facts.id, facts.stack, facts.image, facts.user, restore, settings.check)
+        return recorded_service(self._swarm.services[name].facts, self.selection.settings[name])

@@ -11,3 +11,5 @@ import dataclasses
 @dataclasses.dataclass(frozen=True)
 class BackupDataOptions:
     pause_limit: int = 60
+    time_limit: int = 0
+    give_up: list[str] = dataclasses.field(default_factory=list)

@@ -29,6 +29,7 @@ class SwarmOptions:
     swarm_shared_volumes: list[str] = dataclasses.field(default_factory=list)
     swarm_allow_empty_volumes: bool = False
     swarm_accepted_findings: list[str] = dataclasses.field(default_factory=list)
+    swarm_prune_all_series: bool = False
     swarm_metrics_directory: str = ""
     swarm_metrics_host: str = "localhost"
     swarm_unrelated_variables: list[str] = dataclasses.field(default_factory=list)
@@ -40,4 +41,5 @@ class SwarmOptions:
     swarm_data_bind_mounts: bool = False
     swarm_data_images: list[str] = dataclasses.field(default_factory=list)
     swarm_data_services: dict[str, t.Any] = dataclasses.field(default_factory=dict)
+    swarm_data_from: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     swarm_recovery_point: t.Any = ""

@@ -15,6 +15,7 @@ swarm_disposable_volumes: []
 swarm_shared_volumes: []
 swarm_allow_empty_volumes: false
 swarm_accepted_findings: []
+swarm_prune_all_series: false
 swarm_metrics_directory: ""
 swarm_metrics_host: localhost
 swarm_unrelated_variables: []
@@ -26,4 +27,5 @@ swarm_data_select: []
 swarm_data_bind_mounts: false
 swarm_data_images: []
 swarm_data_services: {}
+swarm_data_from: {}
 swarm_recovery_point: ""

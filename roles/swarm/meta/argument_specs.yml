@@ -132,6 +132,12 @@ argument_specs:
         type: list
         elements: str
         default: []
+      swarm_prune_all_series:
+        description:
+          - Apply the retention rules of this run also to archives and recovery points that were stored under other
+            rules. Set it with C(-e) for one run, after you have changed the rules.
+        type: bool
+        default: false
       swarm_metrics_directory:
         description: Directory of node_exporter's textfile collector. An empty string disables metrics.
         type: path
@@ -219,7 +225,13 @@ argument_specs:
           - Settings by service name, which override its labels C(quorate.swarm.backup.*). A service that is listed here
             is backed up.
           - The keys are C(method) (V(pause), V(dump) or V(live)), the commands C(dump), C(restore) and C(check),
-            C(dumped) and C(image).
+            C(dumped), C(recipe) and C(image).
+        type: dict
+        default: {}
+      swarm_data_from:
+        description:
+          - Chooses among the copies that several nodes had of one volume or path, such as V(dbdata=worker1). That copy
+            is restored in place of the one that the task used. Set it with C(-e) for a single run.
         type: dict
         default: {}
       swarm_recovery_point:

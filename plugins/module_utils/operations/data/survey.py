@@ -10,6 +10,7 @@ import typing as t
 
 from ...data.locations import OWN_VOLUME, is_started, name_of, obstacle_of, service_of
 from ...engine.client import Engine
+from ...engine.data_environment import data_environment
 from ...engine.model import Json, Task
 from ...engine.placement import REPLACED
 from ...engine.storage import BACKUP
@@ -77,6 +78,7 @@ def service_data(service: Json, tasks: t.Iterable[Task]) -> ServiceDataInfo:
         user=container.get("User") or "",
         settings={name[len(prefix) :]: value for name, value in labels.items() if name.startswith(prefix)},
         replicas=sorted(map(_replica, positions.values()), key=lambda each: (each.slot, each.node_id)),
+        environment=data_environment(service["Spec"]),
     )
 
 

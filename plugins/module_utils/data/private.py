@@ -1,0 +1,105 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Keep the swarm's state, keys and archives out of the repository, which every node can read."""
+
+from __future__ import annotations
+
+import collections
+import contextlib
+import dataclasses
+import functools
+import glob
+import os
+import stat
+import typing as t
+from pathlib import Path
+
+from ..host.mounts import Extent, Mounts
+
+_STATE = "the swarm's state and keys"
+_SECRETS = "the secrets of running tasks"
+_ARCHIVES = "raft archives or keys"
+#: Our entries beside the state directory: the kept key and the records, and the folders with copied or staged states.
+_OWN_ENTRIES = ("quorate-swarm-*", ".quorate-swarm-*")
+
+_Inode = t.Tuple[int, int]
+
+
+@dataclasses.dataclass(frozen=True)
+class _Place:
+    path: Path  #: without symbolic links; it need not exist
+    content: str
+    extents: t.Sequence[Extent]
+
+    def __str__(self) -> str:
+        return f"{self.path}, which has {self.content}"
+
+
+class PrivatePlaces:
+    """What must not be backed up on this host, as it is now. One object answers for many paths."""
+
+    def __init__(self, state_path: Path | str, private_paths: t.Iterable[Path | str]) -> None:
+        self._mounts = Mounts()
+        state = Path(state_path)
+        contents = {_real(path): _STATE for each in (state, _real(state)) for path in _states(each)}
+        contents[_real(state.parent / "containers")] = _SECRETS  # in ID/mounts/secrets
+        contents.update((_real(path), _ARCHIVES) for path in private_paths if path)
+        self._places = [_Place(path, content, self._mounts.extents(path)) for path, content in contents.items()]
+
+    def reason(self, path: Path | str) -> str:
+        """Why a file or a tree must not be stored, as a clause; empty if it may be."""
+        tree = _real(path)
+        extents = self._mounts.extents(tree)
+        for place in self._places:
+            if any(private.contains(extents[0]) for private in place.extents):
+                return f"it is in {place}"
+            if any(own.contains(private) or private.contains(own) for own in extents for private in place.extents):
+                return f"it contains {place}"
+        if self._linked_elsewhere:
+            for file, facts in _files(tree):
+                origin = self._linked_elsewhere.get((facts.st_dev, facts.st_ino))
+                if origin:
+                    return f"{file} is a hard link to a file in {origin}"
+        return ""
+
+    @functools.cached_property
+    def _linked_elsewhere(self) -> dict[_Inode, _Place]:
+        """The private files with a hard link in an unknown place. Only if there are any is a tree searched."""
+        places: dict[_Inode, _Place] = {}
+        names: dict[_Inode, set[str]] = collections.defaultdict(set)
+        for place in self._places:
+            if place.content == _SECRETS:  # they are on a tmpfs of their own
+                continue
+            for file, facts in _files(place.path):
+                inode = (facts.st_dev, facts.st_ino)
+                names[inode].add(file)
+                places[inode] = place
+                if len(names[inode]) >= facts.st_nlink:
+                    del places[inode]
+        return places
+
+
+def private_reason(path: Path | str, state_path: Path | str, private_paths: t.Iterable[Path | str]) -> str:
+    """Why a file or a tree must not be stored, as a clause; empty if it may be. See PrivatePlaces for many paths."""
+    return PrivatePlaces(state_path, private_paths).reason(path)
+
+
+def _states(state: Path) -> list[Path]:
+    """The state directory, and what is kept beside it, such as C(swarm.quarantine-TIME)."""
+    patterns = (f"{glob.escape(state.name)}.*", *_OWN_ENTRIES)
+    return [state, *(path for pattern in patterns for path in sorted(state.parent.glob(pattern)))]
+
+
+def _real(path: Path | str) -> Path:
+    return Path(os.path.realpath(path))
+
+
+def _files(tree: Path) -> t.Iterator[tuple[str, os.stat_result]]:
+    """The regular files of a tree, or the file that it is. Symbolic links are not followed, as in a backup."""
+    below = (os.path.join(directory, name) for directory, dummy, names in os.walk(tree) for name in names)
+    for file in below if os.path.isdir(tree) else [str(tree)]:
+        with contextlib.suppress(OSError):  # it has vanished
+            facts = os.lstat(file)
+            if stat.S_ISREG(facts.st_mode):
+                yield file, facts

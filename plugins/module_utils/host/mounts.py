@@ -1,0 +1,73 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Tell which parts of which file systems a path shows, whatever bind mounts lead there."""
+
+from __future__ import annotations
+
+import collections
+import dataclasses
+import os
+import re
+from pathlib import Path
+
+MOUNT_TABLE = Path("/proc/self/mountinfo")
+
+
+@dataclasses.dataclass(frozen=True)
+class Extent:
+    """A file or a tree, named as its file system names it."""
+
+    device: str
+    path: Path
+
+    def contains(self, other: Extent) -> bool:
+        return self.device == other.device and is_within(other.path, self.path)
+
+
+@dataclasses.dataclass(frozen=True)
+class _Mount:
+    id: str
+    parent: str
+    source: Extent
+    point: Path
+
+
+def is_within(path: Path, tree: Path) -> bool:
+    return path.parts[: len(tree.parts)] == tree.parts
+
+
+class Mounts:
+    """The mounts of this host when the object was made (proc_pid_mountinfo(5)). Paths must have no symbolic links."""
+
+    def __init__(self) -> None:
+        self._all = [_parse(line) for line in MOUNT_TABLE.read_bytes().splitlines()]
+        known = {mount.id for mount in self._all}
+        self._children: dict[tuple[str, Path], _Mount] = {}
+        self._points_below: dict[Path, list[Path]] = collections.defaultdict(list)
+        for mount in self._all:
+            has_parent = mount.parent in known and mount.parent != mount.id
+            self._children[mount.parent if has_parent else "", mount.point] = mount
+            for directory in mount.point.parents:
+                self._points_below[directory].append(mount.point)
+
+    def extents(self, tree: Path) -> list[Extent]:
+        """What a program reads that walks the tree: the tree itself, and everything that is mounted below it."""
+        return [self._extent(path) for path in (tree, *self._points_below.get(tree, ()))]
+
+    def _extent(self, path: Path) -> Extent:
+        """Follow the path from the root as the kernel does: a mount hides those that were made before below its point."""
+        mount = _Mount("", "", Extent("", Path("/")), Path("/"))  # the table of a chroot may lack the root
+        for directory in (*reversed(path.parents), path):
+            while (mount.id, directory) in self._children:
+                mount = self._children[mount.id, directory]
+        return Extent(mount.source.device, mount.source.path / path.relative_to(mount.point))
+
+
+def _parse(line: bytes) -> _Mount:
+    own, parent, device, root, point = map(_unescaped, line.split(b" ")[:5])
+    return _Mount(own, parent, Extent(device, Path(root)), Path(point))
+
+
+def _unescaped(field: bytes) -> str:
+    return os.fsdecode(re.sub(rb"\\([0-7]{3})", lambda octal: bytes([int(octal[1], 8)]), field))

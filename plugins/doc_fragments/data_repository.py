@@ -46,11 +46,16 @@ options:
       restore:
         description:
           - For a dump, the shell script that builds the files. It runs in a new container without a network, with the dump as
-            its input and empty directories mounted.
+            its input and empty directories mounted. E(QUORATE_SWARM_TARGETS) has their targets, one on each line.
         type: str
         default: ""
       image: {description: The image of that container., type: str, default: ""}
       user: {description: The user of that container., type: str, default: ""}
+      environment:
+        description: Variables of that container. They appear in process lists, so none may be secret.
+        type: dict
+        default: {}
+        version_added: 1.1.0
       data:
         description: The destination. A dump may have several.
         type: list
@@ -66,6 +71,11 @@ options:
           mode: {description: "For a dump, the permissions of its root.", type: int, default: 493}
           options: {description: Driver options for a volume that has to be created., type: dict, default: {}}
           labels: {description: Labels for a volume that has to be created., type: dict, default: {}}
+          lineage:
+            description: An identifier that a restore records on this host once the data is in place.
+            type: str
+            default: ""
+            version_added: 1.1.0
   images:
     description: The images to load first, unless the engine has them.
     type: list

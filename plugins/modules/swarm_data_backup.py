@@ -50,8 +50,19 @@ options:
         suboptions:
           kind: {description: What it is., type: str, choices: [volume, bind mount], default: volume}
           source: {description: "The name of the volume, or the path on this host.", type: str, required: true}
+          lineage:
+            description: An identifier that is recorded on this host once the data is stored. Later runs recognize the data by it.
+            type: str
+            default: ""
+            version_added: 1.1.0
       task: {description: ID of the task in whose container the dump runs., type: str, default: ""}
       dump: {description: Shell script that writes the dump to standard output., type: str, default: ""}
+      targets:
+        description: The mount targets that the dump stands for. The script gets them in E(QUORATE_SWARM_TARGETS), one on each line.
+        type: list
+        elements: str
+        default: []
+        version_added: 1.1.0
   images:
     description: IDs of the images to store.
     type: list
@@ -62,6 +73,22 @@ options:
     type: list
     elements: str
     default: []
+  private_paths:
+    description:
+      - Files and directories that must not reach the repository, such as the directory of the raft archives.
+      - Data that contains one of them or lies in one is refused, also if a link or a mount leads there. The same always applies
+        to the state directory, its quarantines and kept keys, and the engine's directory C(containers).
+    type: list
+    elements: path
+    default: []
+    version_added: 1.1.0
+  time_limit:
+    description:
+      - Seconds for all work on this host. V(0) sets no limit.
+      - Dumps run last. Each leaves a share of the remaining time to the later ones, so one that hangs fails alone.
+    type: int
+    default: 0
+    version_added: 1.1.0
   pause_limit:
     description: Seconds that containers may stay paused. A copy that takes longer is abandoned.
     type: int
@@ -127,16 +154,20 @@ from ..module_utils.data.repository import REPOSITORY_OPTIONS
 from ..module_utils.module import run
 from ..module_utils.operations.data.backup import DataBackup
 
+DATA: dict[str, t.Any] = {**DATA_OPTIONS, "lineage": {"type": "str", "default": ""}}
 GROUP: dict[str, t.Any] = {
     "method": {"type": "str", "choices": ["pause", "dump", "live"], "default": "pause"},
-    "data": {"type": "list", "elements": "dict", "required": True, "options": DATA_OPTIONS},
+    "data": {"type": "list", "elements": "dict", "required": True, "options": DATA},
     "task": {"type": "str", "default": ""},
     "dump": {"type": "str", "default": ""},
+    "targets": {"type": "list", "elements": "str", "default": []},
 }
 ARGUMENTS: dict[str, t.Any] = {
     "groups": {"type": "list", "elements": "dict", "default": [], "options": GROUP},
     "images": {"type": "list", "elements": "str", "default": []},
     "tags": {"type": "list", "elements": "str", "default": []},
+    "private_paths": {"type": "list", "elements": "path", "default": []},
+    "time_limit": {"type": "int", "default": 0},
     "pause_limit": {"type": "int", "default": 60},
 }
 

@@ -39,8 +39,13 @@ options:
       check: {description: A shell script that exits with 0 if the data is sound., type: str, default: ""}
       image: {description: "The image of its container: a name, or an ID in O(images).", type: str, default: ""}
       user: {description: The user of its container., type: str, default: ""}
+      environment:
+        description: Variables of its container. They appear in process lists, so none may be secret.
+        type: dict
+        default: {}
+        version_added: 1.1.0
       mounts:
-        description: Where the container finds the restored data.
+        description: Where the container finds the restored data. E(QUORATE_SWARM_TARGETS) has the targets, one on each line.
         type: list
         elements: dict
         default: []
@@ -48,6 +53,7 @@ options:
           kind: {description: What it is., type: str, choices: [volume, bind mount], default: volume}
           source: {description: Its name or path in O(snapshots)., type: str, required: true}
           target: {description: Its path in the container., type: str, required: true}
+          subpath: {description: The part of the data to mount. By default all of it., type: str, default: "", version_added: 1.1.0}
 seealso:
   - module: quorate.swarm.swarm_data_backup
   - module: quorate.swarm.swarm_data_restore
@@ -96,12 +102,17 @@ from ..module_utils.operations.data.download import DOWNLOAD_OPTIONS
 from ..module_utils.operations.data.verify import DataVerification, require_consistent
 from ..module_utils.results.data_verify import DataVerifyResult
 
-MOUNT: dict[str, t.Any] = {**DATA_OPTIONS, "target": {"type": "str", "required": True}}
+MOUNT: dict[str, t.Any] = {
+    **DATA_OPTIONS,
+    "target": {"type": "str", "required": True},
+    "subpath": {"type": "str", "default": ""},
+}
 TRIAL: dict[str, t.Any] = {
     "snapshots": {"type": "list", "elements": "int", "required": True},
     "check": {"type": "str", "default": ""},
     "image": {"type": "str", "default": ""},
     "user": {"type": "str", "default": ""},
+    "environment": {"type": "dict", "default": {}},
     "mounts": {"type": "list", "elements": "dict", "default": [], "options": MOUNT},
 }
 ARGUMENTS: dict[str, t.Any] = {"trials": {"type": "list", "elements": "dict", "required": True, "options": TRIAL}}

@@ -20,6 +20,8 @@ from .programs import output_of, running
 #: The script travels in this variable, so that it is in the arguments of no process.
 _VARIABLE = "QUORATE_SWARM_SCRIPT"
 _SHELL = ["-c", f'set -e; if (set -o pipefail) 2>/dev/null; then set -o pipefail; fi; eval "${_VARIABLE}"']
+#: The mount targets that a script stands for, one on each line.
+_TARGETS = "QUORATE_SWARM_TARGETS"
 #: There is one at a time on a host (workspace.exclusive()).
 _ONE_OFF = "quorate-swarm-one-off"
 
@@ -45,19 +47,30 @@ class DockerCommand:
         again = f'{thaw}; [ "$(timeout 60 {inspect})" = true ] || break; {freeze}'
         return f"for attempt in $(seq 10); do timeout 5 {unpause} && break; {again}; done; {thaw}"
 
-    def execute(self, container_id: str, script: str, *, attempted: str) -> t.ContextManager[t.IO[bytes]]:
+    def execute(
+        self, container_id: str, script: str, *, targets: t.Iterable[str], attempted: str
+    ) -> t.ContextManager[t.IO[bytes]]:
         """Run a script in a running container, and yield its output."""
-        argv = [*self._docker, "exec", "--env", _VARIABLE, container_id, "sh", *_SHELL]
+        argv = [*self._docker, "exec", "--env", _VARIABLE, *_variables({}, targets), container_id, "sh", *_SHELL]
         remedy = "Correct the dump command, or check the service"
         return running(argv, attempted=attempted, remedy=remedy, timeout=self._timeout, environment={_VARIABLE: script})
 
     @contextlib.contextmanager
     def one_off(
-        self, script: str, *, image: str, user: str, mounts: t.Mapping[str, Path], attempted: str, remedy: str
+        self,
+        script: str,
+        *,
+        image: str,
+        user: str,
+        mounts: t.Mapping[str, Path],
+        environment: t.Mapping[str, t.Any],
+        attempted: str,
+        remedy: str,
     ) -> t.Iterator[t.IO[bytes]]:
         """Run a script in a new container without a network, and yield its input. C(mounts) has host paths by target."""
         argv = [*self._docker, "run", "--interactive", "--name", _ONE_OFF, "--network=none", "--no-healthcheck"]
         argv += ["--log-driver=none", "--entrypoint=sh", "--env", _VARIABLE, *([f"--user={user}"] if user else [])]
+        argv += _variables(environment, mounts)
         argv += [
             f"--mount={_csv('type=bind', f'source={path}', f'target={target}')}" for target, path in mounts.items()
         ]
@@ -109,6 +122,11 @@ class DockerCommand:
 
     def _call(self, *words: str, attempted: str) -> str:
         return output_of([*self._docker, *words], attempted=attempted, remedy="Check the engine", timeout=self._timeout)
+
+
+def _variables(environment: t.Mapping[str, t.Any], targets: t.Iterable[str]) -> list[str]:
+    """Options for variables that are not secret. In its own environment, some would change what the docker command does."""
+    return [f"--env={name}={value}" for name, value in {**environment, _TARGETS: "\n".join(targets)}.items()]
 
 
 def _csv(*fields: str) -> str:

@@ -15,6 +15,7 @@ import os
 import re
 import time
 import typing as t
+import urllib.parse
 
 from ..errors import (
     EngineError,
@@ -30,6 +31,7 @@ from .model import Cluster, LocalState, Node, Task, inventory_of
 
 try:
     import docker
+    import docker.auth
     import docker.errors
     import docker.tls
     import requests.exceptions
@@ -328,6 +330,18 @@ class Engine:
     def swarm_network(self, name: str) -> str:
         """The ID of a swarm network. Also finds predefined networks, which are not listed."""
         return str(self._read(f"/networks/{name}", f"the network {name} of the swarm", params={"scope": "swarm"})["Id"])
+
+    def distribution(self, image: str) -> Json:
+        """Ask the registry for an image as a pull would, with this user's login of the docker command."""
+        attempted = f"find image {image} in its registry"
+        client = self._connect(attempted, PATIENT)
+        try:
+            login = docker.auth.get_config_header(client, docker.auth.resolve_repository_name(image)[0])
+        except docker.errors.DockerException as error:
+            raise EngineError(attempted, str(error), "Check the name of the image, and docker login") from error
+        headers = {"X-Registry-Auth": login} if login else None
+        path = f"/distribution/{urllib.parse.quote(image, safe='/:@')}/json"
+        return dict(self.call("GET", path, attempted=attempted, headers=headers, timeout=PATIENT))
 
     def secrets(self) -> list[Json]:
         return self._read("/secrets", "the names of the secrets")

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import collections
 import contextlib
-import os
 import select
 import stat
 import typing as t
@@ -16,10 +15,10 @@ from pathlib import Path
 from ...data import trees
 from ...data.docker_command import DockerCommand
 from ...data.locations import Location, Volumes
+from ...data.private import PrivatePlaces
 from ...data.repository import STREAM, DataRepository, Snapshot
 from ...data.workspace import Workspace, exclusive, remove_leftovers
 from ...engine.model import Json
-from ...engine.storage import paths_overlap
 from ...errors import CopyFailed, DaemonFailed, Refused, SwarmError
 from ...host.critical import ended_with_controller
 from ...host.disk import require_room
@@ -80,9 +79,11 @@ class DataBackup:
     def _store_group(self, group: Json) -> None:
         locations = [self._volumes.locate(data) for data in group["data"]]
         names = ", ".join(map(str, locations))
+        private = PrivatePlaces(self._host.state.path, self._params["private_paths"])
         for location in locations:
-            if paths_overlap(str(location.path), os.path.realpath(self._host.state.path)):
-                cause = "it has the swarm's state and keys, and every node can read the repository"
+            reason = private.reason(location.path)
+            if reason:
+                cause = f"{reason}, and every node can read the repository"
                 raise Refused(f"back up {location}", cause, "List it in swarm_disposable_volumes, or do not select it")
             if not location.path.exists():
                 raise Refused(f"back up {location}", f"{location.path} does not exist", "Check the service's mounts")
@@ -135,7 +136,7 @@ class DataBackup:
         attempted, created = f"dump {', '.join(map(str, locations))}", moment_text()
         container_id = self._container_of(group["task"], attempted)
         with self._steps.step(attempted), self._docker.execute(
-            container_id, group["dump"], attempted=attempted
+            container_id, group["dump"], targets=group["targets"], attempted=attempted
         ) as dump:
             # Versions of restic differ in what they make of an empty input.
             snapshot = self._repository.store_stream(dump) if _has_output(dump) else None

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import os
+import re
 import typing as t
 from pathlib import Path
 
@@ -13,9 +14,11 @@ from ...data.docker_command import DockerCommand
 from ...data.locations import DATA_OPTIONS
 from ...data.repository import DataRepository
 from ...data.staging import CONTENT
+from ...engine.client import Engine
 from ...engine.model import Json
-from ...errors import CopyFailed
+from ...errors import CopyFailed, SwarmError, Unsettled
 
+_IMAGE_ID = re.compile(r"(sha256:)?[0-9a-f]{12,64}")
 #: The suboptions of one snapshot. That of a dump may have several volumes.
 _SNAPSHOT: dict[str, t.Any] = {
     "snapshot": {"type": "str", "required": True},
@@ -23,6 +26,7 @@ _SNAPSHOT: dict[str, t.Any] = {
     "restore": {"type": "str", "default": ""},
     "image": {"type": "str", "default": ""},
     "user": {"type": "str", "default": ""},
+    "environment": {"type": "dict", "default": {}},
     "data": {
         "type": "list",
         "elements": "dict",
@@ -36,6 +40,7 @@ _SNAPSHOT: dict[str, t.Any] = {
             "mode": {"type": "int", "default": 0o755},
             "options": {"type": "dict", "default": {}},
             "labels": {"type": "dict", "default": {}},
+            "lineage": {"type": "str", "default": ""},
         },
     },
 }
@@ -58,6 +63,7 @@ class Downloader:
 
     def __init__(self, params: t.Mapping[str, t.Any]) -> None:
         self.repository, self.docker = DataRepository(params), DockerCommand(params)
+        self._engine = Engine.from_params(params)
 
     def needed_bytes(self, snapshot: Json, data: Json) -> int:
         """The disk space that one volume of a snapshot will take."""
@@ -68,6 +74,20 @@ class Downloader:
     def lacks(self, image: Json) -> bool:
         """Whether an image has to be loaded. One that has the same tag is newer, and stays."""
         return not all(map(self.docker.image_id, image["tags"] or [image["id"]]))
+
+    def image_problem(self, name: str) -> str:
+        """Why this host neither has an image nor could pull it, as a clause; empty if it can. Changes nothing."""
+        if self.docker.image_id(name):
+            return ""
+        if _IMAGE_ID.fullmatch(name):
+            return f"this host lacks image {name}, and an image cannot be pulled by its ID"
+        try:
+            self._engine.distribution(name)
+        except Unsettled:
+            return f"this host lacks image {name}, and its registry did not answer in time"
+        except SwarmError as error:
+            return f"this host lacks image {name}, and cannot pull it ({error.cause})"
+        return ""
 
     def load(self, image: Json) -> None:
         if not self.docker.image_id(image["id"]):
@@ -104,6 +124,7 @@ class Downloader:
             image=snapshot["image"],
             user=snapshot["user"],
             mounts={data["target"]: directory for data, directory in zip(snapshot["data"], directories)},
+            environment=snapshot["environment"],
             attempted=attempted,
             remedy=remedy,
         ) as stream:

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import contextlib
+import os
 import typing as t
 from pathlib import Path
 
@@ -17,6 +18,7 @@ from ...engine.storage import LocalData
 from ...errors import CopyFailed, Refused
 from ...host.critical import ended_with_controller
 from ...host.disk import require_room
+from ...host.mounts import is_within
 from ...module import Host
 from ...results.data_verify import DataVerifyResult, TrialResult
 from ...results.steps import steps_taken
@@ -89,7 +91,7 @@ class DataVerification:
                 self._downloader.download(snapshot, list(workspaces.values()))
                 contents.update((data, path / CONTENT) for data, path in workspaces.items())
             if trial["check"]:
-                self._check(trial, {mount["target"]: contents[_data(mount)] for mount in trial["mounts"]})
+                self._check(trial, {each["target"]: _part(contents[_data(each)], each) for each in trial["mounts"]})
 
     def _check(self, trial: Json, mounts: t.Mapping[str, Path]) -> None:
         with self._downloader.docker.one_off(
@@ -97,6 +99,7 @@ class DataVerification:
             image=trial["image"],
             user=trial["user"],
             mounts=mounts,
+            environment=trial["environment"],
             attempted="pass the check command",
             remedy="Check the live data with the same command, and back it up again",
         ):
@@ -115,6 +118,16 @@ def require_consistent(params: t.Mapping[str, t.Any]) -> None:
             raise Refused(attempted, "it mounts data that none of its snapshots has", "Correct its mounts")
         if trial["check"] and not (trial["image"] and trial["mounts"]):
             raise Refused(attempted, "it has a check command without an image or mounts", "Give both")
+
+
+def _part(content: Path, mount: Json) -> Path:
+    """The restored data that a mount shows. As for the engine, a subpath must exist, and no link may lead outside."""
+    root = Path(os.path.realpath(content))
+    part = Path(os.path.realpath(root / mount["subpath"]))
+    if not is_within(part, root) or not part.exists():
+        cause = f"the copy does not contain the subpath {mount['subpath']}"
+        raise CopyFailed(f"mount {_data(mount)}", cause, "Check the service's mounts, and back it up again")
+    return part
 
 
 def _data(given: Json) -> LocalData:

@@ -1,0 +1,49 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Find the disk on which an engine keeps its images."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import socket
+import struct
+from pathlib import Path
+
+from ..engine.client import Engine
+
+#: containerd's defaults (containerd-config.toml(5)). Engines before 27 do not report the address.
+_ADDRESS = "/run/containerd/containerd.sock"
+_ROOT = Path("/var/lib/containerd")
+#: The file below its root that containerd keeps open.
+_DATABASE = "/io.containerd.metadata.v1.bolt/meta.db"
+
+
+def image_store(engine: Engine, data_root: Path) -> Path:
+    """An existing directory on the file system that loaded images fill.
+
+    That is the engine's data root for the classic store, and the root of containerd for the containerd store.
+    """
+    info = engine.info()
+    if "containerd" not in dict(info.get("DriverStatus") or ()).get("driver-type", ""):
+        return data_root
+    with contextlib.suppress(OSError):
+        for file in _open_files((info.get("Containerd") or {}).get("Address") or _ADDRESS):
+            if file.endswith(_DATABASE) and os.path.exists(file):
+                return Path(file[: -len(_DATABASE)])
+    return _ROOT if _ROOT.is_dir() else data_root
+
+
+def _open_files(address: str) -> list[str]:
+    """The files of the process that listens on a socket. Its root may come from a flag or from any imported file."""
+    credentials = struct.Struct("3i")  # unix(7)
+    with socket.socket(socket.AF_UNIX) as connection:
+        connection.settimeout(5)
+        connection.connect(address)
+        pid = credentials.unpack(connection.getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED, credentials.size))[0]
+    files = []
+    for descriptor in Path(f"/proc/{pid}/fd").iterdir():
+        with contextlib.suppress(FileNotFoundError):  # closed meanwhile
+            files.append(os.readlink(descriptor))
+    return files

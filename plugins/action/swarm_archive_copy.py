@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import functools
 import os
 import subprocess
 import typing as t
@@ -18,6 +19,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFa
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_copy import ArchiveCopyResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.ansible_internals import keep_remote_tmp
 from ansible_collections.quorate.swarm.plugins.plugin_utils.become import stay_user
+from ansible_collections.quorate.swarm.plugins.plugin_utils.confirmation import guarded
 from ansible_collections.quorate.swarm.plugins.plugin_utils.copies import PLACES, allows_become, place_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.staging import stage
@@ -50,7 +52,10 @@ class ActionModule(ActionBase):
             place = os.path.join(self._make_tmp_path(), os.path.basename(archive))
             archive = self._transfer_file(os.path.expanduser(archive), place)
         if kept or not is_there:
-            answer: Json = self._execute_module(module_args={**options, "archive": archive}, task_vars=task_vars)
+            execute = functools.partial(
+                self._execute_module, module_args={**options, "archive": archive}, task_vars=task_vars
+            )
+            answer: Json = guarded(self, task_vars, execute) if kept else execute()
             answer.pop("invocation", None)  # since ansible-core 2.22 it has the passwords
             result.update(answer)
         if kept or result.get("failed"):

@@ -16,6 +16,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadEsc
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.keys import parse_unlock_keys
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow import EscrowResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.confirmation import guarded
 from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow import Escrow, escrow_of_task
 from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow_entries import merge_entries
 
@@ -35,6 +36,9 @@ class ActionModule(ActionBase):
 
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> dict[str, t.Any]:
         result: dict[str, t.Any] = super().run(tmp, task_vars)
+        return {**result, **guarded(self, task_vars, lambda: self._use_escrow(task_vars))}
+
+    def _use_escrow(self, task_vars: t.Any) -> dict[str, t.Any]:
         dummy, args = self.validate_argument_spec(argument_spec=ARGUMENTS)
         if args["return_keys"] and not self._task.no_log:
             raise AnsibleActionFail("return_keys returns unlock keys: set no_log to true for this task")
@@ -46,11 +50,11 @@ class ActionModule(ActionBase):
             changed = self._change(escrow, args)
             entries = escrow.entries(args["cluster_id"] or "") if escrow else None
         except SwarmError as error:
-            return {**result, **failure(error)}
+            return failure(error)
         for entry in entries or ():
             register_secret(entry.key)
         shown = None if entries is None else [entry.as_result(with_key=args["return_keys"]) for entry in entries]
-        return {**result, **encode(EscrowResult(changed=changed, entries=shown))}
+        return encode(EscrowResult(changed=changed, entries=shown))
 
     def _change(self, escrow: Escrow | None, args: dict[str, t.Any]) -> bool:
         """Put the keys into the escrow, and retire others. Returns: whether that changed anything."""

@@ -18,6 +18,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmE
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock_key_escrow import UnlockKeyEscrowResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.ansible_internals import vault_secrets
+from ansible_collections.quorate.swarm.plugins.plugin_utils.confirmation import guarded
 from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow import Entry, dump, load
 from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow_entries import merge_entries, stored_entries
 from ansible_collections.quorate.swarm.plugins.plugin_utils.vault_file import VaultFile
@@ -41,6 +42,9 @@ class ActionModule(ActionBase):
 
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> dict[str, t.Any]:
         result: dict[str, t.Any] = super().run(tmp, task_vars)
+        return {**result, **guarded(self, task_vars, lambda: self._use_escrow(task_vars))}
+
+    def _use_escrow(self, task_vars: t.Any) -> dict[str, t.Any]:
         stores = [["path", "held"]]
         dummy, args = self.validate_argument_spec(ARGUMENTS, mutually_exclusive=stores, required_one_of=stores)
         if task_vars.get("ansible_collection_name") != "quorate.swarm":  # the role has its own warning
@@ -52,7 +56,7 @@ class ActionModule(ActionBase):
         try:
             before, after = self._merge(args)
         except SwarmError as error:
-            return {**result, **failure(error)}
+            return failure(error)
         for entry in after:
             register_secret(entry.key)
         written = [entry.as_result(with_key=args["return_keys"]) for entry in after if entry not in before]
@@ -61,7 +65,7 @@ class ActionModule(ActionBase):
             for entry in after
             if args["cluster_id"] in ("", entry.cluster_id) and args["fingerprint"] in ("", entry.fingerprint)
         ]
-        return {**result, **encode(UnlockKeyEscrowResult(changed=bool(written), entries=selected, written=written))}
+        return encode(UnlockKeyEscrowResult(changed=bool(written), entries=selected, written=written))
 
     def _merge(self, args: dict[str, t.Any]) -> tuple[list[Entry], list[Entry]]:
         """Add the entries of the task. Returns the content of the store before and afterwards."""

@@ -185,7 +185,7 @@ def recover(host: Host) -> RecoverResult:
     operation = Recover(host)
     try:
         if not operation.prepare(fence=not preview):
-            return operation.result("has_quorum", changed=not host.check and operation.tidy())
+            return operation.result("has_quorum", changed=operation.is_untidy() if host.check else operation.tidy())
         if host.check:
             return operation.result("recoverable", changed=not preview)
         return operation.run()

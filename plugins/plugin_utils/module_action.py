@@ -18,6 +18,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import
 from ansible_collections.quorate.swarm.plugins.plugin_utils import ansible_internals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.archive_sources import with_archive_sources
 from ansible_collections.quorate.swarm.plugins.plugin_utils.become import stay_user
+from ansible_collections.quorate.swarm.plugins.plugin_utils.confirmation import guarded
 from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow import escrow_of_task
 from ansible_collections.quorate.swarm.plugins.plugin_utils.escrowed_call import EscrowedCall
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import (
@@ -43,7 +44,7 @@ class ModuleAction(ansible_internals.QuickPackingAction):
         common: Json = super().run(tmp, task_vars)
         stay_user(self, task_vars)
         try:
-            result = self._run_with_settings(task_vars)
+            result = guarded(self, task_vars, functools.partial(self._run_with_settings, task_vars))
         except SwarmError as error:
             result = failure(error)
         result = with_archive_sources(result, self._task, task_vars)

@@ -134,6 +134,11 @@ class Play:
         return self.host_infos("info")
 
     @property
+    def needs_confirmation(self) -> bool:
+        """Whether the running role must stop at a plan with an intent."""
+        return not self.check and not self.options.get("confirmed", True)
+
+    @property
     def has_escrow(self) -> bool:
         """Whether the site has an escrow for its unlock keys."""
         return bool(self.site.swarm_escrow_file or self.site.swarm_escrow_program)
@@ -164,7 +169,6 @@ class Plan:
     lines: list[str] = dataclasses.field(default_factory=list)  #: the report that the operator reads
     steps: Json = dataclasses.field(default_factory=dict)  #: the next step of each host that has one
     intent: str = ""  #: one sentence on what will be done, for the operator to confirm
-    so_far: str = "Checked, and nothing changed."  #: what was done before the confirmation
     failures: list[str] = dataclasses.field(default_factory=list)  #: why the run fails, shown below the lines
     #: Published to workflows as quorate_OPERATION. Ansible drops the statistics of a failed task, so a plan with
     #: statistics never fails itself: the role's next task fails on the failures in its result.

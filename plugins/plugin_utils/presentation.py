@@ -35,9 +35,9 @@ def present(operation: str, plan: Plan, play: Play, no_log: bool = False) -> Pre
         result = _failure(result["failures"], lines)
     elif intent and play.check:
         lines = ["Plan (check mode):", *lines, f"  {intent}"]
-    elif intent and not play.options.get("confirmed", True):
+    elif intent and play.needs_confirmation:
         verdict = " ".join(result["failures"]) or CHECKS_PASSED
-        message = f"{verdict} {plan.so_far} {intent} Set {operation}_confirmed to true to do it."
+        message = f"{verdict} Checked, and nothing changed. {intent} Set {operation}_confirmed to true to do it."
         lines = [f"{verdict} The plan needs your confirmation:", *lines]
         result = {"failed": True, "msg": message, CONFIRMATION_REQUIRED: not plan.failures}
     elif intent and "confirmed" in play.options:

@@ -40,6 +40,7 @@ from ansible_collections.quorate.swarm.plugins.action import swarm_escrow, swarm
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import FetchedArchive
+from ansible_collections.quorate.swarm.plugins.plugin_utils.confirmation import guarded
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import VOLUMES, Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow import Escrow
 from ansible_collections.quorate.swarm.plugins.plugin_utils.escrowed_call import EscrowedCall
@@ -82,9 +83,14 @@ def compiled(text: str) -> Template:
     return environment().from_string(text)
 
 
+def action_of(task: SimpleNamespace | None) -> SimpleNamespace:
+    """An action plugin, for variables that are already templated."""
+    return SimpleNamespace(_task=task, _templar=SimpleNamespace(template=lambda value: value), _loader=None)
+
+
 def settings_of(variables: Json) -> Settings:
-    """The real resolver, for variables that are already templated."""
-    return Settings.of(SimpleNamespace(_templar=SimpleNamespace(template=lambda value: value), _loader=None), variables)
+    """The real resolver."""
+    return Settings.of(action_of(None), variables)
 
 
 @pass_context
@@ -203,7 +209,8 @@ class Run:
         self.failures: dict[str, str] = {}
         self.lines: list[str] = []
         self.answers: Json = {}
-        self._role(role, "main", {})
+        with contextlib.suppress(HostFailed):
+            self._role(role, "main", {})
 
     # Variables
 
@@ -393,6 +400,14 @@ class Run:
             return self._recovery_point(options, variables, check)
         if name in ("debug", "set_fact", "set_stats", "assert", "fail", "wait_for"):
             return self._controller(name, options, variables, host)
+        if not name.startswith("swarm_") or name in ("swarm_archive_fetch", "swarm_archive_copy"):
+            return self._execute(task, name, options, variables, host, check)
+        plugin = action_of(SimpleNamespace(name=task["name"], action=name, check_mode=check))
+        return guarded(
+            plugin, variables, lambda: self._execute(task, name, options, variables, host, plugin._task.check_mode)
+        )
+
+    def _execute(self, task: Json, name: str, options: Json, variables: Json, host: str, check: bool) -> Json:
         target = self.template(task.get("delegate_to", host), variables)
         if target in self.world.hosts and self.world.hosts[target]["unreachable"]:
             return {"unreachable": True, "msg": "the host cannot be reached"}
@@ -441,7 +456,7 @@ class Run:
     def _recovery_point(self, options: Json, variables: Json, check: bool) -> Json:
         """The real action plugin, with the simulated restic."""
         plugin = swarm_recovery_point.ActionModule.__new__(swarm_recovery_point.ActionModule)
-        plugin._task = SimpleNamespace(args=options, check_mode=check)
+        plugin._task = SimpleNamespace(name="", action="swarm_recovery_point", args=options, check_mode=check)
         plugin._templar, plugin._loader = SimpleNamespace(template=lambda value: value), None
         with mock.patch.object(swarm_recovery_point, "stage", self._stage):
             answer: Json = plugin.run(task_vars=variables)

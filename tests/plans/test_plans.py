@@ -17,7 +17,7 @@ import pytest
 from cases import CASES, KEY, RED, Case, all_up, replay_with_data, restore_with_data
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
-from interpreter import HostFailed, Killed, Run
+from interpreter import Killed, Run
 from simulated_swarm import NEW
 
 EXAMPLES = int(os.environ.get("QUORATE_EXAMPLES", "15"))
@@ -107,9 +107,10 @@ class Watch:
 def play(site: Site, operation: str, options: dict[str, object], watch: Callable[[str, str], None]) -> Run | None:
     """Run an operation. Returns: what it has said, None when it was cut."""
     try:
-        return Run(site.world, operation, options, on_step=watch)
-    except (Killed, HostFailed):
+        run = Run(site.world, operation, options, on_step=watch)
+    except Killed:
         return None
+    return run if run.left else None
 
 
 def in_trouble(test: Callable[..., None]) -> Callable[..., None]:

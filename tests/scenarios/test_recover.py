@@ -179,12 +179,12 @@ def lab(lab_factory: LabFactory) -> Lab:
 
 
 def test_managers_that_are_only_stopped_or_locked_are_brought_back(lab: Lab, playbook: RunPlaybook) -> None:
-    """Without confirmation, for nothing is forced."""
+    """Nothing is forced."""
     m1, m2 = lab.host("m1"), lab.host("m2")
     before, ids = identity(m1), {name: node_id(lab.host(name)) for name in ("m1", "m2", "m3")}
     m2.run(["systemctl", "stop", "docker.socket", "docker.service"])
     lab.host("m3").reboot()
-    playbook(lab, "recover_quorum", key_of(lab))
+    playbook(lab, "recover_quorum", {**key_of(lab), "recover_quorum_confirmed": True, "recover_quorum_force": False})
     wait_until_healthy(m1)
     assert identity(m1) == before
     assert {name: node_id(lab.host(name)) for name in ids} == ids

@@ -80,6 +80,15 @@ class StateDir:
         self._in_use.append(_lock(folder))
         return folder
 
+    def leftovers(self) -> list[Path]:
+        """Return the work folders of killed runs, without those in use."""
+        found = []
+        for path in self.path.parent.glob(f"{_WORK_PREFIX}*"):
+            with contextlib.suppress(BlockingIOError, FileNotFoundError):
+                os.close(_lock(path))
+                found.append(path)
+        return found
+
     def remove_leftovers(self, purpose: str = "") -> list[Path]:
         """Remove the work folders of killed runs, for one purpose or for all, and return them. Those in use stay.
 

@@ -12,6 +12,7 @@ import dataclasses
 class RecoverQuorumOptions:
     lost_managers: list[str] = dataclasses.field(default_factory=list)
     confirmed: bool = False
+    force: bool = True
     move_address: bool = False
     join: bool = True
     worker_timeout: int = 90

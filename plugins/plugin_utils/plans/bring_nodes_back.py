@@ -17,6 +17,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload impo
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import RemoteManager
 from ansible_collections.quorate.swarm.plugins.module_utils.results.member import MemberResult
+from ansible_collections.quorate.swarm.plugins.module_utils.results.unpark import UnparkResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils import (
     delegation,
     host_names,
@@ -35,7 +36,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.engine_star
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.joins import add_joins, lost_hosts
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import (
+    JoinsPlan,
     ManagersPlan,
+    ReturnPreview,
     WaitPlan,
     WakePlan,
     WorkersPlan,
@@ -220,6 +223,33 @@ def _add_step_down(plan: WorkersPlan, play: Play, nodes: t.Sequence[Node]) -> No
     if stuck and followers:
         plan.lines.append(f"Will make the leader step down: it reaches {', '.join(stuck)}, but reports the state Down")
         plan.leader, plan.steps_down_on = leader, followers[0]
+
+
+def preview(play: Play) -> ReturnPreview:
+    """List the changes that the phases above would plan if no node came back by itself."""
+    starts, changes = wake(play), []
+    if starts.start or starts.unlock:
+        changes += starts.lines
+    if _target_swarm(play, with_quorum=False).host:
+        changes += _previewed_joins(play)
+    parked = play.outcome("parked", UnparkResult).value
+    if parked and parked.found:
+        changes.append("Will release the parked services and held tasks whose data is found")
+    return ReturnPreview(changes=changes)
+
+
+def _previewed_joins(play: Play) -> list[str]:
+    swarm, lines = _target_swarm(play), []
+    of_managers, reconnects = managers(play), wait(play)
+    of_workers = JoinsPlan(through=swarm.through)
+    add_joins(of_workers, play, "worker", swarm.view)
+    if of_managers.joining or of_managers.gone:
+        lines += of_managers.lines
+    if reconnects.reconnect or of_workers.joining:
+        lines += [*reconnects.lines, *of_workers.lines]
+    if of_managers.joining or of_workers.joining:
+        lines.append("A node that reconnects by itself in time will keep its node ID, and will not join again")
+    return lines
 
 
 def storage(play: Play) -> parking.StoragePlan:

@@ -23,7 +23,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.engine_star
     plan_engine_starts,
     running_managers,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import WakePlan, rejoin_phases
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import (
+    WakePlan,
+    previewed_changes,
+    rejoin_phases,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import report_rejoins
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import Baseline
 from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import LEADERLESS, Swarm, api_host, describe_states
@@ -39,6 +43,13 @@ class SurvivorChoice(Plan):
     cluster_id: str
     survivor: str = ""  #: the host for a new cluster, also in check mode; empty if the swarm has a quorum
     network: NetworkSettings = dataclasses.field(default_factory=NetworkSettings)  #: what the inventory gives that host
+
+
+@dataclasses.dataclass(kw_only=True)
+class FirstChoice(SurvivorChoice):
+    preview_on: str = (
+        ""  #: a manager with a quorum, if the plan needs to know what bringing the nodes back would change
+    )
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -86,7 +97,20 @@ def wake(play: Play) -> WakePlan:
         starts.skip_start = skipped
         starts.lines.append(f"Will not start or unlock {', '.join(skipped)}: recover_quorum_bring_back is false")
     _add_quorum_wait(starts, infos, options)
+    if play.needs_confirmation and (starts.start or starts.unlock):
+        starts.intent = _wake_intent(options)
     return starts
+
+
+def _wake_intent(options: RecoverQuorumOptions) -> str:
+    """Whether a new cluster is needed shows only once the managers run."""
+    intent = "The run will start or unlock these managers, and bring the other nodes back once there is a quorum."
+    if not options.force:
+        return intent
+    return (
+        f"{intent} If the quorum does not return, it will force a new cluster. To rule that out, and see its plan first, "
+        "add -e recover_quorum_force=false."
+    )
 
 
 def _add_quorum_wait(starts: WakePlan, infos: HostInfos, options: RecoverQuorumOptions) -> None:
@@ -138,10 +162,13 @@ def _members(infos: HostInfos) -> HostInfos:
     return {host: info for host, info in sorted(infos.items()) if info.cluster_id and info.state not in apart}
 
 
-def choose(play: Play) -> SurvivorChoice:
+def choose(play: Play) -> FirstChoice:
     """Name the survivor that plan() will choose, so that its raft store can be read for the plan."""
     recovery = plan(play)
-    return SurvivorChoice(cluster_id=recovery.cluster_id, survivor=recovery.survivor, network=recovery.network)
+    choice = FirstChoice(cluster_id=recovery.cluster_id, survivor=recovery.survivor, network=recovery.network)
+    if recovery.with_quorum and play.needs_confirmation:
+        choice.preview_on = recovery.through
+    return choice
 
 
 def plan(play: Play) -> RecoveryPlan:
@@ -156,6 +183,8 @@ def plan(play: Play) -> RecoveryPlan:
         _require_no_partition(members, recovery.with_quorum)
         recovery.through = api_host(infos, recovery.cluster_id) or ""
         recovery.lines.append(f"swarm {recovery.cluster_id} has its quorum, so no new cluster will be forced")
+        if play.needs_confirmation:
+            _add_completion(recovery, play)
         return recovery
     _add_survivor(recovery, infos)
     recovery.network = joining.inventory_network(play, recovery.survivor, play.address_of(recovery.survivor))
@@ -169,10 +198,23 @@ def plan(play: Play) -> RecoveryPlan:
                 f"Will change the address of {recovery.survivor} from {preview.moved_from} to {preview.address}"
             )
         recovery.lines += preview.impact or ()
-    recovery.intent = _intent(recovery, joins=play.options_for(RecoverQuorumOptions).join)
-    if starts.start or starts.unlock:
-        recovery.so_far = f"{_ONLY_STARTED}."
+    options = play.options_for(RecoverQuorumOptions)
+    recovery.intent = _intent(recovery, joins=options.join)
+    if not options.force:
+        recovery.failures.append(
+            f"No new cluster was forced, because recover_quorum_force is false. {_ONLY_STARTED}. {recovery.intent} "
+            "To do that, run again with recover_quorum_confirmed=true and without recover_quorum_force."
+        )
     return recovery
+
+
+def _add_completion(recovery: RecoveryPlan, play: Play) -> None:
+    """Describe the steps that remain in a swarm with a quorum, if there are any."""
+    changes = previewed_changes(play)
+    changes += [f"Will start the standalone containers of {host}" for host in recovery.finish]
+    if changes:
+        recovery.lines += changes
+        recovery.intent = f"The run will bring the missing nodes and services of swarm {recovery.cluster_id} back."
 
 
 def _only_cluster(infos: HostInfos) -> str:

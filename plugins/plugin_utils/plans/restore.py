@@ -37,7 +37,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outco
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import replacements
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.engine_starts import running_managers
-from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import rejoin_phases
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import previewed_changes, rejoin_phases
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import final_view, report_rejoins
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import Baseline, object_names
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import as_typed
@@ -80,6 +80,7 @@ class Comparison(Plan):
     verify: bool = True  #: false if the host already runs the archived swarm
     unlock: bool = False  #: whether the host is locked, and an earlier run may have restored it
     tidy: bool = False  #: whether to clean up after an earlier run
+    preview: bool = False  #: whether the plan needs to know what bringing the other nodes back would change
     successors: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: the nodes that each host replaces
     hostnames: dict[str, str] = dataclasses.field(default_factory=dict)  #: their new host names, by node ID
     data: DataPlan = dataclasses.field(default_factory=DataPlan)
@@ -207,6 +208,15 @@ def compare(play: Play) -> Comparison:
         comparison.verify, comparison.tidy = False, True
         comparison.failures += _address_failures(play, host)
     comparison.unlock = info.state == "locked" and is_same
+    is_running = info.cluster_id == cluster and info.state in ("manager", *LEADERLESS)
+    comparison.preview = is_running and play.needs_confirmation
+    if comparison.unlock and play.needs_confirmation:  # the checks that follow depend on its state once it is unlocked
+        comparison.lines.append(f"Will unlock {host}, if a key matches")
+        comparison.intent = (
+            f"{host} is a locked manager of this swarm, and will be unlocked. Its state will be kept, unless it has no "
+            "quorum and equals the archive. Then the run will bring the other nodes back, and may rotate the unlock key. "
+            "For the full plan, run quorate.swarm.unlock first."
+        )
     return comparison
 
 
@@ -265,9 +275,25 @@ def plan(play: Play) -> RestorePlan:
             _add_refusal(restore, play, checked)
         else:
             _add_restore(restore, play, checked.value)
+    if not restore.intent and not restore.failures and play.needs_confirmation:
+        _add_completion(restore, play)
     restore.check_point = restore.tidy and bool(_options(play).at)
     _add_data(restore, play, comparison.data)
     return restore
+
+
+def _add_completion(restore: RestorePlan, play: Play) -> None:
+    """Describe the steps that remain for a swarm that already runs on the host."""
+    restore.lines += previewed_changes(play)
+    if restore.rotate:
+        restore.lines.append(
+            "Will rotate the unlock key if it is still that of the archive. Copies of it outside the escrow will then no "
+            "longer unlock the managers"
+        )
+    restore.intent = (
+        f"The run will keep the state of {_host(play)}, and complete the restore of swarm {restore.cluster_id}: remove "
+        "the leftovers of an interrupted run, and bring missing nodes and parked services back."
+    )
 
 
 def _add_data(restore: RestorePlan, play: Play, data: DataPlan) -> None:

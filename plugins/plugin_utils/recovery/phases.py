@@ -67,6 +67,19 @@ class WorkersPlan(JoinsPlan):
     steps_down_on: str = ""  #: the host that makes it step down
 
 
+@dataclasses.dataclass(kw_only=True)
+class ReturnPreview(Plan):
+    """The result of roles/swarm/tasks/preview_return.yml."""
+
+    changes: list[str]  #: lines for the plan of the operation; none if all nodes and services are back
+
+
+def previewed_changes(play: Play) -> list[str]:
+    """Return what bringing the nodes back would change, if the run has looked."""
+    preview = play.outcome("returning", ReturnPreview).value
+    return preview.changes if preview else []
+
+
 def decided_at(play: Play, name: str) -> float | None:
     """Return when a registered plan was made, or None if it was skipped."""
     plan = play.outcome(name, Plan).value

@@ -7,6 +7,16 @@
   register: __health_remedy
   run_once: true
 
+- name: Require confirmation for the tasks that are not modules of this collection
+  ansible.builtin.fail:
+    msg: Nothing was changed. Set health_confirmed to true to do it.
+  run_once: true
+  vars:
+    __health_may_act: "{{ lookup('quorate.swarm.setting', 'health_confirmed') }}"
+  when:
+    - __health_remedy.steps | length > 0
+    - not __health_may_act | bool
+
 - name: Repair one manager at a time
   ansible.builtin.include_tasks: step.yml
   loop: "{{ __health_remedy.steps[inventory_hostname] | default([]) }}"

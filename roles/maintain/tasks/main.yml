@@ -42,6 +42,14 @@
   register: __maintain_plan
   run_once: true
 
+- name: Require confirmation for the tasks that are not modules of this collection
+  ansible.builtin.fail:
+    msg: Nothing was changed. Set maintain_confirmed to true to do it.
+  run_once: true
+  when:
+    - __maintain_plan.nodes | length > 0
+    - not (maintain_confirmed | bool or ansible_check_mode)
+
 - name: Resume the nodes that an earlier run left in maintenance
   ansible.builtin.include_tasks: round.yml
   loop: "{{ __maintain_plan.turns.begun[inventory_hostname] | default([]) }}"

@@ -7,8 +7,8 @@ argument_specs:
         managers are stopped or declared lost, and forces a new cluster on the survivor with the most recent raft log.
         Then it rejoins the managers and workers of the inventory.
       - Run it on all managers and workers of one swarm in one play.
-      - Without O(recover_quorum_confirmed=true), it prints the plan instead of forcing a new cluster. A second run only
-        completes the remaining steps.
+      - Without O(recover_quorum_confirmed=true), it only prints the plan. A second run only completes the remaining
+        steps.
     options:
       # Deprecated names, written from settings/old_names.py by make generate
       recover_quorum_dead_man_timeout:
@@ -41,9 +41,16 @@ argument_specs:
         elements: str
         default: []
       recover_quorum_confirmed:
-        description: Confirm forcing a new cluster. Without it the run only starts and unlocks managers.
+        description: Confirm the recovery. Nothing is changed without confirmation.
         type: bool
         default: false
+      recover_quorum_force:
+        description:
+          - Force a new cluster if the quorum does not return.
+          - With V(false), the run starts and unlocks managers, and brings the other nodes back if that restores the
+            quorum. Otherwise it prints the plan of the new cluster and fails.
+        type: bool
+        default: true
       recover_quorum_move_address:
         description:
           - Recover on a survivor whose host no longer has its raft address. The manager gets the host's

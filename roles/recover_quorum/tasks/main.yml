@@ -50,10 +50,21 @@
   run_once: true
   when: __recover_quorum_chosen.survivor | length > 0
 
-- name: Plan the quorum recovery # a new cluster needs recover_quorum_confirmed
+- name: Find out what remains to be done in a swarm with a quorum
+  ansible.builtin.include_role:
+    name: quorate.swarm.swarm
+    tasks_from: preview_return
+  vars: # noqa var-naming[no-role-prefix] -- options of the plan
+    bring_nodes_back_host: "{{ __recover_quorum_chosen.preview_on }}"
+    bring_nodes_back_join: "{{ recover_quorum_join }}"
+    bring_nodes_back_skip_start: "{{ __swarm_wake.skip_start }}"
+    bring_nodes_back_worker_timeout: "{{ recover_quorum_worker_timeout }}"
+  when: __recover_quorum_chosen.preview_on | length > 0
+
+- name: Plan the quorum recovery # fails here if there is work, unless recover_quorum_confirmed
   quorate.swarm.swarm_plan:
     operation: recover_quorum
-    seen: [__swarm_info, __swarm_later, __swarm_wake, __recover_quorum_preview]
+    seen: [__swarm_info, __swarm_later, __swarm_wake, __recover_quorum_preview, __swarm_returning]
   register: __recover_quorum_plan
   run_once: true
 

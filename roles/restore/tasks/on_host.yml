@@ -61,11 +61,22 @@
     swarm_data_plan: "{{ __restore_compare.data }}"
   when: __restore_compare.data.hosts | length > 0
 
-- name: Check that no other manager is alive # fails here before a restore that is not restore_confirmed
+- name: Find out what remains to be done in a swarm that runs already
+  ansible.builtin.include_role:
+    name: quorate.swarm.swarm
+    tasks_from: preview_return
+  vars: # noqa var-naming[no-role-prefix] -- options of the plan
+    bring_nodes_back_host: "{{ __restore_begin.host }}"
+    bring_nodes_back_successors: "{{ __restore_compare.successors }}"
+    bring_nodes_back_join: "{{ restore_join }}"
+    bring_nodes_back_worker_timeout: "{{ restore_worker_timeout }}"
+  when: __restore_compare.preview
+
+- name: Check that no other manager is alive # fails here unless restore_confirmed
   quorate.swarm.swarm_plan:
     operation: restore
     seen: [__restore_info, __restore_begin, __restore_archive, __restore_compare, __restore_checked,
-           __swarm_data_checked]
+           __swarm_data_checked, __swarm_returning]
   register: __restore_plan
   run_once: true
 

@@ -38,6 +38,11 @@ def changed_settings(engine: Engine, section: str, change: t.Mapping[str, t.Any]
     put_back(engine)
 
 
+def are_changed(engine: Engine) -> bool:
+    """Whether an interrupted run has left settings changed."""
+    return NOTE in (engine.swarm()["Spec"].get("Labels") or {})
+
+
 def put_back(engine: Engine) -> bool:
     """Put back what is changed of the settings. Returns whether there was anything."""
     labels = dict(engine.swarm()["Spec"].get("Labels") or {})

@@ -27,7 +27,7 @@ from ...state.facts import StateFacts, check_state, read_state
 from ...state.inventory import uncommitted_facts
 from ...wait import watch
 from . import settings_file
-from .changed_settings import put_back
+from .changed_settings import are_changed, put_back
 from .fence import probe_all
 from .force_new_cluster import ForceNewCluster, fence_decision
 
@@ -221,6 +221,10 @@ class Recover(ForceNewCluster):
         self.host.report(self.findings)
         self.plan_workloads(self.copy, facts)  # the commit index may have advanced
         return facts
+
+    def is_untidy(self) -> bool:
+        """Whether tidy() would find anything."""
+        return bool(self.state.leftovers()) or are_changed(self.engine) or settings_file.exists(self.state.path)
 
     def tidy(self) -> bool:
         """Remove an interrupted run's leftovers and undo its settings. Returns whether there were any."""

@@ -38,6 +38,11 @@ def put_back(engine: Engine, state_directory: Path) -> bool:
     return True
 
 
+def exists(state_directory: Path) -> bool:
+    """Whether there is a note."""
+    return _path(state_directory).exists()
+
+
 def discard(state_directory: Path) -> None:
     """Remove the file, if there is one."""
     path = _path(state_directory)

@@ -62,7 +62,7 @@ def _quorum_remedy(context: Context, managers: HostInfos) -> str:
     if broken or is_cut or all(len(info.state_directory.managers) == 1 for info in intact.values()):
         return remedy
     return (
-        f"{remedy}. If too few are left, run quorate.swarm.recover_quorum, which forces nothing at first; "
+        f"{remedy}. If too few are left, run quorate.swarm.recover_quorum, which only prints its plan at first; "
         "see the runbook quorum_lost"
     )
 

@@ -91,7 +91,7 @@ def test_what_a_run_left_that_lost_its_power_is_removed_where_there_is_a_quorum(
     left = host.state.path.with_name(".quorate-swarm-recovery-left")
     left.mkdir()
     result = run_module(module.main, check=check, settle_timeout=0)
-    assert (result["changed"], result["outcome"], left.exists()) == (not check, "has_quorum", check)
+    assert (result["changed"], result["outcome"], left.exists()) == (True, "has_quorum", check)
     assert run_module(module.main, settle_timeout=0)["changed"] is check
 
 

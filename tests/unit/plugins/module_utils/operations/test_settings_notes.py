@@ -49,7 +49,9 @@ def interrupted(tmp_path, api):
 def test_the_change_is_undone_once(interrupted, commit):
     recovery, swarm = interrupted(commit)
     assert swarm["Spec"] != recorded(commit, "before")["Spec"]
+    assert recovery.is_untidy()
     assert recovery.tidy() is True
+    assert not recovery.is_untidy()
     assert swarm["Spec"] == recorded(commit, "before")["Spec"]
     assert recovery.tidy() is False
 

@@ -88,7 +88,6 @@ def test_the_only_survivor_is_taken() -> None:
     }
     assert "will make m1 its only manager" in found.intent
     assert "Declared lost: 192.0.2.3, m2. Make sure" in found.intent
-    assert found.so_far == "Checked, and nothing changed."
 
 
 def test_in_check_mode_nothing_follows() -> None:
@@ -96,9 +95,9 @@ def test_in_check_mode_nothing_follows() -> None:
     assert (found.through, found.force_on, bool(found.intent)) == ("", "", True)
 
 
-def test_what_was_started_before_the_question_is_said() -> None:
-    found = module.plan(play({"m1": manager(1)}, "id-m2", "id-m3", started={"m1": "started"}))
-    assert found.so_far == "Nothing was changed, apart from starting or unlocking engines."
+def test_a_run_that_may_not_force_says_what_it_has_done() -> None:
+    found = module.plan(play({"m1": manager(1)}, "id-m2", "id-m3", started={"m1": "started"}, force=False))
+    assert "Nothing was changed, apart from starting or unlocking engines." in found.failures[0]
 
 
 @pytest.mark.parametrize("lost", [[], ["m2"], ["m2", "m33"]])

@@ -398,7 +398,9 @@ def test_settings_that_a_power_cut_has_left_changed_are_put_back(
     assert world.host.store["labels"]
     recovery = world.recovery()
     assert recovery.prepare() is False
+    assert recovery.is_untidy()
     assert recovery.tidy() is True
+    assert not recovery.is_untidy()
     assert world.effects == [put_back]
     assert world.recovery().tidy() is False
     assert (world.effects, world.host.store["labels"]) == ([put_back], {})

@@ -1,0 +1,11 @@
+---
+minor_changes:
+  - recover_quorum - add ``recover_quorum_force``. With ``false``, a confirmed run starts and unlocks managers, but only
+    prints the plan of a new cluster.
+bugfixes:
+  - A playbook with a variable ``NAME_confirmed`` changes nothing without it. Until then, its modules run in check mode.
+  - restore - an unconfirmed run on a swarm that still runs no longer starts, unlocks or joins nodes, releases parked
+    services, or rotates the unlock key. It prints these steps and fails.
+  - recover_quorum - an unconfirmed run no longer starts, unlocks or joins nodes. For that, set
+    ``recover_quorum_confirmed=true`` and ``recover_quorum_force=false``.
+  - swarm_recover - check mode reports a change if it would remove the leftovers of an interrupted run.

@@ -1,0 +1,27 @@
+---
+# Collects in __swarm_returning what bring_nodes_back.yml would do with the same variables, for the plan of a run that is
+# not confirmed. It changes nothing.
+- name: Inspect every host for the plan
+  quorate.swarm.swarm_info:
+    gather: [nodes, identity, addresses, workloads, volumes]
+    settle_timeout: 0
+  register: __bring_nodes_back_info
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- the plan handles hosts that do not answer
+
+- name: Look for parked services for the plan
+  quorate.swarm.swarm_unpark:
+  check_mode: true
+  changed_when: false
+  register: __swarm_parked
+  delegate_to: "{{ bring_nodes_back_host }}"
+  run_once: true
+  ignore_errors: true # noqa ignore-errors -- without a quorum, none can be listed
+
+- name: Find out what bringing the nodes back would change
+  quorate.swarm.swarm_plan:
+    operation: bring_nodes_back
+    phase: preview
+    seen: [__bring_nodes_back_info, __swarm_parked]
+  register: __swarm_returning
+  run_once: true

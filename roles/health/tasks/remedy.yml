@@ -12,10 +12,10 @@
     msg: Nothing was changed. Set health_confirmed to true to do it.
   run_once: true
   vars:
-    __health_may_act: "{{ lookup('quorate.swarm.setting', 'health_confirmed') }}"
+    __health_may_act: "{{ lookup('quorate.swarm.setting', 'health_confirmed') | bool }}"
   when:
     - __health_remedy.steps | length > 0
-    - not __health_may_act | bool
+    - not __health_may_act
 
 - name: Repair one manager at a time
   ansible.builtin.include_tasks: step.yml

@@ -1,0 +1,56 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The data repository that a released version wrote on a lab host (fixtures/record_repository.py)."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import os
+import stat
+import subprocess
+from pathlib import Path
+
+from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import DataRepository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import VOLUMES, Repository
+
+RECORDED = Path(__file__).with_name("fixtures") / "released/1.0.0/data"
+EXPECTED = json.loads((RECORDED / "expected.json").read_text())
+#: The IDs of the point with all data, and of the later one with only the volume notes.
+WHOLE, NARROW = EXPECTED["points"]
+
+
+def unpacked(directory):
+    """A copy of it in this directory."""
+    subprocess.run(["tar", "-xzf", RECORDED / "repository.tar.gz", "--no-same-owner", "-C", directory], check=True)
+    value = {"directory": str(directory / "repository"), "password": EXPECTED["password"]}
+    # Every copy has the same ID, so a cache would hide what is missing in one of them.
+    return Repository.parse({**value, "environment": {"RESTIC_CACHE_DIR": f"{os.devnull}/none"}})
+
+
+def as_a_node(repository, address=None):
+    return DataRepository({"repository": None, **repository.node_options(address or repository.address(VOLUMES))})
+
+
+def tree_of(top):
+    """A directory in the form in which the recording describes it. Only root can restore the owners."""
+    entries = {}
+    for path in (top, *top.rglob("*")):
+        status = path.lstat()
+        words = [stat.filemode(status.st_mode)[0].replace("-", "f"), f"{status.st_uid}:{status.st_gid}"]
+        words.append(f"{stat.S_IMODE(status.st_mode):o}")
+        if path.is_symlink():
+            words.append(os.readlink(path))
+        elif path.is_file():
+            words.append(hashlib.sha256(path.read_bytes()).hexdigest())
+        entries["." if path == top else f"./{path.relative_to(top)}"] = words
+    return _comparable(entries)
+
+
+def recorded_tree(point, source):
+    return _comparable({name: text.split() for name, text in EXPECTED["points"][point][source].items()})
+
+
+def _comparable(entries):
+    return {name: words if os.geteuid() == 0 else [words[0], *words[2:]] for name, words in entries.items()}

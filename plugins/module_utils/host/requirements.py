@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import dataclasses
 import os
+import re
 import shutil
 import typing as t
 
@@ -51,6 +52,12 @@ PROGRAMS = {
 }
 OPTIONAL_PROGRAMS = {name: Requirement(name, name, name) for name in ("age", "restic", "zstd")}
 REQUIREMENTS = {**LIBRARIES, **PROGRAMS, **OPTIONAL_PROGRAMS}
+#: The first restic that opens a repository of format 2. Debian 11 packages 0.11.
+OLDEST_RESTIC = (0, 14)
+RESTIC_REMEDY = (
+    "Install restic 0.14 or newer from the distribution's backports, or put the official binary from https://restic.net/ "
+    "first on the PATH"
+)
 
 
 def find_program(name: str) -> str | None:
@@ -69,6 +76,22 @@ def program_problems(optional: t.Iterable[str] = ()) -> dict[str, str]:
         elif os.path.basename(os.path.realpath(path)) == "busybox":
             problems[name] = "is the BusyBox version, which is not supported"
     return problems
+
+
+def restic_version(printed: str) -> tuple[int, ...]:
+    """The version in what C(restic version) has printed. Empty if there is none."""
+    found = re.search(r"^restic (\d+)\.(\d+)\.(\d+)", printed, re.MULTILINE)
+    return tuple(map(int, found.groups())) if found else ()
+
+
+def restic_problem(printed: str) -> str:
+    """What is wrong with the restic that has printed this as its version. Empty if nothing is."""
+    version = restic_version(printed)
+    if not version:
+        return f"is broken (restic version printed: {' '.join(printed.split())[:200] or 'nothing'})"
+    if version < OLDEST_RESTIC:
+        return f"is too old ({'.'.join(map(str, version))}; 0.14 or newer is required)"
+    return ""
 
 
 def described(problems: t.Mapping[str, str]) -> list[str]:

@@ -5,20 +5,14 @@
 
 from __future__ import annotations
 
-import contextlib
 import typing as t
-
-from ansible.errors import AnsibleConnectionFailure
+from pathlib import Path
 
 from ansible_collections.quorate.swarm.plugins.module_utils.argspec import register_secret
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data import tunnel
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import VOLUMES, Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.tunnel import served
 from ansible_collections.quorate.swarm.plugins.plugin_utils.module_action import Json, ModuleAction
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
-
-#: A random port of the node may be taken.
-_FORWARD_ATTEMPTS = 3
 
 
 class ActionModule(ModuleAction):
@@ -42,23 +36,12 @@ class ActionModule(ModuleAction):
         )
 
     def _execute_with(self, repository: Repository, options: Json, task_vars: t.Any) -> Json:
-        execute, address = super()._execute, repository.address(VOLUMES)
-        if not repository.is_directory:
+        execute = super()._execute
+
+        def transfer(address: str) -> Json:
             return execute({**repository.node_options(address), **options}, task_vars)
-        for dummy in range(_FORWARD_ATTEMPTS):
-            with _refused_forward_ignored(), served(address, self._connection) as url:
-                return execute({**repository.node_options(url), **options}, task_vars)
-        raise Refused(
-            "reach the directory of swarm_data_repository from this node",
-            "its sshd refuses to forward a port",
-            "Set AllowTcpForwarding to yes or remote there, or use a repository that the nodes reach by themselves",
-        )
 
-
-@contextlib.contextmanager
-def _refused_forward_ignored() -> t.Iterator[None]:
-    try:
-        yield
-    except AnsibleConnectionFailure as error:
-        if "remote port forwarding failed" not in str(error):
-            raise
+        if not repository.is_directory:
+            return transfer(repository.address(VOLUMES))
+        through_tunnel = tunnel.upload if self._module == "data_backup" else tunnel.download
+        return through_tunnel(Path(repository.location), self._connection, transfer)

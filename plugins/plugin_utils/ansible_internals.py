@@ -13,6 +13,7 @@ import contextlib
 import gc
 import signal
 import subprocess
+import threading
 import traceback
 import typing as t
 
@@ -129,7 +130,9 @@ def connection_time_limit(plugin: t.Any, seconds: int) -> t.Iterator[None]:
     try:
         yield
     except ConnectionTimeout as interruption:
-        _kill_clients(interruption)
+        for client in _clients(interruption):
+            client.kill()
+            client.wait()
         keep_remote_tmp(plugin)  # removing it would hang again
         plugin._connection.reset()
         raise
@@ -138,10 +141,46 @@ def connection_time_limit(plugin: t.Any, seconds: int) -> t.Iterator[None]:
         signal.signal(signal.SIGALRM, before)
 
 
-def _kill_clients(interruption: ConnectionTimeout) -> None:
-    """Kill the ssh client that the connection plugin was waiting for. Only its interrupted frames still refer to it."""
+class ConnectionInterrupted(BaseException):
+    """The command is no longer waited for. Not an Exception, because connection plugins catch those and retry."""
+
+
+@contextlib.contextmanager
+def interrupted_when(condition: t.Callable[[], bool]) -> t.Iterator[None]:
+    """Raise ConnectionInterrupted once the condition holds. The module sees that as the loss of the controller."""
+    is_over, waiting_thread = threading.Event(), threading.get_ident()
+
+    def interrupt(*dummy: t.Any) -> None:
+        if not is_over.is_set():
+            raise ConnectionInterrupted
+
+    def watch() -> None:
+        while not is_over.wait(0.2):
+            if condition():
+                signal.pthread_kill(waiting_thread, signal.SIGUSR1)
+                return
+
+    watcher = threading.Thread(target=watch, daemon=True)
+    before = signal.signal(signal.SIGUSR1, interrupt)
+    watcher.start()
+    try:
+        yield
+    except ConnectionInterrupted as interruption:
+        for client in _clients(interruption):
+            for pipe in filter(None, (client.stdout, client.stderr)):
+                pipe.close()
+            with contextlib.suppress(PermissionError):  # sudo, on the connection local
+                client.terminate()
+        raise
+    finally:
+        is_over.set()
+        watcher.join()
+        signal.signal(signal.SIGUSR1, before)
+
+
+def _clients(interruption: BaseException) -> t.Iterator[subprocess.Popen[bytes]]:
+    """The ssh client that the connection plugin was waiting for. Only its interrupted frames still refer to it."""
     for frame, dummy in traceback.walk_tb(interruption.__traceback__):
         for value in list(frame.f_locals.values()):
             if isinstance(value, subprocess.Popen):
-                value.kill()
-                value.wait()
+                yield value

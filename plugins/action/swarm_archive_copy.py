@@ -14,13 +14,14 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import ENCRYPTED
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.places import names_place
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, failure
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_copy import ArchiveCopyResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.ansible_internals import keep_remote_tmp
 from ansible_collections.quorate.swarm.plugins.plugin_utils.become import stay_user
 from ansible_collections.quorate.swarm.plugins.plugin_utils.confirmation import guarded
-from ansible_collections.quorate.swarm.plugins.plugin_utils.copies import PLACES, allows_become, place_options
+from ansible_collections.quorate.swarm.plugins.plugin_utils.copies import allows_become, entry_at, place_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.staging import stage
 
@@ -38,11 +39,14 @@ class ActionModule(ActionBase):
         is_there = boolean(options.pop("remote_src", False))
         here = self._task.delegate_to or task_vars["inventory_hostname"]
         if "place" in options:
-            copy = Settings.of(self, task_vars).get("swarm_copies")[int(options.pop("place"))]
+            try:
+                copy = entry_at(Settings.of(self, task_vars).get("swarm_copies"), options.pop("place"))
+            except SwarmError as error:
+                return {**result, **failure(error)}
             options.update(place_options(copy))
             if not allows_become(copy):  # the task keyword alone would lose against ansible_become
                 self._connection.set_become_plugin(None)
-        kept = bool(PLACES & options.keys())
+        kept = names_place(options)
         if archive.endswith(ENCRYPTED) and not kept:
             try:
                 archive = decrypted(archive, identity)

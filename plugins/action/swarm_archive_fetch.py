@@ -17,15 +17,16 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.choice import is_latest, is_path
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import ENCRYPTED, cluster_of_name
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.places import PLACE_ARGUMENTS
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.places import names_place
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations import parse_directory
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import unquoted
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import FetchedArchive
 from ansible_collections.quorate.swarm.plugins.plugin_utils.ansible_internals import keep_remote_tmp
 from ansible_collections.quorate.swarm.plugins.plugin_utils.become import stay_user
-from ansible_collections.quorate.swarm.plugins.plugin_utils.copies import PLACES, place_options
+from ansible_collections.quorate.swarm.plugins.plugin_utils.copies import entry_at, source_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.presentation import printable
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
@@ -84,11 +85,11 @@ class ActionModule(ActionBase):
         """Add where the archives are: in an entry of swarm_copies, or else in the site's repository or directory."""
         settings, options = Settings.of(self, task_vars), dict(options)
         if "place" in options:
-            options.update(_options_of(settings.get("swarm_copies")[int(options.pop("place"))]))
-        if is_path(archive) or PLACES & options.keys():
+            options.update(source_options(entry_at(settings.get("swarm_copies"), options.pop("place"))))
+        if is_path(archive) or names_place(options):
             return options
         if restic := settings.get("swarm_archive_restic"):
-            return {**options, **_options_of(restic)}
+            return {**options, **source_options(restic, "use swarm_archive_restic")}
         return {**options, "directory": settings.get("swarm_backup_directory") or "/var/backups/quorate-swarm"}
 
 
@@ -97,12 +98,9 @@ def _with_controller_paths(options: Json, archive: str) -> Json:
     resolved = {**options, "relative_to": parse_path(options.get("relative_to") or ".")}
     if archive.startswith("~"):
         resolved["archive"] = parse_path(archive)
+    if options.get("directory"):
+        parse_directory(options["directory"], "look for archives")
     for name in ("directory", "repository_file", "password_file"):
         if options.get(name):
             resolved[name] = parse_path(options[name])
     return resolved
-
-
-def _options_of(place: t.Any) -> Json:
-    """The options of the module for a place that is described like an entry of swarm_copies."""
-    return {name: value for name, value in place_options(place).items() if name in PLACE_ARGUMENTS}

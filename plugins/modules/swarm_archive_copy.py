@@ -103,7 +103,7 @@ import os
 import typing as t
 from pathlib import Path
 
-from ..module_utils.archive.places import ONE_PLACE, PLACE_ARGUMENTS, place_of
+from ..module_utils.archive.places import ONE_PLACE, PLACE_ARGUMENTS, names_place, place_of
 from ..module_utils.archive.retention import KEEP
 from ..module_utils.host.files import remove_leftovers, told_as
 from ..module_utils.module import Host, run
@@ -125,7 +125,7 @@ ARGUMENTS: dict[str, t.Any] = {
 def copy(host: Host) -> ArchiveCopyResult:
     params, archive = host.params, Path(host.params["archive"])
     with told_as(f"copy {archive.name}"):
-        if not any(params[option] for option in ONE_PLACE[0]):
+        if not names_place(params):
             remove_leftovers(archive.parent)  # the action plugin has transferred it, and returns its path
             return ArchiveCopyResult()
         return store_archive(host, place_of(params, os.environ), archive)

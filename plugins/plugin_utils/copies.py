@@ -11,10 +11,16 @@ import typing as t
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import without_credentials
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.places import PLACE_ARGUMENTS
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.retention import KEEP, keep_rules
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import OMIT_NONE
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations import (
+    location_keys,
+    parse_destination,
+    password_keys,
+    without_credentials,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json, Play
@@ -24,8 +30,6 @@ _OF_DIRECTORIES = frozenset({"directory", "recipients", *KEEP})
 _OF_RESTIC = frozenset(
     {"repository", "repository_file", "password", "password_file", "environment", "initialize", "timeout", *KEEP}
 )
-#: Options that name a place; a repository may be in the environment.
-PLACES = frozenset({"directory", "repository", "repository_file", "environment"})
 _RECIPIENT = re.compile(r"age1[0-9a-z]{58}|ssh-(ed25519|rsa) [A-Za-z0-9+/=]+( .*)?")
 
 
@@ -40,15 +44,13 @@ class Destination:
     become: bool | None = dataclasses.field(default=None, metadata=OMIT_NONE)  #: only if the entry sets it
 
 
-def described(copy: t.Any) -> Json:
-    """An entry of swarm_copies without what is not set. A path alone is a directory on the controller that keeps 14 archives."""
-    if isinstance(copy, str):
-        copy = {"host": "localhost", "directory": copy, "keep_last": 14}
-    given = {name: value for name, value in copy.items() if value is not None and value not in ("", [], {})}
+def described(copy: t.Any, attempted: str = "use swarm_copies") -> Json:
+    """An entry of swarm_copies without what is not set. A path alone is a directory on the controller. Raises Refused."""
+    given = parse_destination(copy, attempted, host_of_path="localhost")
     if given.get("host") == "localhost":
         for name in given.keys() & {"directory", "repository_file", "password_file"}:
-            if not str(given[name]).startswith(("/", "~")):  # others stay as typed: they are labels of metrics
-                given[name] = parse_path(str(given[name]))
+            if not given[name].startswith(("/", "~")):  # others stay as typed: they are labels of metrics
+                given[name] = parse_path(given[name])
     return given
 
 
@@ -57,12 +59,29 @@ def allows_become(copy: t.Any) -> bool:
     return bool(boolean(described(copy).get("become", True)))
 
 
-def place_options(copy: t.Any) -> Json:
+def entry_at(copies: t.Sequence[t.Any], index: t.Any) -> Json:
+    """The entry of swarm_copies that the option place names. Raises Refused if any entry is invalid.
+
+    A comma in an address splits it into several entries, of which the later ones look like relative paths.
+    """
+    entries = [described(copy, f"validate destination {number}") for number, copy in enumerate(copies, 1)]
+    if not str(index).isdecimal() or int(index) >= len(entries):
+        raise Refused("use swarm_copies", f"it has no entry {index}", "Correct place, which counts from 0")
+    return entries[int(index)]
+
+
+def place_options(copy: t.Any, attempted: str = "use swarm_copies") -> Json:
     """The options of swarm_archive_copy for an entry of swarm_copies."""
-    options = {name: value for name, value in described(copy).items() if name not in ("host", "become", "recipients")}
+    given = described(copy, attempted)
+    options = {name: value for name, value in given.items() if name not in ("host", "become", "recipients")}
     if "environment" in options:
         options["environment"] = [f"{name}={value}" for name, value in options["environment"].items()]
     return options
+
+
+def source_options(source: t.Any, attempted: str = "use swarm_copies") -> Json:
+    """The options of swarm_archive_fetch for a place that is described like an entry of swarm_copies."""
+    return {name: value for name, value in place_options(source, attempted).items() if name in PLACE_ARGUMENTS}
 
 
 def copy_plan(play: Play) -> list[Destination]:
@@ -80,10 +99,8 @@ def _destination(number: int, copy: t.Any, hosts: t.Container[str]) -> Destinati
     def refused(cause: str, remedy: str) -> Refused:
         return Refused(f"validate destination {number + 1}", cause, remedy)
 
-    if not isinstance(copy, (str, dict)):
-        raise refused("it is neither a path nor a dictionary", "Correct swarm_copies")
-    given = described(copy)
-    host, directory = given.pop("host", ""), str(given.get("directory", ""))
+    given = described(copy, f"validate destination {number + 1}")
+    host, directory = given.pop("host", ""), given.get("directory", "")
     become = None
     if given.pop("become", None) is not None:
         try:
@@ -113,16 +130,12 @@ def _destination(number: int, copy: t.Any, hosts: t.Container[str]) -> Destinati
 
 
 def _repository(given: Json, refused: t.Callable[[str, str], Refused]) -> str:
-    """Describe a restic repository. Raises Refused when it, or its password, is not given in exactly one way."""
-    environment = given.get("environment", {})
-    for what in ("repository", "password"):
-        variable = f"RESTIC_{what.upper()}"
-        ways = [name for name in (what, f"{what}_file") if name in given]
-        ways += [name for name in environment if name in (variable, f"{variable}_FILE", f"{variable}_COMMAND")]
-        if len(ways) != 1:
-            how = f"set in more than one way: {', '.join(ways)}" if ways else "not set"
-            raise refused(f"its {what} is {how}", f"Set one of {what}, {what}_file and {variable} in environment")
-    repository = str(given.get("repository", ""))
+    """Describe a restic repository. Raises Refused when it, or its password, is not given."""
+    for what, ways in (("repository", location_keys(given)), ("password", password_keys(given))):
+        if not ways:
+            remedy = f"Set one of {what}, {what}_file and RESTIC_{what.upper()} in environment"
+            raise refused(f"its {what} is not set", remedy)
+    repository = given.get("repository", "")
     if without_credentials(repository) != repository:
         remedy = "Give the whole address in repository_file, or as RESTIC_REPOSITORY in environment"
         raise refused("its repository contains a password, which would appear in logs", remedy)

@@ -68,3 +68,11 @@ def test_a_host_without_archives_is_named(site: Site) -> None:
     run = site.play("copy_archive", "copy_archive_host=m3", f"swarm_copies={site.controller}/copies")
     assert run.status == 2
     assert "no archive was found in /var/backups/quorate-swarm on m3" in run.output
+
+
+def test_an_address_is_refused_before_the_backup_starts(site: Site) -> None:
+    two_swarms(site)
+    run = site.play("backup", "swarm_copies=store:/srv/copies", "backup_method=hot")
+    assert run.status == 2
+    assert "its directory looks like an address" in run.output
+    assert not any(archives(site, host) for host in site.world.hosts)

@@ -48,12 +48,14 @@ if verb == "backup":
     json.dump(snapshots, open(index, "w"))
 elif verb == "snapshots":
     print(json.dumps(snapshots or None))
+elif verb == "list":
+    print(*(entry["id"] for entry in snapshots), sep="\n")
 elif verb == "dump":
     if not any(entry["id"] == arguments[0] and entry["paths"][0].endswith(arguments[1]) for entry in snapshots):
         fail("cannot dump file: path not found in snapshot")
     sys.stdout.buffer.write(open(os.path.join(repository, arguments[0]), "rb").read())
 elif verb == "forget":
-    gone = set(arguments) - {"--prune"}
+    gone = set(arguments) - {"--prune", "--quiet"}
     if not gone <= {entry["id"] for entry in snapshots}:
         fail("Ignoring %s: no matching ID found" % gone)
     json.dump([entry for entry in snapshots if entry["id"] not in gone], open(index, "w"))

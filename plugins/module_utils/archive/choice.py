@@ -11,6 +11,7 @@ import typing as t
 from pathlib import Path
 
 from ..errors import CopyFailed, Refused
+from ..parsing.destinations import is_address
 from ..parsing.paths import parse_path
 from .directory_reader import usual_state_in
 from .listing import renamed_archives
@@ -43,6 +44,9 @@ def by_path(wanted: str, relative_to: str | None, cluster_ids: t.Sequence[str]) 
         CopyFailed: There is no such archive.
         Refused: The path is ambiguous.
     """
+    if is_address(wanted) and not (relative_to and os.path.exists(os.path.join(relative_to, wanted))):
+        remedy = "Set swarm_archive_on for another host, or swarm_archive_restic for a repository"
+        raise Refused("fetch the archive", "there is no such file, and its path looks like an address", remedy)
     if relative_to and not wanted.startswith("~"):
         wanted = os.path.join(relative_to, wanted)
     path = Path(parse_path(parse_path(wanted, remote=True)))

@@ -4,7 +4,7 @@
 """Where archives can be kept.
 
 A new kind of place is a class with the methods of Restic. Its options are in PLACE_ARGUMENTS and doc_fragments/place.py, and
-the checks of these in plugin_utils/copies.py.
+the checks of these in parsing/destinations.py.
 """
 
 from __future__ import annotations
@@ -14,6 +14,7 @@ import typing as t
 from pathlib import Path
 
 from ..host.files import chunks_of, new_file, sha256_of
+from ..parsing.destinations import LOCATIONS
 from .restic import Restic
 from .restic_program import environment_of
 from .retention import archive_copies
@@ -30,7 +31,7 @@ PLACE_ARGUMENTS: dict[str, t.Any] = {
     "timeout": {"type": "int", "default": 3600},
 }
 #: A module is told one place.
-ONE_PLACE = [["directory", "repository", "repository_file"], ["password", "password_file"]]
+ONE_PLACE = [list(LOCATIONS), ["password", "password_file"]]
 
 
 class Directory:
@@ -66,6 +67,11 @@ class Directory:
 
 
 Place = t.Union[Directory, Restic]
+
+
+def names_place(options: t.Mapping[str, t.Any]) -> bool:
+    """Whether the options of a module name a place. A repository may be named in the option environment alone."""
+    return any(options.get(name) is not None for name in LOCATIONS) or bool(options.get("environment"))
 
 
 def place_of(params: t.Mapping[str, t.Any], environment: t.Mapping[str, str]) -> Place:

@@ -23,6 +23,7 @@ from ..errors import CopyFailed, Refused, SwarmError
 from ..host.children import ending_with_parent
 from ..host.files import chunks_of, sha256_of
 from ..host.time_limit import TimeLimit
+from ..parsing.destinations import parse_repository, without_credentials
 from ..wait import wait_for
 
 #: A command that only opens the repository.
@@ -33,7 +34,6 @@ _LOCK_WAIT = 300
 _INCOMPLETE = 3
 #: Snapshot IDs for one command: 130 kB, which is half of the smallest limit for arguments (macOS).
 _IDS_AT_ONCE = 2000
-_CREDENTIALS = re.compile(r"(\w[\w+.-]*://[^/\s:@]*):[^/\s@]+@")
 #: Names of variables whose values nobody may see, such as C(AWS_SECRET_ACCESS_KEY).
 _SECRET = re.compile(r"(KEY|PASS|PASSWORD|SAS|SECRET|TOKEN)$")
 _VARIABLES = {
@@ -61,11 +61,6 @@ class Listing:
     unreadable: tuple[str, ...] = ()  #: the IDs of the others
 
 
-def without_credentials(text: str) -> str:
-    """The text with the password taken out of every address of the form C(https://user:password@host)."""
-    return _CREDENTIALS.sub(r"\1:***@", text)
-
-
 def environment_of(params: t.Mapping[str, t.Any], environment: t.Mapping[str, str]) -> dict[str, str]:
     """The environment of restic, by the options in PLACE_ARGUMENTS of places.py and the environment of this process."""
     attempted, repository = "use the restic repository", params["repository"] or ""
@@ -76,8 +71,11 @@ def environment_of(params: t.Mapping[str, t.Any], environment: t.Mapping[str, st
         raise Refused(attempted, "its address contains a password, which would appear in logs", remedy)
     given = {variable: params[option] for option, variable in _VARIABLES.items() if params[option]}
     more = dict(variable.split("=", 1) for variable in params["environment"])
+    variables = {**given, **more}
+    if "RESTIC_REPOSITORY" in variables or params["repository"] == "":
+        variables["RESTIC_REPOSITORY"] = parse_repository(variables.get("RESTIC_REPOSITORY"), attempted)
     # restic keeps the time zone of a snapshot, and its rules of retention go by it.
-    return {**environment, "LC_ALL": "C.UTF-8", "TZ": "UTC", **given, **more}
+    return {**environment, "LC_ALL": "C.UTF-8", "TZ": "UTC", **variables}
 
 
 def _masked(message: str, environment: t.Mapping[str, str]) -> str:

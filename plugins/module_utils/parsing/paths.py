@@ -6,10 +6,16 @@
 from __future__ import annotations
 
 import os
+import re
 from pathlib import PurePosixPath
 
 from ..errors import Refused
 from .text import unquoted
+
+#: How the address of a restic repository begins (restic: internal/backend/location).
+BACKEND = re.compile(r"(local|sftp|rest|s3|swift|b2|azure|gs|rclone):", re.IGNORECASE)
+#: A URL, HOST:/PATH or USER@HOST:PATH. Another colon may be part of a file name, such as that of a time.
+_REMOTE = re.compile(r"[^/]*:/|[^/]*@[^/]*:")
 
 
 def parse_path(value: object, *, remote: bool = False) -> str:
@@ -22,11 +28,15 @@ def parse_path(value: object, *, remote: bool = False) -> str:
         remote: The path is on a managed host. C(~) is left for that host to expand, and a relative path is ambiguous.
 
     Raises:
-        Refused: The path is ambiguous, or starts at the home directory of an unknown user.
+        Refused: The path is ambiguous, is an address, or starts at the home directory of an unknown user.
     """
     text = unquoted(value)
     if not text:
         return ""
+    if BACKEND.match(text) or _REMOTE.match(text):
+        beginning = text.partition(":")[0]  # the rest may contain a password
+        cause = "it looks like an address, and only a file or directory is possible here"
+        raise Refused(f"use the path '{beginning}:...'", cause, "Give a path that begins with / or ~/")
     attempted, remedy = f"use the path {text!r}", "Give a path that begins with / or ~/"
     if remote:
         if not text.startswith(("/", "~")):

@@ -9,7 +9,6 @@ password that is derived from the user's and does not reveal it.
 
 from __future__ import annotations
 
-import contextlib
 import dataclasses
 import functools
 import hashlib
@@ -19,25 +18,24 @@ import secrets
 import typing as t
 from pathlib import Path
 
-from ansible.module_utils.parsing.convert_bool import boolean
-
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import (
-    ResticProgram,
-    without_credentials,
-)
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import ResticProgram
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.retention import KEEP, keep_rules
 from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import OWN_VARIABLES, REPOSITORY_OPTIONS
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.host.disk import replace_file
-from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations import (
+    LOCATIONS,
+    location_keys,
+    parse_destination,
+    parse_repository,
+    password_keys,
+    without_credentials,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
-from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import unquoted
 
 POINTS, VOLUMES = "points", "volumes"
 _ATTEMPTED = "use swarm_data_repository"
-_PLACES = ("directory", "repository", "repository_file")
-_KEYS = frozenset({*_PLACES, "password", "password_file", "environment", "initialize", "timeout", *KEEP})
-_BACKEND = re.compile(r"(local|sftp|rest|s3|swift|b2|azure|gs|rclone):")
+_KEYS = frozenset({*LOCATIONS, "password", "password_file", "environment", "initialize", "timeout", *KEEP})
 #: The backends that separate bucket and path by a colon.
 _BUCKET_ONLY = re.compile(r"(b2|azure|gs|swift):[^:]*")
 
@@ -57,22 +55,18 @@ class Repository:
     @classmethod
     def parse(cls, value: t.Any) -> Repository:
         """Read a path or a dictionary, and the files that it names. Raises Refused."""
-        given = _as_dictionary(value)
-        unknown = sorted(map(str, given.keys() - _KEYS))
+        given = _parsed(value)
+        unknown = sorted(given.keys() - _KEYS)
         if unknown:
             raise Refused(_ATTEMPTED, f"it has no key {', '.join(unknown)}", f"Use {', '.join(sorted(_KEYS))}")
-        if not isinstance(given.get("environment", {}), dict):
-            raise Refused(_ATTEMPTED, "its environment is not a dictionary", "Give each variable as NAME: value")
-        environment = {str(name): str(text) for name, text in given.get("environment", {}).items()}
-        location, password = _location(given, environment), _password(given, environment)
+        location, password = _location(given), _password(given)
+        # The nodes get the environment, with another address and password.
+        environment = {name: text for name, text in given.get("environment", {}).items() if name not in OWN_VARIABLES}
         is_directory = "directory" in given
         if not password and not is_directory:
             raise Refused(_ATTEMPTED, "it has no password", "Give a dictionary with repository and password")
-        try:
-            initialize = boolean(given.get("initialize", is_directory))
-            timeout = int(given.get("timeout", REPOSITORY_OPTIONS["transfer_timeout"]["default"]))
-        except (TypeError, ValueError):
-            raise Refused(_ATTEMPTED, "initialize is no boolean, or timeout is no number", "Correct it") from None
+        initialize = given.get("initialize", is_directory)
+        timeout = given.get("timeout", REPOSITORY_OPTIONS["transfer_timeout"]["default"])
         keep = keep_rules(given, attempted=_ATTEMPTED)
         return cls(location, is_directory, password, environment, initialize, timeout, keep)
 
@@ -133,58 +127,48 @@ class Repository:
 
 def names_directory(value: t.Any) -> bool:
     """Whether swarm_data_repository is a directory on the controller. It reads no file. Raises Refused."""
-    return "directory" in _as_dictionary(value)
+    return "directory" in _parsed(value)
 
 
-def _as_dictionary(value: t.Any) -> dict[str, t.Any]:
-    if isinstance(value, str) and value.lstrip().startswith("{"):  # from -e or an INI inventory
-        value = next(iter(parse_list(value)), value)
-        if not isinstance(value, t.Mapping):
-            remedy = """Quote its keys and values, as in -e '{"swarm_data_repository": {"directory": "/srv/data"}}'"""
-            raise Refused(_ATTEMPTED, "it begins like a dictionary, but is not valid JSON", remedy)
-    if isinstance(value, t.Mapping):
-        given = {name: each for name, each in value.items() if each is not None and each not in ("", {})}
-    elif isinstance(value, (list, bool)):
-        raise Refused(_ATTEMPTED, "it is neither a path nor a dictionary", "Give one repository")
-    else:
-        text = unquoted(value)
-        given = {"repository": text} if _BACKEND.match(text) else {"directory": text, "keep_last": 14} if text else {}
+def _parsed(value: t.Any) -> dict[str, t.Any]:
+    given = parse_destination(value, _ATTEMPTED)
     if not given:
         remedy = "Set it to a directory on the controller, as in -e swarm_data_repository=/srv/swarm-data"
         raise Refused(_ATTEMPTED, "it is not set", remedy)
     return given
 
 
-def _location(given: t.Mapping[str, t.Any], environment: dict[str, str]) -> str:
-    """The place that is named in exactly one way. It is taken out of the environment."""
-    ways = {name: str(given[name]) for name in _PLACES if name in given}
-    with contextlib.suppress(KeyError):
-        ways["RESTIC_REPOSITORY"] = environment.pop("RESTIC_REPOSITORY")
-    if len(ways) != 1:
-        cause = f"it names several places ({', '.join(ways)})" if ways else "it names no place"
-        raise Refused(_ATTEMPTED, cause, f"Set one of {', '.join(_PLACES)}")
-    ((way, text),) = ways.items()
-    if way == "directory":
-        if ":" in unquoted(text).partition("/")[0]:
-            remedy = "Give an absolute path, or a dictionary with password and a repository such as s3:HOST/BUCKET"
-            raise Refused(_ATTEMPTED, "its directory looks like an address", remedy)
-        return parse_path(text)
-    location = _read(Path(parse_path(text)), "Correct repository_file") if way == "repository_file" else text
-    if not _BACKEND.match(location):
+def _location(given: t.Mapping[str, t.Any]) -> str:
+    """The absolute path of a directory, or the address of a backend."""
+    if "directory" in given:
+        return parse_path(given["directory"])
+    if "repository_file" in given:
+        text = _read(Path(parse_path(given["repository_file"])), "Correct repository_file")
+    elif location_keys(given) == ["RESTIC_REPOSITORY"]:
+        text = given["environment"]["RESTIC_REPOSITORY"]
+    elif "repository" in given:
+        text = given["repository"]
+    else:
+        raise Refused(_ATTEMPTED, "it names no place", f"Set one of {', '.join(LOCATIONS)}")
+    location = parse_repository(text, _ATTEMPTED)
+    if location.startswith("/"):
         remedy = "Use the key directory for a path on the controller, or local:PATH for one that all hosts share"
         raise Refused(_ATTEMPTED, "its repository is not the address of a backend, such as s3:HOST/BUCKET", remedy)
     return location
 
 
-def _password(given: t.Mapping[str, t.Any], environment: dict[str, str]) -> str:
-    """The password that is given in at most one way. It is taken out of the environment, which the nodes get."""
-    ways = {name: str(given[name]) for name in ("password", "password_file") if name in given}
-    ways.update((name, environment.pop(name)) for name in OWN_VARIABLES if name in environment)
-    if len(ways) > 1 or not ways.keys() <= {"password", "password_file", "RESTIC_PASSWORD"}:
-        raise Refused(_ATTEMPTED, f"it has {' and '.join(ways)}", "Set either password or password_file")
-    if "password_file" in ways:
-        return _read(Path(parse_path(ways["password_file"])), "password_file must be a file on the controller")
-    return next(iter(ways.values()), "")
+def _password(given: t.Mapping[str, t.Any]) -> str:
+    """The password; empty if none is given."""
+    ways = password_keys(given)
+    if not ways:
+        return ""
+    if ways == ["password"]:
+        return str(given["password"])
+    if ways == ["password_file"]:
+        return _read(Path(parse_path(given["password_file"])), "password_file must be a file on the controller")
+    if ways == ["RESTIC_PASSWORD"]:
+        return str(given["environment"]["RESTIC_PASSWORD"])
+    raise Refused(_ATTEMPTED, f"it has {ways[0]}", "Set either password or password_file")
 
 
 def _read(path: Path, remedy: str) -> str:

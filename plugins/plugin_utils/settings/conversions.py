@@ -11,6 +11,7 @@ import typing as t
 
 from ansible.module_utils.common.validation import check_type_bool, check_type_dict, check_type_int
 
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations import directory_problem
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 
@@ -43,10 +44,15 @@ def item_if_true(item: str) -> Conversion:
     return lambda given: [*given.current, item] if check_type_bool(given.value) else given.current
 
 
+def _absolute(directory: t.Any) -> t.Any:
+    """Resolve a directory on the controller. What is no path stays as typed, so that swarm_copies refuses it."""
+    return directory if directory_problem(directory) else parse_path(directory)
+
+
 def collected_copy(given: Given) -> list[t.Any]:
     """Add a directory on the controller to the copies, as the first one."""
-    directory = parse_path(given.value)
-    others = [copy for copy in given.current if not isinstance(copy, str) or parse_path(copy) != directory]
+    directory = _absolute(given.value)
+    others = [copy for copy in given.current if not isinstance(copy, str) or _absolute(copy) != directory]
     return [directory, *others]
 
 
@@ -54,8 +60,8 @@ def collected_retention(given: Given) -> list[t.Any]:
     """Set the retention of backup_collect_to or, if that was already renamed, of the copies that are plain paths."""
     collected, keep = given.read("backup_collect_to"), max(1, check_type_int(given.value))
     return [
-        {"host": "localhost", "directory": parse_path(copy), "keep_last": keep}
-        if isinstance(copy, str) and (not collected or copy == parse_path(collected))
+        {"host": "localhost", "directory": _absolute(copy), "keep_last": keep}
+        if isinstance(copy, str) and (not collected or copy == _absolute(collected))
         else copy
         for copy in given.current
     ]

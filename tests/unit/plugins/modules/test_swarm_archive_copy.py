@@ -182,6 +182,19 @@ def test_secrets_reach_restic_by_its_environment_and_are_not_shown(scene: Scene)
     assert not [arguments for arguments in scene.restic.asked if "right" in arguments or "hush" in arguments]
 
 
+def test_a_repository_that_only_the_environment_names_gets_its_copy(scene: Scene) -> None:
+    variables = [f"RESTIC_REPOSITORY={scene.restic.repository}"]
+    result = scene.run(scene.archive(1), repository=None, environment=variables)
+    assert result["changed"], result
+    assert "archive 1" in [path.read_text() for path in scene.restic.repository.iterdir()]
+
+
+@pytest.mark.parametrize("typed", ["s3.example.org/bucket", "store:/srv", ""])
+def test_restic_does_not_get_a_repository_that_it_would_take_for_a_relative_path(scene: Scene, typed: str) -> None:
+    result = scene.run(scene.archive(1), repository=typed, check=True)
+    assert (result["error"], scene.restic.asked) == ("refused", [])
+
+
 def test_a_secret_that_restic_prints_is_masked(scene: Scene) -> None:
     result = scene.run(scene.archive(1), password="password")
     assert "wrong *** or no key found" in result["msg"]

@@ -76,6 +76,12 @@ def test_one_that_is_not_there_is_named_with_those_that_are(fetch: Fetch, tmp_pa
     assert list((tmp_path / "folder").iterdir()) == []
 
 
+@pytest.mark.parametrize("wanted", ["store:/srv/latest", "https://me:hush@store/a.tar.gz"])
+def test_an_address_is_not_looked_up_as_a_path(fetch: Fetch, tmp_path: Path, wanted: str) -> None:
+    message = fetch(archive=wanted, relative_to=str(tmp_path))["msg"]
+    assert "swarm_archive_restic" in message and "hush" not in message
+
+
 def test_a_short_value_of_the_environment_masks_no_path(fetch: Fetch) -> None:
     assert Path(fetch(archive="latest", cluster_ids=["green"], environment=["GOGC=20"])["path"]).name == NAMES[2]
 

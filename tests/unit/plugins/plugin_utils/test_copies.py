@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import re
 import time
@@ -16,6 +17,8 @@ from ansible import constants as C
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils import copies as module
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.staging import stage
 from ansible_collections.quorate.swarm.tests.unit.hosts import play
 
@@ -95,6 +98,93 @@ def test_what_makes_no_sense_is_refused(copies: Any, words: str) -> None:
         plan(*copies)
     assert re.search(words, str(caught.value))
     assert "hush" not in str(caught.value).lower()
+
+
+ADDRESSES = [
+    "s3:http://127.0.0.1:9/bucket",
+    "S3:host/bucket",
+    " 's3:host/bucket'\r\n",
+    '"s3:host/bucket',
+    "\u201cs3:host/bucket\u201d",
+    "\ufeffb2:bucket",
+    "s3://bucket/swarm",
+    "sftp:me@store:/srv",
+    "rest:https://me:hush@store/",
+    "https://me:hush@store/",
+    "store:/srv",
+    "store:backups",
+    "store: /srv",
+    "me@store:",
+    "[fd00::1]:/srv",
+    "\\\\store\\backups",
+    "C:\\backups",
+    "{host: store",
+    "directory=/srv/a",
+    "\u201c/srv/a\u201d",
+    "false",
+    "None",
+]
+
+
+@pytest.mark.parametrize("typed", ADDRESSES)
+def test_no_variable_takes_an_address_for_a_directory(typed: str) -> None:
+    for entry in (typed, {"host": "localhost", "directory": typed}, {**STORE, "directory": typed}):
+        for read in (plan, module.place_options, module.source_options):
+            with pytest.raises(Refused) as caught:
+                read(entry)
+            assert "hush" not in str(caught.value)
+    for entry in (typed, {"directory": typed}):
+        with pytest.raises(Refused):
+            Repository.parse(entry)
+
+
+@pytest.mark.parametrize("typed", ["s3:host/bucket", "store:/srv", "store:backups"])
+def test_old_variables_do_not_make_a_directory_of_an_address(typed: str) -> None:
+    for variables in ({"backup_collect_to": typed}, {"swarm_copies": typed}):
+        settings = Settings({**variables, "backup_collect_keep": 3}, lambda value: value, ("backup",), warn=print)
+        with pytest.raises(Refused, match="address"):
+            plan(*settings.get("swarm_copies"))
+
+
+@pytest.mark.parametrize(
+    ("typed", "directory"),
+    [("./s3:old", f"{Path.cwd()}/s3:old"), ("/srv/02:00", "/srv/02:00"), (' "/srv/a b"\r\n', "/srv/a b")],
+)
+def test_a_path_may_contain_colons_and_blanks(typed: str, directory: str) -> None:
+    assert module.place_options(typed)["directory"] == Repository.parse(typed).location == directory
+
+
+@pytest.mark.parametrize("typed", ["s3:Host/Bucket", "S3:Host/Bucket", " 's3:Host/Bucket'\r\n"])
+def test_every_variable_reads_a_repository_alike(typed: str) -> None:
+    entry = {**RESTIC, "repository": typed}
+    assert module.place_options(entry)["repository"] == "s3:Host/Bucket"
+    assert module.source_options(json.dumps(entry))["repository"] == "s3:Host/Bucket"
+    assert Repository.parse(entry).location == "s3:Host/Bucket"
+
+
+@pytest.mark.parametrize(
+    "wrong",
+    [
+        {"repository": "s3.example.org/bucket"},
+        {"repository": "store:/srv"},
+        {"repository": "local:backups"},
+        {"repository": "~/restic"},
+        {"repository": None, "environment": {"RESTIC_REPOSITORY": "https://me:hush@store/"}},
+        {"environment": ["AWS_SECRET_ACCESS_KEY=hush"]},
+        {"timeout": "1h"},
+        {"timeout": 0},
+        {"initialize": "perhaps"},
+    ],
+)
+def test_every_variable_refuses_the_same_repositories(wrong: dict[str, Any]) -> None:
+    for read in (plan, module.source_options, Repository.parse):
+        with pytest.raises(Refused) as caught:
+            read({"repository": "s3:host/bucket", "password": "hush", **wrong})
+        assert "hush" not in str(caught.value)
+
+
+def test_a_source_may_inherit_its_password_and_ignores_the_other_keys_of_a_copy() -> None:
+    assert module.source_options({"repository": "/srv/r", "to": "restic", "keep_last": 3}) == {"repository": "/srv/r"}
 
 
 def test_what_a_killed_run_has_left_on_the_controller_is_removed_a_day_later(

@@ -10,10 +10,10 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive import restic_program as restic
 from ansible_collections.quorate.swarm.plugins.module_utils.archive import retention as module
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment, moment_text
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations import without_credentials
 
 
 def name(created: str, cluster: str = "blue", suffix: str = "") -> str:
@@ -30,7 +30,7 @@ def name(created: str, cluster: str = "blue", suffix: str = "") -> str:
     ],
 )
 def test_passwords_in_addresses_are_not_shown(text: str, shown: str) -> None:
-    assert restic.without_credentials(text) == shown
+    assert without_credentials(text) == shown
 
 
 # Which copies stay

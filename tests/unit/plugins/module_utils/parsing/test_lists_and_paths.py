@@ -70,3 +70,16 @@ def test_a_path_of_a_managed_host_is_not_resolved_here():
 def test_the_home_of_an_unknown_user_is_refused():
     with pytest.raises(Refused, match="no home directory ~no-such-user"):
         parse_path("~no-such-user/a")
+
+
+@pytest.mark.parametrize("given", ["s3:host/keys.yml", "https://me:hush@store/a", "store:/srv/a", "me@store:a"])
+@pytest.mark.parametrize("remote", [False, True])
+def test_an_address_is_no_path(given, remote):
+    with pytest.raises(Refused, match="looks like an address") as caught:
+        parse_path(given, remote=remote)
+    assert "hush" not in str(caught.value)
+
+
+def test_a_relative_path_may_contain_a_time(monkeypatch):
+    monkeypatch.chdir("/")
+    assert parse_path("2026-01-31T02:00/history.json") == "/2026-01-31T02:00/history.json"

@@ -192,7 +192,7 @@ difference:
   returned: success, outside check mode
   type: dict
 quarantine:
-  description: Where the old state directory is kept, or null when there was no state.
+  description: Where the old state directory is kept. Null if there was none, or if it had the same raft entries as the archive.
   returned: success, outside check mode
   type: str
 peers:

@@ -24,6 +24,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.client import
 from ansible_collections.quorate.swarm.plugins.module_utils.file_names import SNAPSHOTS
 from ansible_collections.quorate.swarm.plugins.module_utils.host.daemon import Daemon
 from ansible_collections.quorate.swarm.plugins.module_utils.module import Host
+from ansible_collections.quorate.swarm.plugins.module_utils.raft.comparison import Likeness
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.objects import Cluster, StoreObject
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.seal import RaftKeys
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.store import RaftContents, RaftMember, RaftPosition
@@ -164,6 +165,12 @@ def raft_newest_entry(directory: Path) -> tuple[int, int]:
     """Take the place of wal.newest_entry."""
     store = json.loads((directory / WAL).read_text())
     return store.get("term", 1), store["last"]
+
+
+def raft_likeness(directory: Path, original: Path, dummy: RaftKeys) -> Likeness:
+    """Take the place of comparison.compare_stores."""
+    stores = [json.loads((each / WAL).read_text()) for each in (directory, original)]
+    return Likeness.SAME if stores[0] == stores[1] else Likeness.DIFFERENT
 
 
 def raft_contents(directory: Path, dummy: RaftKeys) -> RaftContents:

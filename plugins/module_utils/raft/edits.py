@@ -18,6 +18,8 @@ _CREATE, _UPDATE, _REMOVE = 1, 2, 3
 _NODE, _SERVICE, _TASK = 2, 3, 4
 _UPDATE_PAUSED = 2
 _RUNNING, _COMPLETE = 512, 576
+#: The ID of our requests. Those of an engine contain its member ID and the time (manager/state/raft/raft.go, reqIDGen).
+_REQUEST_ID = 1
 
 
 def changed_spec(service: Region, *, labels: t.Mapping[str, str], placement: Json) -> bytes:
@@ -87,6 +89,11 @@ def remove_task(task: Region) -> bytes:
     return _entry(_REMOVE, _TASK, task.octets())
 
 
+def is_offline_edit(request: Region) -> bool:
+    """Whether the content of a log entry was built here, and not by an engine."""
+    return request.integer(1) == _REQUEST_ID
+
+
 def _placed(task_spec: Region, placement: Json) -> bytes:
     """A TaskSpec with the constraints, platforms and replica limit of a placement in the form of the Engine API."""
     platforms = [
@@ -100,4 +107,4 @@ def _placed(task_spec: Region, placement: Json) -> bytes:
 
 def _entry(action: int, kind: int, written: bytes) -> bytes:
     """InternalRaftRequest{id=1, action=2: StoreAction{action=1}}."""
-    return message((1, 1), (2, message((1, action), (kind, written))))
+    return message((1, _REQUEST_ID), (2, message((1, action), (kind, written))))

@@ -67,6 +67,7 @@ class QueryPlan(Plan):
 @dataclasses.dataclass(kw_only=True)
 class RepairPlan(Plan):
     steps: dict[str, list[RepairStep]] = dataclasses.field(default_factory=dict)  #: by the manager that runs them
+    may_act: bool = False  #: whether the run is confirmed
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -266,7 +267,7 @@ def _inventory_errors(result: HealthResult) -> list[str]:
 
 def remedy(play: Play) -> RepairPlan:
     """Plan the repairs in every swarm that has a leader."""
-    repairs, troubles = RepairPlan(), _troubles(play)
+    repairs, troubles = RepairPlan(may_act=not play.needs_confirmation), _troubles(play)
     names: list[str] = []
     for swarm in play.required("result", HealthResult).swarms:
         if not swarm.host:

@@ -11,11 +11,9 @@
   ansible.builtin.fail:
     msg: Nothing was changed. Set health_confirmed to true to do it.
   run_once: true
-  vars:
-    __health_may_act: "{{ lookup('quorate.swarm.setting', 'health_confirmed') | bool }}"
   when:
     - __health_remedy.steps | length > 0
-    - not __health_may_act
+    - not __health_remedy.may_act
 
 - name: Repair one manager at a time
   ansible.builtin.include_tasks: step.yml

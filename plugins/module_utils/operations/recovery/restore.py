@@ -18,6 +18,7 @@ from ...archive.opened import Opened, open_archive
 from ...engine.model import version_tuple
 from ...engine.survey import Survey, survey
 from ...errors import BadArchive, Refused, SwarmError, WrongKey
+from ...raft.comparison import Likeness, compare_stores
 from ...results.backup_info import ReachedPoint, ReissuedCertificate
 from ...results.forced_cluster import TakenOver
 from ...results.manifest import Manifest
@@ -39,7 +40,7 @@ class Before:
     Attributes:
         has_state: Whether its state directory holds anything.
         cluster_id: The swarm of that state, by the node certificate on disk; None when it has none that can be read.
-        is_archived: Whether that state is the one of the archive, and nothing came after it: a restore was interrupted.
+        is_archived: Whether that state has the entries of the archive, and no engine has added any: a restore was interrupted.
     """
 
     found: Survey
@@ -170,14 +171,14 @@ class Restore(ForceNewCluster):
                 remedy="Set move_address to give the manager an address of this host, or restore on a host with that address",
             )
         self.plan_workloads(self.copy, facts)
-        is_archived = self._is_archived(facts)
-        self.keeps_old = not is_archived
+        likeness = self._likeness()
+        self.keeps_old = likeness is not Likeness.SAME
         before = Before(
             found=found,
             engine_version=found.local.engine_version if found.local else self.daemon.engine_version(),
             has_state=self.state.exists,
             cluster_id=state_facts.read_cluster_id(self.state.path),
-            is_archived=is_archived,
+            is_archived=likeness is not Likeness.DIFFERENT,
         )
         obstacles.add(
             *host_obstacles(before, cluster_id=facts.cluster_id, engine_version=engine_version, allowed=self.params)
@@ -209,23 +210,21 @@ class Restore(ForceNewCluster):
             newer += [(role.lower(), token) for role, token in (self.engine.swarm().get("JoinTokens") or {}).items()]
         return sorted({role for role, token in newer if token != restored.get(role)})
 
-    def _is_archived(self, facts: state_facts.StateFacts) -> bool:
-        """Whether the state of this host is what the archive holds, as a restore leaves it that lost its power.
+    def _likeness(self) -> Likeness:
+        """Compare the state of this host with the copy. A restore that lost its power leaves it the same, or edited.
 
-        Without a quorum an engine may vote, but appends nothing to the log. The restore may have parked services there.
+        Without a quorum an engine may vote, but appends nothing to the log.
         """
-        if not self.state.exists:
-            return False
-        here = state_facts.read_state(self.state.path, live=True)
-        added = len(self.parking.entries()) if self.parking else 0
-        return (
-            (here.node_id, here.cluster_id) == (facts.node_id, facts.cluster_id)
-            and here.raft is not None
-            and facts.raft is not None
-            and here.raft.last_index in (facts.raft.last_index, facts.raft.commit_index + added)
-        )
+        if not self.state.exists or self.facts.raft is None:
+            return Likeness.DIFFERENT
+        here = state_facts.read_state(self.state.path, live=True, with_raft=False)
+        if (here.node_id, here.cluster_id) != (self.facts.node_id, self.facts.cluster_id):
+            return Likeness.DIFFERENT
+        return compare_stores(self.state.path, self.copy, self._raft_keys(self.copy))
 
     def complete(self) -> state_facts.StateFacts:
+        if not self.keeps_old:  # the engine may have written until it stopped
+            self.keeps_old = self._likeness() is not Likeness.SAME
         return self.facts
 
     def run(self) -> CompletedRestore:

@@ -48,6 +48,7 @@ from ansible_collections.quorate.swarm.tests.unit.fake_host import (
     FakeHost,
     node_key_pem,
     raft_contents,
+    raft_likeness,
     raft_newest_entry,
     raft_position,
 )
@@ -257,6 +258,7 @@ def world(tmp_path: Path, api: FakeApi, clock: Clock, monkeypatch: pytest.Monkey
     monkeypatch.setattr(raft_store, "position", raft_position)
     monkeypatch.setattr(wal, "newest_entry", raft_newest_entry)
     monkeypatch.setattr(raft_store, "contents", raft_contents)
+    monkeypatch.setattr(module, "compare_stores", raft_likeness)
     world.back_up()
     return world
 
@@ -365,6 +367,23 @@ def test_a_restore_that_lost_its_power_after_the_swap_is_done_again(world: World
     assert world.host.condition == "manager"
     assert (result["node_id"], result["quarantine"]) == ("id-m2", None)
     assert world.names() == ["swarm"]
+
+
+def test_other_content_under_the_same_index_is_kept(world: World) -> None:
+    lose_power_after_the_swap(world)
+    world.host.change(lambda store: store.update(secrets=[]))
+    with pytest.raises(Refused, match="replace_state"):
+        world.make()
+    assert world.make(replace_state=True)["quarantine"]
+    assert world.names() == ["swarm", "swarm.quarantine"]
+
+
+def test_a_state_that_changes_after_the_check_is_kept(world: World) -> None:
+    lose_power_after_the_swap(world)
+    restore = world.restore(replace_state=True)
+    restore.prepare()
+    world.host.change(lambda store: store.update(secrets=[]))
+    assert restore.run().quarantine
 
 
 @pytest.mark.parametrize(

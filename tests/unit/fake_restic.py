@@ -55,7 +55,7 @@ elif verb == "dump":
         fail("cannot dump file: path not found in snapshot")
     sys.stdout.buffer.write(open(os.path.join(repository, arguments[0]), "rb").read())
 elif verb == "forget":
-    gone = set(arguments) - {"--prune", "--quiet"}
+    gone = set(arguments) - {"--prune"}
     if not gone <= {entry["id"] for entry in snapshots}:
         fail("Ignoring %s: no matching ID found" % gone)
     json.dump([entry for entry in snapshots if entry["id"] not in gone], open(index, "w"))

@@ -9,6 +9,7 @@ The repository, its password and the credentials of its backend are in the envir
 from __future__ import annotations
 
 import dataclasses
+import errno
 import io
 import json
 import os
@@ -25,6 +26,7 @@ from ..host.files import chunks_of, sha256_of
 from ..host.time_limit import TimeLimit
 from ..parsing.destinations import parse_repository, without_credentials
 from ..wait import wait_for
+from .vanished_files import only_vanished
 
 #: A command that only opens the repository.
 READ_CONFIG = ("cat", "config", "--no-lock")
@@ -48,7 +50,17 @@ class RepositoryInUse(SwarmError):
     """Another restic holds the lock of the repository; it is worth waiting for."""
 
 
-class FilesVanished(CopyFailed):
+class ResticFailed(CopyFailed):
+    """restic has exited with an error."""
+
+    #: All that it wrote to stderr, masked and on one line. The cause has only the end.
+    messages = ""
+
+
+ResticFailed.kind = CopyFailed.kind
+
+
+class FilesVanished(ResticFailed):
     """restic has stored a snapshot without some files, which were removed while it ran."""
 
 
@@ -94,7 +106,7 @@ def _timed_out(verb: str, status: int, text: str, timeout: float) -> SwarmError:
     return CopyFailed(f"run restic {verb}", f"{cause}: {text[-800:]}" if text else cause, remedy)
 
 
-def failure(verb: str, status: int, text: str) -> SwarmError:
+def failure(verb: str, status: int, text: str, *, has_vanished: bool = False) -> SwarmError:
     """The error for C(restic VERB) that ended with this status and this masked message."""
     low = text.lower()
     if "already locked" in low or status == 11:
@@ -102,18 +114,30 @@ def failure(verb: str, status: int, text: str) -> SwarmError:
     remedy = "Correct it, and run again"
     if "wrong password" in low or status == 12:
         remedy = "Use the password of this repository"
+    elif "unsupported repository version" in low:
+        remedy = "Install restic 0.14 or newer on this host, and no older than the one that created the repository"
     elif "unable to create lock" in low:
         remedy = "A backup needs write access to the repository"
     elif "unable to open config file" in low or status == 10:
         remedy = "Correct the repository, or create it: run restic init, or set initialize to true"
-    kind = FilesVanished if status == _INCOMPLETE and _only_vanished(text) else CopyFailed
-    return kind(f"run restic {verb}", f"it exited with status {status}: {text[-800:]}", remedy, status=status)
+    kind = FilesVanished if has_vanished else ResticFailed
+    error = kind(f"run restic {verb}", f"it exited with status {status}: {text[-800:]}", remedy, status=status)
+    error.messages = text
+    return error
 
 
-def _only_vanished(text: str) -> bool:
-    """Whether every file that restic backup --json could not read no longer existed. Some versions give only ENOENT."""
-    problems = text.split('"message_type":"error"')[1:]
-    return bool(problems) and all(re.search(r'no such file|"Err":2\b', problem) for problem in problems)
+def _not_started(verb: str, error: OSError) -> SwarmError:
+    if error.errno == errno.E2BIG:
+        remedy = "Shorten the variables in environment, or select fewer snapshots or paths at once"
+    elif error.filename is None:
+        remedy = "Check the free memory of this host, and its limits for processes and open files"
+    elif error.filename != "restic":
+        remedy = "Check that this directory exists and can be read"
+    elif error.errno == errno.ENOENT:
+        remedy = "Install restic on this host, or run quorate.swarm.prepare"
+    else:
+        remedy = "Check that the restic on PATH is executable, and built for this host"
+    return CopyFailed(f"run restic {verb}", str(error), remedy)
 
 
 class ResticProgram:
@@ -177,7 +201,7 @@ class ResticProgram:
         for start in range(0, len(snapshots), _IDS_AT_ONCE):
             end = start + _IDS_AT_ONCE
             options = ["--prune"] if prune and end >= len(snapshots) else []
-            run(["forget", "--quiet", *options, *snapshots[start:end]])
+            run(["forget", *options, *snapshots[start:end]])
 
     def run(self, command: t.Sequence[str], *, directory: Path | None = None, output: t.IO[bytes] | None = None) -> str:
         """Run restic, waiting while the repository is locked. Writes what it prints to C(output), and returns its SHA-256."""
@@ -205,11 +229,13 @@ class ResticProgram:
                 checksum = sha256_of(chunks_of(t.cast("t.IO[bytes]", process.stdout)), output)
                 status = process.wait()
             errors.seek(0)
-            text = _masked(errors.read().decode(errors="replace"), self._environment)
+            stderr = errors.read().decode(errors="replace")
+        text = _masked(stderr, self._environment)
         if limit.has_expired:
             raise _timed_out(command[0], status, text, self._timeout)
         if status:
-            error = failure(command[0], status, text)
+            has_vanished = status == _INCOMPLETE and only_vanished(stderr, directory or Path(os.sep))
+            error = failure(command[0], status, text, has_vanished=has_vanished)
             if output and output.seekable() and isinstance(error, RepositoryInUse):  # the next attempt starts afresh
                 output.seek(0)
                 output.truncate()
@@ -231,6 +257,4 @@ class ResticProgram:
                 preexec_fn=ending_with_parent(signal.SIGINT),  # noqa: PLW1509 -- one C call, which takes no lock
             )
         except OSError as error:
-            raise CopyFailed(
-                f"run restic {command[0]}", str(error), "Install restic on this host, or run quorate.swarm.prepare"
-            ) from error
+            raise _not_started(command[0], error) from error

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import shutil
 import subprocess
@@ -12,7 +13,12 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import ResticProgram
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import (
+    FilesVanished,
+    ResticProgram,
+    failure,
+)
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed
 
 pytestmark = pytest.mark.skipif(not shutil.which("restic"), reason="restic is not installed")
 
@@ -58,3 +64,62 @@ def test_50000_snapshots_are_forgotten_in_commands_that_can_start_and_pruned_onc
     commands = [line.split() for line in (tmp_path / "commands").read_text().splitlines()]
     assert [word for command in commands for word in command if len(word) == 64] == snapshots
     assert [command for command in commands if "--prune" in command] == [commands[-1]]
+
+
+# What restic 0.14.0 and 0.18.0 printed while the files of a directory were created and removed
+GONE_14 = {"Op": "lstat", "Path": "busy/kept", "Err": 2}
+GONE_18 = {"message": "incomplete metadata for busy/kept: xattr.list busy/kept: no such file or directory"}
+OPAQUE_14 = {}
+DENIED = {"Op": "open", "Path": "busy/no such file or directory", "Err": 13}
+
+
+@pytest.mark.parametrize(
+    ("errors", "has_vanished"),
+    [
+        ([(GONE_14, "busy/kept"), (GONE_18, "busy/kept")], True),
+        ([(OPAQUE_14, "busy/gone"), (OPAQUE_14, "{}/busy/gone/below"), (OPAQUE_14, "busy/kept/below")], True),
+        ([(OPAQUE_14, "busy/gone"), (OPAQUE_14, "busy/kept")], False),
+        ([(OPAQUE_14, "{}/busy/two  blanks")], False),
+        ([(OPAQUE_14, "busy/dangling")], False),
+        ([(OPAQUE_14, "busy/caf\ufffd")], False),  # Go's JSON has this for any byte that is not UTF-8
+        ([(OPAQUE_14, "")], False),
+        ([(DENIED, "busy/no such file or directory")], False),
+        ([], False),
+    ],
+)
+def test_only_files_that_are_gone_count_as_vanished(tmp_path, errors, has_vanished):
+    (tmp_path / "busy").mkdir()
+    (tmp_path / "busy/kept").touch()
+    (tmp_path / "busy/two  blanks").touch()
+    (tmp_path / "busy/dangling").symlink_to("gone")
+    lines = [
+        json.dumps({"message_type": "error", "error": error, "item": item.format(tmp_path)}, separators=(",", ":"))
+        for error, item in errors
+    ]
+    (tmp_path / "errors").write_text("\n".join([*lines, "Warning: at least one source file could not be read"]))
+    (tmp_path / "restic").write_text("#!/bin/sh\n/bin/cat errors >&2\nexit 3\n")
+    (tmp_path / "restic").chmod(0o755)
+    with pytest.raises(CopyFailed) as caught:
+        ResticProgram({"PATH": str(tmp_path)}, timeout=120).run(["backup"], directory=tmp_path)
+    assert isinstance(caught.value, FilesVanished) is has_vanished
+
+
+def test_a_repository_of_a_newer_version_asks_for_a_newer_restic():
+    """restic 0.11 prints this for a repository that 0.14 has created."""
+    error = failure("cat", 1, "Fatal: config cannot be loaded: unsupported repository version")
+    assert "restic 0.14 or newer" in error.remedy
+
+
+def test_an_error_has_all_messages_but_shows_only_the_last():
+    error = failure("restore", 1, "first " + "more " * 1000)
+    assert (error.kind, error.messages[:6], "first" in f"{error} {error.details}") == ("copy_failed", "first ", False)
+
+
+def test_only_a_missing_restic_is_to_be_installed(restic, tmp_path):
+    with pytest.raises(CopyFailed, match="Install restic"):
+        ResticProgram({"PATH": str(tmp_path)}, timeout=120).run(["version"])
+    with pytest.raises(CopyFailed, match="Argument list too long") as too_long:
+        restic.run(["forget", "0" * 3_000_000])
+    with pytest.raises(CopyFailed, match="No such file or directory.*gone") as no_directory:
+        restic.run(["backup", "a"], directory=tmp_path / "gone")
+    assert "Install" not in f"{too_long.value} {no_directory.value}"

@@ -33,7 +33,7 @@ options:
     choices: [auto, packages, venv]
     default: auto
   programs:
-    description: Optional programs to install as well.
+    description: Optional programs to install as well. The task fails if restic is older than 0.14.
     type: list
     elements: str
     choices: [age, restic, zstd]

@@ -14,7 +14,7 @@ from ...host import environment_builder, private_environment
 from ...host.daemon import Daemon
 from ...host.library_probe import MISSING
 from ...host.packages import PackageManager, package_manager
-from ...host.requirements import REQUIREMENTS, described, program_problems
+from ...host.requirements import REQUIREMENTS, RESTIC_REMEDY, described, find_program, program_problems, restic_problem
 from ...host.unsupported import limitations
 from ...module import Host
 from ...results.requirements import RequirementsResult
@@ -39,7 +39,7 @@ class Preparation:
         uses_environment = has_environment and self._method != "packages"
         python = private_environment.location() / "bin/python" if uses_environment else sys.executable
         libraries = environment_builder.probe(self._host.run, python)
-        programs = program_problems(self._host.params["programs"])
+        programs = self._program_problems()
         self._result = RequirementsResult(
             problems=described({**libraries, **programs}),
             environment=str(private_environment.location()) if has_environment else None,
@@ -58,6 +58,8 @@ class Preparation:
         if libraries or programs:
             cause = "; ".join(described({**libraries, **programs}))
             remedy = "Enable a repository with working packages (on Enterprise Linux: EPEL), or install them by hand"
+            if programs.get("restic", MISSING) != MISSING:
+                remedy = RESTIC_REMEDY if len(programs) + len(libraries) == 1 else f"{remedy}. {RESTIC_REMEDY}"
             if libraries:
                 remedy += ". For the libraries, prepare_method=auto uses a virtual environment instead"
             raise MissingLibrary(_ATTEMPTED, cause, remedy, requirements=[*libraries, *programs])
@@ -100,7 +102,27 @@ class Preparation:
     def _install_programs(self, problems: dict[str, str]) -> dict[str, str]:
         """Returns the problems that are left."""
         left = {name: problem for name, problem in problems.items() if not self._install([REQUIREMENTS[name].package])}
-        return left if self._host.check else program_problems(self._host.params["programs"])
+        if not self._host.check:
+            return self._program_problems()
+        if "restic" in problems.keys() - left.keys():
+            left.update(self._problem_of_packaged_restic())
+        return left
+
+    def _program_problems(self) -> dict[str, str]:
+        problems = program_problems(self._host.params["programs"])
+        restic = find_program("restic")
+        if restic and "restic" in self._host.params["programs"] and "restic" not in problems:
+            dummy, printed, errors = self._host.run([restic, "version"])
+            problem = restic_problem(printed or errors)
+            if problem:
+                problems["restic"] = problem
+        return problems
+
+    def _problem_of_packaged_restic(self) -> dict[str, str]:
+        """What would be wrong after its installation."""
+        versions = self._manager.available(["restic"]).get("restic") if self._manager else None
+        problem = restic_problem(f"restic {versions[0].rpartition(':')[2]}") if versions else ""
+        return {"restic": problem} if problem else {}
 
     def _install_libraries(self, problems: dict[str, str]) -> dict[str, str]:
         """Returns the problems that are left. Broken libraries are not replaced, because other software may use them."""

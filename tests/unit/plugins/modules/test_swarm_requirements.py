@@ -5,6 +5,9 @@
 
 from __future__ import annotations
 
+import os
+import shutil
+
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.host import daemon, environment_builder, private_environment
@@ -81,6 +84,44 @@ def test_check_mode_then_two_runs(machine, run_module, method, state, expected):
     first, second = run_module(main, method=method), run_module(main, method=method)
     assert (first.get("failed"), first["changed"], second["changed"]) == (None, bool(expected), False)
     assert machine.done == expected
+
+
+@pytest.fixture
+def restic(machine, tmp_path, monkeypatch):
+    """Returns a function that sets the versions of the installed restic and of its package."""
+    program = tmp_path / "restic"
+    program.write_text(f"#!/bin/sh\ncat {tmp_path}/installed\n")
+    program.chmod(0o755)
+    monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
+    monkeypatch.setattr(prepare, "program_problems", lambda names: {})
+    machine.install = lambda names: shutil.copy(tmp_path / "packaged", tmp_path / "installed")
+
+    def give(installed, packaged):
+        machine.available = lambda names: {"restic": [f"{packaged}-1+b5"]}
+        for name, version in (("installed", installed), ("packaged", packaged)):
+            (tmp_path / name).write_text(f"restic {version} compiled with go1.15.9 on linux/amd64")
+
+    return give
+
+
+def test_an_old_restic_fails_with_its_version_if_the_package_is_no_newer(restic, run_module):
+    restic("0.11.0", "0.11.0")
+    result = run_module(main, programs="restic")
+    assert result["failed"]
+    assert "restic is too old (0.11.0; 0.14 or newer is required)" in result["msg"]
+    assert "https://restic.net/" in result["msg"]
+
+
+def test_check_mode_finds_an_old_restic(restic, run_module):
+    restic("0.12.1", "0.12.1")
+    assert "restic is too old (0.12.1" in run_module(main, programs="restic", check=True)["msg"]
+
+
+def test_an_old_restic_is_upgraded_if_the_package_is_newer(restic, run_module):
+    restic("0.12.1", "0.14.0")
+    assert not run_module(main, programs="restic", check=True).get("failed")
+    first, second = run_module(main, programs="restic"), run_module(main, programs="restic")
+    assert (first.get("failed"), first["changed"], second["changed"]) == (None, True, False)
 
 
 def test_broken_packages_do_not_replace_a_working_environment(machine, run_module):

@@ -14,8 +14,12 @@ import re
 import typing as t
 from pathlib import Path
 
-from ..archive.restic_program import FilesVanished, ResticProgram, environment_of
+from ansible.module_utils.common.warnings import warn
+
+from ..archive.restic_program import FilesVanished, ResticFailed, ResticProgram, environment_of
 from ..errors import CopyFailed, Refused
+from . import links, selinux
+from .restic_version import version_of
 from .trees import OWN_PREFIX
 
 #: doc_fragments/data_repository.py
@@ -33,6 +37,8 @@ OWN_VARIABLES = tuple(
 OPEN_TIMEOUT = 90
 #: The name of a dump or an image in its snapshot.
 STREAM = "stream"
+#: The first versions of restic with these features.
+_SPARSE_FILES, _ANY_LINK_TARGET, _EXCLUDE_XATTR = (0, 15), (0, 16), (0, 18)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -53,19 +59,34 @@ class DataRepository:
         self._tags = ",".join(params.get("tags") or ())
 
     @functools.cached_property
+    def _version(self) -> tuple[int, ...]:
+        return version_of(self._restic, where="this node")
+
+    @property
     def restores_holes(self) -> bool:
-        """Whether restic is 0.15 or newer, and so restores sparse files as such."""
-        version = re.search(rb"(\d+)\.(\d+)", self._restic.read(["version"]))
-        return version is not None and (int(version[1]), int(version[2])) >= (0, 15)
+        """Whether restic restores sparse files as such."""
+        return self._version >= _SPARSE_FILES
+
+    def require_program(self) -> tuple[int, ...]:
+        """Return the version of restic, without using the repository. Raises SwarmError if it is missing or too old."""
+        return self._version
 
     def require_open(self) -> None:
-        """Raises CopyFailed if the repository cannot be reached, or the password is wrong."""
+        """Raises SwarmError if restic is too old, the repository cannot be reached, or the password is wrong."""
+        self.require_program()
         self._restic.with_timeout(OPEN_TIMEOUT).prepare(initialize=False, check_mode=True)
+
+    def missing_snapshots(self, ids: t.Iterable[str]) -> set[str]:
+        """Those of these full IDs that the repository lacks. Raises as require_open() does."""
+        self.require_program()
+        wanted = set(ids)
+        listed = self._restic.with_timeout(OPEN_TIMEOUT).snapshots("--no-lock", *sorted(wanted))
+        return wanted.difference(each["id"] for each in listed)
 
     def require_snapshots(self, wanted: t.Mapping[str, str]) -> None:
         """Refuse if any of these snapshots is missing. C(wanted) has what each contains, by ID."""
-        listed = {each["id"] for each in self._restic.with_timeout(OPEN_TIMEOUT).snapshots("--no-lock", *wanted)}
-        missing = [f"{what} (snapshot {snapshot[:8]})" for snapshot, what in wanted.items() if snapshot not in listed]
+        lost = self.missing_snapshots(wanted)
+        missing = [f"{what} (snapshot {snapshot[:8]})" for snapshot, what in wanted.items() if snapshot in lost]
         if missing:
             cause = f"the repository lacks {', '.join(missing)}"
             raise Refused("restore data", cause, "Choose another recovery point with swarm_recovery_point")
@@ -75,14 +96,25 @@ class DataRepository:
 
         Every file is read: a write through mmap changes no timestamp, so restic could not tell that it has changed.
         """
+        self._require_storable_links(path)
         printed = io.BytesIO()
-        command = [*self._backup, "--force", f"--exclude={_literal(path)}/{OWN_PREFIX}*", "--", path.name]
+        command = [*self._backup, "--force", f"--exclude={_literal(path)}/**/{OWN_PREFIX}*", "--", path.name]
         try:
             self._restic.run(command, directory=path.parent, output=printed)
         except FilesVanished:
             if not is_live:
                 raise
         return _summary(printed)
+
+    def _require_storable_links(self, path: Path) -> None:
+        endangered = links.links_not_utf8(path) if self._version < _ANY_LINK_TARGET else []
+        if endangered:
+            version = ".".join(map(str, self._version))
+            cause = (
+                f"restic {version} would corrupt symbolic links whose target is not UTF-8: {links.named(endangered)}"
+            )
+            remedy = "Install restic 0.16 or newer on all nodes, or change these links"
+            raise CopyFailed("run restic backup", cause, remedy)
 
     def store_stream(self, source: t.IO[bytes]) -> Snapshot:
         """Store what a pipe delivers. restic cannot tell whether the writer has failed, so the caller has to."""
@@ -92,8 +124,26 @@ class DataRepository:
 
     def restore_tree(self, snapshot: str, directory: Path) -> None:
         """Restore a snapshot of store_tree() as an entry of this directory."""
-        sparse = ["--sparse"] if self.restores_holes else []
-        self._restic.run(["restore", "--quiet", "--no-lock", *sparse, f"--target={directory}", snapshot])
+        options = ["--sparse"] if self.restores_holes else []
+        if self._lacks_the_labels_of(directory, snapshot):
+            options.append(f"--exclude-xattr={selinux.LABEL}")  # instead of one error for each file
+        try:
+            self._restic.run(["restore", "--quiet", "--no-lock", *options, f"--target={directory}", snapshot])
+        except ResticFailed as error:
+            if not selinux.only_labels_were_kept(error.messages):
+                raise
+        suspect = links.links_with_replacement(directory)
+        if suspect:
+            warn(
+                f"Restored symbolic links have the character U+FFFD in their target: {links.named(suspect)}. restic before "
+                "0.16 writes it for bytes that are not UTF-8, in a backup and in a restore. Check these links."
+            )
+
+    def _lacks_the_labels_of(self, directory: Path, snapshot: str) -> bool:
+        """A snapshot that has SELinux labels keeps them: a container may need that of its bind mount."""
+        if self._version < _EXCLUDE_XATTR or not selinux.labels_files(directory):
+            return False
+        return not selinux.has_labels(self._restic.read(["cat", "--no-lock", "tree", f"{snapshot}:/"]))
 
     def restore_stream(self, snapshot: str, target: t.IO[bytes]) -> None:
         self._restic.run_once(["dump", "--quiet", "--no-lock", snapshot, f"/{STREAM}"], output=target)

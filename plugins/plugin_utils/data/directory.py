@@ -20,7 +20,7 @@ import tempfile
 import typing as t
 from pathlib import Path
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import ResticProgram
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import ResticFailed, ResticProgram
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, Refused, SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.host.disk import sync_directory
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.damaged_files import (
@@ -151,11 +151,11 @@ def _full_disk_named(path: Path) -> t.Iterator[None]:
         if error.errno not in (errno.ENOSPC, errno.EDQUOT) or _free(path) >= _LEAST_FREE:  # it may be another disk
             raise
         raise full_disk(path, str(error.strerror)) from error
-    except CopyFailed as error:
-        says_so = NO_SPACE.search(error.cause) and str(path) in error.cause
-        if not says_so and _free(path):  # restic 0.14 buries the cause above a long stack trace
+    except ResticFailed as error:
+        reason = NO_SPACE.search(error.messages)
+        if not reason or str(path) not in error.messages:
             raise
-        raise full_disk(path, f"could not {error.attempted}: {error.cause.rstrip('.')}") from error
+        raise full_disk(path, f"could not {error.attempted}: {reason[0]}") from error
 
 
 # -- uploads, and what they leave behind -------------------------------------------------------------------------------

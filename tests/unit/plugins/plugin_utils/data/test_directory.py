@@ -16,6 +16,7 @@ from types import SimpleNamespace
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import failure
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import directory, tunnel
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.directory import RepositoryFull
@@ -229,11 +230,15 @@ def test_data_is_removed_with_no_byte_free(small, tmp_path):
     assert small.restored(kept, tmp_path / "restored") == shared
 
 
-def test_restic_running_out_of_space_is_named_and_the_reserve_comes_back(small):
-    directory.require_room(small.path)
+def test_a_full_disk_without_a_reserve_is_named(small):
     fill(small)
     with pytest.raises(RepositoryFull, match="no space left on device"), directory.room_for_removal(small.path):
-        raise CopyFailed("run restic backup", f"write {small.path}/points/data/x: no space left on device")
-    assert (small.path / "reserve").stat().st_size == MIB
+        directory.prune(small.path, small.restic)
+
+
+def test_another_full_disk_is_not_blamed_on_the_repository_and_the_reserve_comes_back(small):
+    directory.require_room(small.path)
+    fill(small)
     with pytest.raises(CopyFailed, match="restic-temp-pack"), directory.room_for_removal(small.path):
-        raise CopyFailed("run restic backup", "write /tmp/restic-temp-pack-1: no space left on device")
+        raise failure("backup", 1, "write /tmp/restic-temp-pack-1: no space left on device")
+    assert (small.path / "reserve").stat().st_size == MIB

@@ -1,0 +1,39 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Restore files without SELinux labels on a host that labels every file.
+
+Since 0.17, restic removes the extended attributes that a file lacks in its snapshot. SELinux refuses that for the label,
+and restic then restores the rest of the file and exits with 1 (internal/fs/node_xattr.go).
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+from pathlib import Path
+
+LABEL = "security.selinux"
+_KEPT_LABEL = re.compile(r".*: xattr\.LRemove .* security\.selinux: permission denied ?")
+
+
+def labels_files(directory: Path) -> bool:
+    """Whether new files in this directory get a label."""
+    try:
+        return LABEL in os.listxattr(directory if directory.exists() else directory.parent)
+    except OSError:
+        return False
+
+
+def has_labels(tree: bytes) -> bool:
+    """Whether the top of a snapshot is labelled, by the output of C(restic cat tree)."""
+    nodes = json.loads(tree)["nodes"]
+    return any(each["name"] == LABEL for node in nodes for each in node.get("extended_attributes") or ())
+
+
+def only_labels_were_kept(messages: str) -> bool:
+    """Whether restic restore has finished, and has reported no error but labels that it could not remove."""
+    reported, dummy, total = messages.rpartition("Fatal: There were ")
+    errors = reported.split("ignoring error for ")[1:]
+    return total == f"{len(errors)} errors" and all(map(_KEPT_LABEL.fullmatch, errors))

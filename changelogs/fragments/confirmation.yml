@@ -2,7 +2,12 @@
 minor_changes:
   - recover_quorum - add ``recover_quorum_force``. With ``false``, a confirmed run starts and unlocks managers, but only
     prints the plan of a new cluster.
+  - swarm_backup_info - add ``read_specs``, which returns the labels of the nodes and the data paths of the services.
+  - swarm_node - ``labels`` and ``availability`` can be combined with ``replaces``.
+  - bring_nodes_back - add ``bring_nodes_back_settings``.
 bugfixes:
+  - restore, replay, bring_nodes_back - a host that replaces several nodes gets the labels of all of them. A label with
+    different values is refused before any change.
   - A playbook with a variable ``NAME_confirmed`` changes nothing without it. Until then, its modules run in check mode.
   - restore - an unconfirmed run on a swarm that still runs no longer starts, unlocks or joins nodes, releases parked
     services, or rotates the unlock key. It prints these steps and fails.

@@ -63,6 +63,11 @@ options:
         just before that object was removed, or a raft log index from M(quorate.swarm.swarm_history).
       - The earliest available point is the archive's oldest raft snapshot.
     type: str
+  read_specs:
+    description: At level V(raft) and above, also return RV(archives[].specs).
+    type: bool
+    default: false
+    version_added: 1.1.0
   wait_timeout:
     description:
       - At level V(boot), seconds to wait for the engine to load the state, and again for it to become the leader.
@@ -164,6 +169,21 @@ archives:
       description: The point in time that O(at) reaches, see RV(quorate.swarm.swarm_restore#module:point).
       returned: with O(at)
       type: dict
+    specs:
+      description: The parts of the specs of nodes and services that a restore needs for its plan.
+      returned: with O(read_specs)
+      type: dict
+      version_added: 1.1.0
+      contains:
+        nodes:
+          description: The nodes, with C(id), C(version), C(hostname), C(state), C(availability) and C(labels).
+          type: list
+          elements: dict
+        data_environments:
+          description:
+            - For each service, by name, the variables that say where its data is, such as C(PGDATA). No other
+              variable is returned.
+          type: dict
     boot:
       description: Result of the test restore. Only at level V(boot).
       type: dict
@@ -203,6 +223,7 @@ ARGUMENTS: dict[str, t.Any] = {
     "archive": {"type": "path"},
     "newest": {"type": "int"},
     "at": {"type": "str"},
+    "read_specs": {"type": "bool", "default": False},
     "level": {"type": "str", "choices": list(check.LEVELS), "default": "files"},
     "engine_packages": {"type": "list", "elements": "str", "default": []},
 }
@@ -210,7 +231,11 @@ ARGUMENTS: dict[str, t.Any] = {
 
 def inspect(host: Host) -> BackupInfo:
     params, archive = host.params, host.params["archive"]
-    how: dict[str, t.Any] = {"unlock_keys": parse_unlock_keys(params["unlock_keys"]), "at": params["at"]}
+    how: dict[str, t.Any] = {
+        "unlock_keys": parse_unlock_keys(params["unlock_keys"]),
+        "at": params["at"],
+        "read_specs": params["read_specs"],
+    }
     verify: check.Verify | None = None
     if params["level"] == "boot":
         require_programs()

@@ -72,6 +72,8 @@ options:
       - IDs of the former nodes of the same host. Unless the node has its own labels or availability, it inherits them
         from the first former node that has any. The former nodes are then removed.
       - A node that is paused and has no labels inherits too.
+      - O(labels) and O(availability) are applied on top of that, before the former nodes are removed. The module does
+        not wait for a drain then.
       - Constraints on their IDs are changed to the new ID, unless that would rerun a job or resume a paused update.
       - Even with an empty list, nodes with the same host name and address count as former nodes if they are down and
         not Raft members. The module waits until the new node is ready.
@@ -198,7 +200,7 @@ ARGUMENTS: dict[str, t.Any] = {
 
 
 def main() -> None:
-    exclusive = [("step_down", name) for name in CHANGES[:-1]] + [("replaces", name) for name in CHANGES]
+    exclusive = [("step_down", name) for name in CHANGES[:-1]] + [("replaces", "role"), ("replaces", "step_down")]
     run(lambda host: NodeChange(host).run(), {**DOCKER, **VOLUMES, **ARGUMENTS}, mutually_exclusive=exclusive)
 
 

@@ -14,6 +14,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload impo
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts.startable import CONFIGURATION
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.constraints import constraints_on
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.merging import NodeSettings
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import UnfinishedRejoin
 from ansible_collections.quorate.swarm.plugins.module_utils.results.member import MemberResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.node import NodeResult
@@ -23,7 +24,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settin
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_addresses import addresses_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.node_steps import HeldNode, InheritedSettings, JoinStep
+from ansible_collections.quorate.swarm.plugins.plugin_utils.node_steps import HeldNode, JoinStep
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.successor_data import (
     check_data,
@@ -81,7 +82,7 @@ def plan_join(
     lines = [f"{host}: {constraint.planned()}" for constraint in constraints]
     gone = None if replaces else predecessor(info, view, removed)
     if gone:
-        step.inherits = InheritedSettings(dict(gone.labels), gone.availability)
+        step.inherits = NodeSettings(dict(gone.labels), gone.availability)
         step.availability = gone.availability
         lines.append(f"{host}: will get the labels and the availability of {gone.name}")
         lines += check_inherited_data(host, info, workloads, gone, attempted=attempted)

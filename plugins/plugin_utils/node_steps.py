@@ -9,16 +9,9 @@ import dataclasses
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import OMIT_NONE
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.merging import NodeSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import NO_ANSWER, Plan, Play
-
-
-@dataclasses.dataclass(frozen=True)
-class InheritedSettings:
-    """What a new node takes over from a node that the swarm no longer lists."""
-
-    labels: dict[str, str]
-    availability: str
 
 
 @dataclasses.dataclass
@@ -29,7 +22,10 @@ class JoinStep:
     replaces: list[str]  #: IDs of its former nodes
     address: str  #: the address to advertise; empty for that of its previous node
     availability: str | None = dataclasses.field(default=None, metadata=OMIT_NONE)
-    inherits: InheritedSettings | None = dataclasses.field(default=None, metadata=OMIT_NONE)
+    #: What it takes over from a node that the swarm no longer lists.
+    inherits: NodeSettings | None = dataclasses.field(default=None, metadata=OMIT_NONE)
+    #: What it gets if it replaces the nodes of several hosts.
+    merged: NodeSettings | None = dataclasses.field(default=None, metadata=OMIT_NONE)
     #: IDs of the former nodes after which restored volumes of the host are named.
     adopts: list[str] | None = dataclasses.field(default=None, metadata=OMIT_NONE)
 

@@ -39,6 +39,7 @@ class RecreationPlan(Plan):
     keys_of: str  #: the swarm whose unlock keys it needs, or C(any)
     volumes: dict[str, list[str]]  #: the volume names on each node that responded, by node ID
     has_archive: bool = False  #: whether the objects come from an archive, and not from the manager's log
+    read_specs: bool = False  #: whether the plan of the data needs the specs of the archive's services
     nodes: dict[str, str] = dataclasses.field(default_factory=dict)  #: new host names by former ones
     data: DataPlan = dataclasses.field(default_factory=DataPlan)  #: what is restored before services are created
 

@@ -142,6 +142,16 @@ def api_node(node: Region) -> Json:
     }
 
 
+def environment_of(service: Region) -> list[str]:
+    """The variables of a service, as C(NAME=VALUE). They may be secret."""
+    return [entry.octets().decode(errors="replace") for entry in service.part(3).part(2).part(1).parts(5)]
+
+
+def version_of(stored: Region) -> int:
+    """The raft index of an object's last change."""
+    return stored.part(2).part(1).integer(1)
+
+
 def is_plugin(service: Region) -> bool:
     return 1 not in service.part(3).part(2).last
 

@@ -70,6 +70,24 @@ class DrillResult:
 
 
 @dataclasses.dataclass(frozen=True)
+class ArchivedNodeSpec:
+    id: str
+    version: int
+    hostname: str
+    state: str
+    availability: str
+    labels: dict[str, str]
+
+
+@dataclasses.dataclass(frozen=True)
+class ArchivedSpecs:
+    """What the option C(read_specs) adds."""
+
+    nodes: list[ArchivedNodeSpec]
+    data_environments: dict[str, dict[str, str]]  #: by service name, see engine/data_environment.py
+
+
+@dataclasses.dataclass(frozen=True)
 class ArchiveInfo:
     """One archive. The optional fields are present for good archives, depending on the level."""
 
@@ -87,6 +105,7 @@ class ArchiveInfo:
     unlock_key_is_current: bool | None = None
     restorable_until: str | None = None
     point: ReachedPoint | None = None
+    specs: ArchivedSpecs | None = None
     boot: DrillResult | None = None
 
     def to_json(self) -> dict[str, t.Any]:

@@ -20,4 +20,5 @@ class BringNodesBackOptions:
     known: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     lost_managers: list[str] = dataclasses.field(default_factory=list)
     successors: dict[str, t.Any] = dataclasses.field(default_factory=dict)
+    settings: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     former: list[dict[str, t.Any]] = dataclasses.field(default_factory=list)

@@ -17,6 +17,11 @@ def plan(play: Play) -> RecreationPlan:
     return recreation.choose_manager(play, f"bring back {', '.join(play.options_for(BringBackOptions).bring_back)}")
 
 
+def choose(play: Play) -> RecreationPlan:
+    """The choice does not depend on the archive, so it is the whole plan."""
+    return plan(play)
+
+
 def ask(play: Play) -> Preview:
     """List what will be created, and ask for confirmation."""
     outcome = recreation.dry_run(play)

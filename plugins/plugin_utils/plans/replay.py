@@ -14,8 +14,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.object_names
     names_of,
     parse_object_names,
 )
+from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import BackupInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.bring_back import BringBackResult, Entry
 from ansible_collections.quorate.swarm.plugins.plugin_utils import recreation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.commands import needs_service_environment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.lost_swarm import DataPlan, chosen_point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import has_work
@@ -24,6 +26,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.succession impo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.replay import ReplayOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recreation import Preview, RecreationPlan, name_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import as_typed
 
 SETTINGS = ("data",)
 _ATTEMPTED = "replay an archive"
@@ -32,16 +35,37 @@ _STUCK = (
 )
 
 
-def plan(play: Play) -> RecreationPlan:
-    """Choose the manager that creates the objects."""
+def choose(play: Play) -> RecreationPlan:
+    """Choose the manager that gets the archive and creates the objects."""
     chosen = chosen_point(play)
     if not play.site.swarm_archive and not chosen:
         raise Refused(_ATTEMPTED, "no archive is named", "Set swarm_archive, or swarm_recovery_point for the data too")
     decided = recreation.choose_manager(play, _ATTEMPTED)
     decided.nodes = play.options_for(ReplayOptions).nodes
     if chosen:
+        decided.keys_of, decided.has_archive = "any", True
+        decided.read_specs = needs_service_environment(chosen.point)
+    return decided
+
+
+def plan(play: Play) -> RecreationPlan:
+    """Add the data of a recovery point to that choice."""
+    decided, chosen = choose(play), chosen_point(play)
+    if chosen:
         _add_data(decided, play, chosen)
     return decided
+
+
+def _environments(decided: RecreationPlan, play: Play) -> dict[str, dict[str, str]] | None:
+    """The variables that say where each service has its data, if the point lacks them. Raises Refused."""
+    if not decided.read_specs:
+        return None
+    outcome = play.outcome("specs", BackupInfo, decided.host)
+    archive = outcome.value.archives[0] if outcome.value else None
+    if archive is None or archive.specs is None:
+        cause = (archive.problem if archive else outcome.cause) or f"it could not be read on {decided.host}, see above"
+        raise Refused("read the services of the archive", as_typed(cause, "replay"), "Nothing was changed")
+    return archive.specs.data_environments
 
 
 def _add_data(decided: RecreationPlan, play: Play, chosen: ChosenPoint) -> None:
@@ -61,8 +85,7 @@ def _add_data(decided: RecreationPlan, play: Play, chosen: ChosenPoint) -> None:
         return not replayed.isdisjoint(services) if services else not options.only
 
     node_ids = {host: info.node_id for host, info in infos.items() if info.node_id}
-    decided.keys_of, decided.has_archive = "any", True
-    decided.data = DataPlan.of(play, chosen, succession, node_ids, is_wanted)
+    decided.data = DataPlan.of(play, chosen, succession, node_ids, is_wanted, environments=_environments(decided, play))
     decided.nodes = {point.hostname(key): name for key, name in succession.renamed().items()}
     for host in decided.data.hosts.keys() & node_ids.keys():
         known = decided.volumes.get(node_ids[host], [])

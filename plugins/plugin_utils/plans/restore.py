@@ -12,7 +12,9 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import OMIT_NONE
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.merging import NodeSettings
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import (
+    ArchivedSpecs,
     ArchiveInfo,
     BackupInfo,
     ReachedPoint,
@@ -28,6 +30,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.restore impo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.steps import Step
 from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settings import NetworkSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils import delegation, fencing, host_names, joining, parking
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.commands import needs_service_environment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.lost_swarm import DataPlan, chosen_point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import has_work
 from ansible_collections.quorate.swarm.plugins.plugin_utils.expectation import unmet_expectations
@@ -35,7 +38,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_addresses im
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.restore import RestoreOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json, Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import replacements
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import merged_nodes, replacements
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.engine_starts import running_managers
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import previewed_changes, rejoin_phases
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import final_view, report_rejoins
@@ -65,6 +68,7 @@ class RestoreRequest(Plan):
     host: str
     level: t.Literal["manifest", "raft"] = "manifest"  #: how deeply the archive is read
     keys_of: str = ""  #: the swarm whose escrowed keys are tried for that
+    read_specs: bool = False  #: whether the plan needs the specs of the archive's nodes and services
     expect: list[Json]  #: swarm_expect
     tries: int  #: how often the expectations are polled
     lost_swarms: list[str]  #: the cluster IDs that C(latest) may refer to
@@ -83,6 +87,7 @@ class Comparison(Plan):
     preview: bool = False  #: whether the plan needs to know what bringing the other nodes back would change
     successors: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: the nodes that each host replaces
     hostnames: dict[str, str] = dataclasses.field(default_factory=dict)  #: their new host names, by node ID
+    merged: dict[str, NodeSettings] = dataclasses.field(default_factory=dict)  #: for hosts that replace several
     data: DataPlan = dataclasses.field(default_factory=DataPlan)
     storage: list[HostStorage] = dataclasses.field(default_factory=list)  #: what the hosts will have with that data
 
@@ -164,7 +169,9 @@ def begin(play: Play) -> RestoreRequest:
         network=joining.inventory_network(play, host, play.address_of(host)),
         recovery_point=chosen.point.id if chosen else "",
     )
-    if options.allow_missing_manifest:  # the raft store has the same facts, but its swarm is not known yet
+    request.read_specs = bool(options.nodes) or (chosen is not None and needs_service_environment(chosen.point))
+    # Without a manifest, the raft store has the same facts. Its swarm is not known yet.
+    if request.read_specs or options.allow_missing_manifest:
         request.level, request.keys_of = "raft", ANY
     return request
 
@@ -188,7 +195,8 @@ def _lost_swarms(play: Play) -> list[str]:
 def compare(play: Play) -> Comparison:
     """Check whether the host already is the archived manager, so that there is nothing to restore."""
     options, host, archive = _options(play), _host(play), _archive(play)
-    if archive.error == "wrong_key":
+    request = play.outcome("begin", RestoreRequest).value
+    if archive.error == "wrong_key" or (request and request.read_specs and not archive.good):
         return Comparison(failures=[as_typed(archive.problem or "", "restore")])
     manifest = archive.manifest
     if manifest is None:
@@ -228,10 +236,24 @@ def _add_replacements(comparison: Comparison, play: Play, manifest: Manifest) ->
     succession = replacements.succession_of(play, _host(play), manifest, chosen.point if chosen else None)
     comparison.successors, comparison.hostnames = succession.replaced_by(), succession.renamed()
     comparison.lines += succession.lines()
+    specs = _archive(play).specs
+    if specs:
+        _add_merged_nodes(comparison, play, specs)
     if chosen:
         node_ids = {host: info.node_id for host, info in play.infos.items() if info.cluster_id == manifest.cluster.id}
-        comparison.data = DataPlan.of(play, chosen, succession, {**node_ids, _host(play): manifest.node.id})
+        node_ids[_host(play)] = manifest.node.id
+        environments = specs.data_environments if specs else None
+        comparison.data = DataPlan.of(play, chosen, succession, node_ids, environments=environments)
         comparison.storage = [comparison.data.added_to(host, each) for host, each in parking.storage_of(play).items()]
+
+
+def _add_merged_nodes(comparison: Comparison, play: Play, specs: ArchivedSpecs) -> None:
+    """Give a host that replaces several nodes the labels of all. Raises Refused if they conflict."""
+    for host, node_ids in comparison.successors.items():
+        settings = merged_nodes.settings_for(play, host, (node for node in specs.nodes if node.id in node_ids))
+        if settings:
+            comparison.merged[host] = settings
+            comparison.lines.append(merged_nodes.describe(host, settings))
 
 
 def _address_failures(play: Play, host: str) -> list[str]:

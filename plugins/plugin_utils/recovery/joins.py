@@ -11,6 +11,8 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.merging import NodeSettings
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.rules import is_unconfigured
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import SwarmInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils import host_names, joining, node_changes
@@ -19,6 +21,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import Hos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.node_steps import JoinStep
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.bring_nodes_back import BringNodesBackOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import merged_nodes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import JoinsPlan
 
 Role = t.Literal["manager", "worker"]
@@ -86,6 +89,7 @@ def _add_join(plan: JoinsPlan, play: Play, candidate: _Candidate, view: HostInfo
             attempted=attempted,
             removed=play.options_for(BringNodesBackOptions).former,
         )
+        join.step.merged = _merged_settings(play, candidate, view)
     except Refused as error:
         plan.kept_out[host] = str(error).rstrip(".")
         plan.lines.append(f"{host}: {error}")
@@ -94,6 +98,17 @@ def _add_join(plan: JoinsPlan, play: Play, candidate: _Candidate, view: HostInfo
     plan.joining[host] = join.step
     plan.holds += join.holds
     plan.lines += [candidate.describe(), *join.lines]
+
+
+def _merged_settings(play: Play, candidate: _Candidate, view: HostInfo) -> NodeSettings | None:
+    """The settings of a successor of several hosts. A restore has decided them before it renamed their nodes."""
+    options, host = play.options_for(BringNodesBackOptions), candidate.host
+    if not candidate.former or host not in options.successors:
+        return None
+    if host in options.settings:
+        return decode(NodeSettings, options.settings[host], f"bring_nodes_back_settings.{host}")
+    own = [node for node in view.nodes if node.id == candidate.info.node_id and not is_unconfigured(node)]
+    return merged_nodes.settings_for(play, host, [*own, *candidate.former])
 
 
 def _replaced_nodes(node_ids: t.Any, nodes: t.Iterable[Node], known: t.Container[Node]) -> list[Node]:

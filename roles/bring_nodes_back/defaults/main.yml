@@ -8,4 +8,5 @@ bring_nodes_back_before: {}
 bring_nodes_back_known: {}
 bring_nodes_back_lost_managers: []
 bring_nodes_back_successors: {}
+bring_nodes_back_settings: {}
 bring_nodes_back_former: []

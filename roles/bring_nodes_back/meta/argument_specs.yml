@@ -70,6 +70,13 @@ argument_specs:
         description:
           - For each host, the IDs of the lost nodes that it replaces although its name or address differs. It gets
             their labels and availability, and takes over restored volumes that are named after them.
+          - If a label has different values on them, the host's C(swarm_labels) must choose one.
+        type: dict
+        default: {}
+      bring_nodes_back_settings:
+        description:
+          - For a host in O(bring_nodes_back_successors), the C(labels) and the C(availability) that it gets, instead of
+            those that are merged from its nodes.
         type: dict
         default: {}
       bring_nodes_back_former:

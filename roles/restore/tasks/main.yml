@@ -82,6 +82,7 @@
       vars: # noqa var-naming[no-role-prefix] -- likewise
         bring_nodes_back_host: "{{ __restore_begin.host }}"
         bring_nodes_back_successors: "{{ __restore_compare.successors }}"
+        bring_nodes_back_settings: "{{ __restore_compare.merged }}"
         bring_nodes_back_join: "{{ restore_join }}"
         bring_nodes_back_worker_timeout: "{{ restore_worker_timeout }}"
       when: __restore_plan.through | length > 0

@@ -14,6 +14,8 @@
       quorate.swarm.swarm_backup_info:
         archive: "{{ __restore_path }}"
         level: "{{ __restore_begin.level }}"
+        read_specs: "{{ __restore_begin.read_specs }}"
+        at: "{{ restore_at if restore_at and __restore_begin.read_specs else omit }}"
         escrow_cluster_id: "{{ __restore_begin.keys_of }}"
       register: __restore_archive
 
@@ -68,6 +70,7 @@
   vars: # noqa var-naming[no-role-prefix] -- options of the plan
     bring_nodes_back_host: "{{ __restore_begin.host }}"
     bring_nodes_back_successors: "{{ __restore_compare.successors }}"
+    bring_nodes_back_settings: "{{ __restore_compare.merged }}"
     bring_nodes_back_join: "{{ restore_join }}"
     bring_nodes_back_worker_timeout: "{{ restore_worker_timeout }}"
   when: __restore_compare.preview

@@ -27,8 +27,9 @@
 - name: Choose the manager that creates the objects
   quorate.swarm.swarm_plan:
     operation: "{{ swarm_operation }}"
+    phase: choose
     seen: [__swarm_info, __swarm_point]
-  register: __swarm_plan
+  register: __swarm_chosen
   run_once: true
 
 - name: Recreate the objects through that manager
@@ -36,11 +37,30 @@
     - name: Fetch the archive to the manager
       ansible.builtin.include_tasks: fetch.yml
       vars:
-        swarm_fetched_for: "{{ [] if swarm_creation.allow_other_swarm | bool else [__swarm_plan.cluster_id] }}"
+        swarm_fetched_for: "{{ [] if swarm_creation.allow_other_swarm | bool else [__swarm_chosen.cluster_id] }}"
         swarm_fetched_point: "{{ __swarm_point.archive | default('') }}"
       when:
-        - inventory_hostname == __swarm_plan.host
-        - __swarm_plan.has_archive
+        - inventory_hostname == __swarm_chosen.host
+        - __swarm_chosen.has_archive
+
+    - name: Read where the archived services have their data
+      quorate.swarm.swarm_backup_info:
+        archive: "{{ swarm_archive_here.path }}"
+        level: raft
+        read_specs: true
+        escrow_cluster_id: "{{ __swarm_chosen.keys_of }}"
+      register: __swarm_specs
+      ignore_errors: true # noqa ignore-errors -- the next task fails for all hosts
+      when:
+        - inventory_hostname == __swarm_chosen.host
+        - __swarm_chosen.read_specs
+
+    - name: Decide where the data goes
+      quorate.swarm.swarm_plan:
+        operation: "{{ swarm_operation }}"
+        seen: [__swarm_info, __swarm_point, __swarm_specs]
+      register: __swarm_plan
+      run_once: true
 
     - name: Read the old objects and check for conflicts
       quorate.swarm.swarm_bring_back: &create
@@ -107,7 +127,7 @@
     - name: Remove the temporary copy of the archive
       ansible.builtin.include_tasks: forget.yml
       vars:
-        swarm_brought_to: "{{ __swarm_plan.host }}"
-        swarm_archive_here: "{{ hostvars[__swarm_plan.host].swarm_archive_here | default({}) }}"
-      when: __swarm_plan.has_archive
+        swarm_brought_to: "{{ __swarm_chosen.host }}"
+        swarm_archive_here: "{{ hostvars[__swarm_chosen.host].swarm_archive_here | default({}) }}"
+      when: __swarm_chosen.has_archive
       run_once: true

@@ -14,7 +14,12 @@ from simulated_swarm import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.archive import manifest as manifest_module
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup import BackupResult
-from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchiveInfo, BackupInfo
+from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import (
+    ArchivedNodeSpec,
+    ArchivedSpecs,
+    ArchiveInfo,
+    BackupInfo,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest import Manifest
 from ansible_collections.quorate.swarm.plugins.module_utils.results.steps import Step
 from simulated.call import Call, Failed
@@ -102,6 +107,16 @@ def _inspect(call: Call, path: str) -> ArchiveInfo:
             raise Failed("Could not read the archive: it has no manifest.", "bad_archive")
     except Failed as error:
         return ArchiveInfo(path, size, good=False, problem=str(error), error=error.answer["error"], manifest=manifest)
-    return ArchiveInfo(
-        path, size, good=True, problem=None, error=None, manifest=Manifest.from_json(content["manifest"])
+    manifest = Manifest.from_json(content["manifest"])
+    specs = _specs(content["swarm"]) if deep and call.options["read_specs"] else None
+    return ArchiveInfo(path, size, good=True, problem=None, error=None, manifest=manifest, specs=specs)
+
+
+def _specs(swarm: Json) -> ArchivedSpecs:
+    nodes = [
+        ArchivedNodeSpec(node, 1, entry["hostname"], "ready", entry["availability"], entry["labels"])
+        for node, entry in swarm["nodes"].items()
+    ]
+    return ArchivedSpecs(
+        nodes, {name: each.get("environment", {}) for name, each in swarm.get("applications", {}).items()}
     )

@@ -25,6 +25,7 @@ from ...results.manifest import Inventory, Manifest
 from ...state.directory import StateDir
 from ...state.inventory import inventory_of_store, uncommitted_facts
 from .drill import Drill, folder_beside
+from .specs import archived_specs
 
 #: Verifies an archive, and returns the findings.
 Verify = t.Callable[[Path], ArchiveInfo]
@@ -60,7 +61,13 @@ def entry_of(listed: Listed, verify: Verify | None, *, allow_foreign: bool) -> A
 
 
 def contents_of(
-    path: Path, *, level: str, unlock_keys: t.Collection[bytes], folder: Path, at: str | None = None
+    path: Path,
+    *,
+    level: str,
+    unlock_keys: t.Collection[bytes],
+    folder: Path,
+    at: str | None = None,
+    read_specs: bool = False,
 ) -> ArchiveInfo:
     """Verify an archive at the level C(files) or C(raft), and return the findings.
 
@@ -69,7 +76,7 @@ def contents_of(
     if level == "files":
         return _files_info(verification.verify(path, allow_missing_manifest=True))
     with opened(path, unlock_keys=unlock_keys, at=at, folder=folder) as found:
-        return _raft_info(found)
+        return _raft_info(found, read_specs=read_specs)
 
 
 def boot(
@@ -79,6 +86,7 @@ def boot(
     place: StateDir,
     wait_timeout: int,
     at: str | None = None,
+    read_specs: bool = False,
     unpack: t.Callable[[Path], None] | None = None,
 ) -> ArchiveInfo:
     """Verify an archive at the level C(boot): the level C(raft), followed by a test restore.
@@ -87,7 +95,7 @@ def boot(
     unpacked there first.
     """
     with folder_beside(place) as folder, opened(path, unlock_keys=unlock_keys, at=at, folder=folder) as found:
-        info, root = _raft_info(found), None
+        info, root = _raft_info(found, read_specs=read_specs), None
         if unpack:
             root = folder / "engine"
             root.mkdir()
@@ -120,7 +128,7 @@ def _files_info(archive: verification.ArchiveFacts) -> ArchiveInfo:
     )
 
 
-def _raft_info(found: Opened) -> ArchiveInfo:
+def _raft_info(found: Opened, *, read_specs: bool) -> ArchiveInfo:
     """Describe an archive that passed the level C(raft)."""
     facts, contents, warnings = found.facts, found.contents, list(found.facts.warnings)
     if found.reissued:
@@ -141,6 +149,7 @@ def _raft_info(found: Opened) -> ArchiveInfo:
         restorable_until=facts.root_ca_expires if contents.cluster.root_ca_key else facts.certificate_expires,
         warnings=warnings,
         point=ReachedPoint.of(found.point) if found.point else None,
+        specs=archived_specs(found) if read_specs else None,
     )
 
 

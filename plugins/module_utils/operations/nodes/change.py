@@ -162,18 +162,22 @@ class NodeChange:
         node = self._settled(node, "ready")
         given, former = rules.succession(self.nodes, node, self.params["replaces"])
         before = rules.spec_of(node)
+        after = rules.changed_spec(
+            {**before, **given}, availability=self.params["availability"], labels=self.params["labels"]
+        )
         former_ids = [*self.params["replaces"], *(entry.id for entry in former)]
         carried, constraints = carry_over(self.engine, node, former_ids, check=self.host.check, timeout=self.timeout)
         self._record(NodeProgress(constraints=constraints))
         if not self.host.check:
-            if given:
-                change = {"availability": given["Availability"], "labels": given["Labels"]}
+            if after != before:
+                labels = {**after["Labels"], **(self.params["labels"] or {})}  # with those to remove
+                change = {"availability": after["Availability"], "labels": labels}
                 change_node(self.engine, node, **change, timeout=self.timeout)
             for entry in former:
                 remove_node(self.engine, entry, demote=False, force=True, timeout=self.timeout)
         abandoned = remove_abandoned_joins(self.engine, self.nodes, role=node.role, check=self.host.check)
-        changed = bool(given or former or carried or abandoned)
-        return self._result(changed, _summary(node, before), _summary(node, {**before, **given}))
+        changed = bool(after != before or former or carried or abandoned)
+        return self._result(changed, _summary(node, before), _summary(node, after))
 
     def _settled(self, node: Node, *wanted: str) -> Node:
         """Wait until a node is in one of these states, and return it as it was seen last, also if it is not.

@@ -14,10 +14,13 @@ import typing as t
 from ...engine.creation import differences, name_of, with_ids
 from ...engine.hold_label import without_hold
 from ...engine.homes import Homes
+from ...engine.model import Node
+from ...engine.successors import Successors
 from ...module import Host
 from ...parsing.object_names import parse_object_names
 from ...raft.past import PastObject
 from ...results.bring_back import Entry, ReplayedNode, SettingsPart
+from ..nodes.merging import OWN_LABELS, NodeSettings, merged_settings
 from ..nodes.rules import changed_spec
 from ..workloads.lasting import lasting_spec
 from ..workloads.move_first import constrained
@@ -29,7 +32,6 @@ from .selection import Selection, choose_all, is_meant, key_of, resolved_words
 
 #: Label of a service that has no task until it is released.
 HELD = "quorate.swarm.held"
-_OUR_LABELS = "quorate.swarm."
 #: Sections of the settings of a swarm that can be changed, and which fields of them; all where none is named.
 _SETTINGS: dict[str, tuple[str, ...]] = {
     "Orchestration": (),
@@ -52,9 +54,31 @@ def held(spec: Json) -> Json:
 
 def node_settings(then: Json, now: Json) -> Json:
     """What a node is to have of one of the former swarm: its labels, beside those that it has, and its availability."""
-    labels = {name: text for name, text in (then.get("Labels") or {}).items() if not name.startswith(_OUR_LABELS)}
+    labels = {name: text for name, text in (then.get("Labels") or {}).items() if not name.startswith(OWN_LABELS)}
     changed = changed_spec(now, availability=then["Availability"], labels=labels)
     return {name: changed[name] for name in ("Labels", "Availability")}
+
+
+def former_specs(former: t.Iterable[Json], successors: Successors) -> dict[str, Json]:
+    """The merged specs of its predecessors for each node that has any, by ID. Raises Refused if their labels conflict.
+
+    Of several with one host name, the newest that was not down counts.
+    """
+    present: dict[str, Node] = {}
+    predecessors: dict[str, dict[str, NodeSettings]] = {}
+    for then in sorted(former, key=lambda node: (node["Status"]["State"] != "down", node["CreatedAt"])):
+        successor = successors.of(then["ID"])
+        if successor:
+            spec = resumed(without_hold(then["Spec"]))
+            settings = NodeSettings(spec.get("Labels") or {}, spec["Availability"])
+            present[successor.id] = successor
+            predecessors.setdefault(successor.id, {})[successors.hostname_of(then["ID"])] = settings
+    specs = {}
+    for node_id, node in present.items():
+        remedy = f"Choose each value with: docker node update --label-add LABEL=VALUE {node_id}"
+        merged = merged_settings(predecessors[node_id], node.labels, host=node.name, remedy=remedy)
+        specs[node_id] = {"Labels": merged.labels, "Availability": merged.availability}
+    return specs
 
 
 def swarm_settings(then: Json, now: Json) -> Json:
@@ -169,13 +193,7 @@ class Replay(BringBack):
 
     @functools.cached_property
     def _former_specs(self) -> dict[str, Json]:
-        """The spec of its predecessor for each node that has one, by ID. Of several, the newest that was not down counts."""
-        specs = {}
-        for then in sorted(self.then["nodes"], key=lambda node: (node["Status"]["State"] != "down", node["CreatedAt"])):
-            successor = self.successors.of(then["ID"])
-            if successor:
-                specs[successor.id] = resumed(without_hold(then["Spec"]))
-        return specs
+        return former_specs(self.then["nodes"], self.successors)
 
     def _nodes(self) -> list[Json]:
         nodes = super()._nodes()

@@ -449,6 +449,16 @@ def test_labels_of_its_own_stay(api: FakeApi, run_module: RunModule) -> None:
     assert writes(api) == ["DELETE /nodes/id-old"]
 
 
+def test_given_settings_are_added_before_the_former_nodes_go(api: FakeApi, run_module: RunModule) -> None:
+    former = api_node("w2", state="down", labels={"cache": "yes"})
+    own = api_node("w1", labels={"db": "yes", "old": "x"}, availability="drain")
+    FakeSwarm([*managers(1), former, own]).install(api)
+    labels = {"cache": "yes", "old": None}
+    done = cycle(run_module, api, node="id-w1", replaces=["id-w2"], labels=labels, availability="active")
+    assert (done["node"]["labels"], done["node"]["availability"]) == ({"db": "yes", "cache": "yes"}, "active")
+    assert writes(api) == ["POST /nodes/id-w1/update", "DELETE /nodes/id-w2"]
+
+
 def unregistered(name, role="worker"):
     """What a join leaves that ends between the certificate and the first session."""
     return {**api_node(name, role=role, reachability="none"), "Description": {}, "Status": {"State": "unknown"}}

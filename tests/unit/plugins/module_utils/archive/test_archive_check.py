@@ -18,7 +18,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.archive import writi
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, Refused, WrongKey
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.backups import check as module
+from ansible_collections.quorate.swarm.plugins.module_utils.raft import edits
+from ansible_collections.quorate.swarm.plugins.module_utils.raft.editor.cut import append
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.history import history
+from ansible_collections.quorate.swarm.plugins.module_utils.raft.workloads import stored_workloads
 from ansible_collections.quorate.swarm.plugins.module_utils.state import facts as state_facts
 from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
 from ansible_collections.quorate.swarm.plugins.module_utils.state.node_keys import fingerprint
@@ -202,3 +205,24 @@ def test_no_room(state: RealState, folder: Path, tmp_path: Path, monkeypatch: py
     path = tar(state, tmp_path / "backup.tar", "w", "swarm")
     monkeypatch.setattr(module.shutil, "disk_usage", lambda dummy: SimpleNamespace(free=1000))
     assert "there is only room for 1000" in str(refused(path, folder, keys(state)))
+
+
+def test_the_specs_have_no_other_variables_than_those_for_paths(state: RealState, folder: Path, tmp_path: Path) -> None:
+    node_key = node_keys.parse_node_key((state.path / real_states.NODE_KEY).read_bytes())
+    raft_keys = node_keys.raft_keys(node_key, state.unlock_key)
+    (service,) = stored_workloads(state.path, raft_keys).services.values()
+    spec = service.part(3)
+    # ServiceSpec{task=2{container=1{env=5}}} in moby/swarmkit api/specs.proto
+    container = spec.part(2).part(1).replaced({5: [b"POSTGRES_PASSWORD=hunter2", b"PGDATA=/data/pg", b"X=\xff"]})
+    changed = service.replaced({3: [spec.replaced({2: [spec.part(2).replaced({1: [container]})]})]})
+    append(state.path, [raft_keys.seal(edits.update_service(changed))])
+    path = archive(state, tmp_path / "archives")
+
+    found = encode(module.contents_of(path, level="raft", unlock_keys=keys(state), folder=folder, read_specs=True))
+
+    assert found["specs"]["data_environments"] == {"web": {"PGDATA": "/data/pg"}}
+    assert "hunter2" not in json.dumps(found)
+    ((node,), (live,)) = found["specs"]["nodes"], state.live["nodes"]
+    assert (node["id"], node["hostname"], node["availability"]) == (live["id"], "m1", "active")
+    assert node["version"] >= live["version"]
+    assert "specs" not in verified(path, folder, keys(state))

@@ -41,6 +41,7 @@ def test_one_manager_of_one_swarm_does_it() -> None:
         "host": "m2",
         "keys_of": "blue",
         "has_archive": False,
+        "read_specs": False,
         **known,
     }
     for place, host in {"localhost": "m2", "m3": "m3", "m1": "m2"}.items():
@@ -49,6 +50,7 @@ def test_one_manager_of_one_swarm_does_it() -> None:
             "host": host,
             "keys_of": "any",
             "has_archive": True,
+            "read_specs": False,
             **known,
         }
     with pytest.raises(Refused, match="--limit with one of m1, r1"):

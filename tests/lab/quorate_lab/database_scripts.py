@@ -19,8 +19,21 @@ COMMON = {
     "etc/group": "root:x:0:\n",
     "usr/local/bin/gosu": """\
 #!/bin/sh
-user=$1; shift
-exec setpriv --reuid="$(id -u "$user")" --regid="$(id -g "$user")" --clear-groups "$@"
+case $1 in
+    *:*) ids=$1 ;;
+    *) ids=$(id -u "$1"):$(id -g "$1") ;;
+esac
+shift
+exec setpriv --reuid="${ids%:*}" --regid="${ids#*:}" --clear-groups "$@"
+""",
+    # Prints the first of these variables that is set, itself or as NAME_FILE.
+    "usr/local/bin/setting": """\
+#!/bin/sh
+for name; do
+    eval "value=\\$$name file=\\$${name}_FILE"
+    [ -z "$value" ] || { printf '%s\\n' "$value"; exit; }
+    [ -z "$file" ] || exec cat "$file"
+done
 """,
     # Prints the statements that make a new database, with a random identity.
     "usr/local/bin/new-database": f"""\
@@ -60,22 +73,35 @@ test -e /tmp/ready && exec sqlite3 -batch -bail -tabs -cmd '.timeout 60000' 'fil
 POSTGRESQL = {
     "usr/local/bin/password": """\
 #!/bin/sh
-echo "${POSTGRES_PASSWORD:-$(cat "$POSTGRES_PASSWORD_FILE")}"
+exec setting POSTGRES_PASSWORD
+""",
+    "usr/local/bin/superuser": """\
+#!/bin/sh
+setting POSTGRES_USER | grep . || echo postgres
 """,
     "usr/local/bin/entrypoint": """\
 #!/bin/sh
 set -e
 [ "$1" = postgres ] || exec "$@"
-if [ "$(id -u)" = 0 ]; then
-    find "$PGDATA" ! -user postgres -exec chown postgres {} +
-    chmod 700 "$PGDATA"
-    exec gosu postgres "$0" "$@"
-fi
+for directory in "$PGDATA" ${POSTGRES_INITDB_WALDIR:+"$POSTGRES_INITDB_WALDIR"}; do
+    mkdir -p "$directory"
+    chmod 700 "$directory" || true
+    [ "$(id -u)" != 0 ] || find "$directory" ! -user postgres -exec chown postgres {} +
+done
+[ "$(id -u)" != 0 ] || exec gosu postgres "$0" "$@"
 if [ ! -s "$PGDATA/PG_VERSION" ]; then
+    if [ "$PGDATA" = "/var/lib/postgresql/$PG_MAJOR/docker" ]; then
+        if grep -q ' /var/lib/postgresql/data ' /proc/self/mountinfo ||
+            find /var/lib/postgresql -maxdepth 3 -name PG_VERSION | grep -q .; then
+            echo "There is a mount or a database at another path than $PGDATA" >&2
+            exit 1
+        fi
+    fi
     statements=$(new-database)
     password > /tmp/password
-    initdb --username="${POSTGRES_USER:-postgres}" --pwfile=/tmp/password --data-checksums --no-sync \\
-        --auth-local=trust --auth-host=scram-sha-256 --wal-segsize=4 --set=shared_buffers=32MB
+    initdb --username="$(superuser)" --pwfile=/tmp/password --data-checksums --no-sync \\
+        --auth-local=trust --auth-host=scram-sha-256 --wal-segsize=4 --set=shared_buffers=32MB \\
+        ${POSTGRES_INITDB_WALDIR:+"--waldir=$POSTGRES_INITDB_WALDIR"} $(setting POSTGRES_INITDB_ARGS)
     echo 'host all all all scram-sha-256' >> "$PGDATA/pg_hba.conf"
     echo "listen_addresses = '*'" >> "$PGDATA/postgresql.conf"
     echo "$statements" | postgres --single -c exit_on_error=on postgres >/dev/null
@@ -84,7 +110,7 @@ exec "$@"
 """,
     "usr/local/bin/sql": """\
 #!/bin/sh
-PGPASSWORD=$(password) exec psql -h 127.0.0.1 -U "${POSTGRES_USER:-postgres}" -XAtq -F '\t' -v ON_ERROR_STOP=1 postgres
+PGPASSWORD=$(password) exec psql -h 127.0.0.1 -U "$(superuser)" -XAtq -F '\t' -v ON_ERROR_STOP=1 postgres
 """,
 }
 
@@ -102,30 +128,47 @@ innodb_use_native_aio = 0
 """,
     "usr/local/bin/password": """\
 #!/bin/sh
-echo "${MARIADB_ROOT_PASSWORD:-$(cat "$MARIADB_ROOT_PASSWORD_FILE")}"
+exec setting MARIADB_ROOT_PASSWORD MYSQL_ROOT_PASSWORD
 """,
     "usr/local/bin/entrypoint": """\
 #!/bin/sh
 set -e
 [ "$1" = mariadbd ] || exec "$@"
+datadir=$("$@" --verbose --help 2>/dev/null | awk '$1 == "datadir" { print $2 }')
+mkdir -p "$datadir"
 if [ "$(id -u)" = 0 ]; then
-    find /var/lib/mysql ! -user mysql -exec chown mysql: {} +
+    find "$datadir" ! -user mysql -exec chown mysql: {} +
     exec gosu mysql "$0" "$@"
 fi
-if [ ! -d /var/lib/mysql/mysql ]; then
+if [ ! -d "$datadir/mysql" ]; then
     statements=$(new-database)
-    mariadb-install-db --datadir=/var/lib/mysql --auth-root-authentication-method=normal --skip-test-db --force
-    mariadbd --bootstrap <<EOF
+    login=$(cat /proc/sys/kernel/random/uuid)
+    mariadb-install-db --datadir="$datadir" --auth-root-authentication-method=normal --skip-test-db --force
+    mariadbd --bootstrap --datadir="$datadir" <<EOF
 FLUSH PRIVILEGES;
 DELETE FROM mysql.global_priv WHERE user = 'root' AND host != 'localhost';
 SET PASSWORD FOR root@localhost = PASSWORD('$(password)');
 GRANT ALL ON *.* TO root@'%' IDENTIFIED BY '$(password)';
+CREATE USER healthcheck@localhost IDENTIFIED BY '$login';
+CREATE USER healthcheck@'127.0.0.1' IDENTIFIED BY '$login';
+CREATE USER healthcheck@'::1' IDENTIFIED BY '$login';
 CREATE DATABASE app;
 USE app;
 $statements
 EOF
+    (umask 077; printf '[mariadb-client]\\nuser=healthcheck\\npassword=%s\\n' "$login" > "$datadir/.my-healthcheck.cnf")
 fi
 exec "$@"
+""",
+    # Like the official script with --innodb_initialized, it logs in with the file in the data directory, if there is one.
+    "usr/local/bin/healthcheck.sh": """\
+#!/bin/sh
+login=/var/lib/mysql/.my-healthcheck.cnf
+for argument; do
+    case $argument in --datadir=*) login=${argument#*=}/.my-healthcheck.cnf ;; esac
+done
+if [ -f "$login" ]; then set -- "--defaults-extra-file=$login"; else set --; fi
+exec mariadb "$@" --skip-ssl --protocol=socket --execute='SELECT 1'
 """,
     "usr/local/bin/sql": """\
 #!/bin/sh

@@ -4,8 +4,8 @@
 
 """Small container images of real databases, made from Debian packages, for want of a registry.
 
-PostgreSQL and MariaDB follow the official images: the same directories, user IDs and password variables, and an
-entrypoint that starts as root and drops privileges with gosu. SQLite stands for an application with a user of its own.
+PostgreSQL and MariaDB follow the official images: the same directories, user IDs and variables, and an entrypoint that
+creates the data directory and, as root, drops privileges with gosu. SQLite stands for an application with its own user.
 """
 
 from __future__ import annotations
@@ -27,8 +27,7 @@ from .errors import LabError
 from .lab import Host
 from .process import execute
 
-SUITE = "trixie"
-PATH = "/usr/local/bin:/usr/bin:/usr/sbin:/usr/lib/postgresql/17/bin"
+PATH = "/usr/local/bin:/usr/bin:/usr/sbin"
 #: The shell and tar are those of the official images. All other tools are applets of busybox.
 TOOLS = ("usr/bin/busybox", "usr/bin/dash", "usr/bin/sh", "usr/bin/setpriv", "usr/bin/tar")
 
@@ -49,6 +48,9 @@ class Database:
     command: str
     #: Fields of the image's configuration (OCI image specification).
     config: Mapping[str, object] = field(default_factory=dict)
+    suite: str = "trixie"
+    #: Of that directory in the image, which a new volume inherits.
+    mode: int = 0o700
 
     @property
     def image(self) -> str:
@@ -58,6 +60,33 @@ class Database:
 
 def _below(directory: str, names: str) -> tuple[str, ...]:
     return tuple(f"{directory}/{name}" for name in names.split())
+
+
+def _postgresql(name: str, major: int, suite: str, volume: str, pgdata: str) -> Database:
+    programs, shared = f"usr/lib/postgresql/{major}", f"usr/share/postgresql/{major}"
+    return Database(
+        name=name,
+        packages=(f"postgresql-{major}",),
+        keep=(
+            *_below(f"{programs}/bin", "postgres initdb psql pg_ctl pg_isready pg_dump pg_dumpall pg_restore"),
+            *_below(f"{programs}/bin", "pg_amcheck pg_basebackup pg_checksums pg_controldata pg_verifybackup"),
+            *_below(programs, "bin/pg_waldump lib/amcheck.so lib/dict_snowball.so lib/plpgsql.so"),
+            *_below(shared, "*.* timezonesets/* tsearch_data/*.stop extension/amcheck* extension/plpgsql*"),
+            *_below("usr/share/zoneinfo", "UTC GMT"),
+        ),
+        scripts=database_scripts.POSTGRESQL,
+        user="postgres",
+        uid=999,
+        directory=volume,
+        command="postgres",
+        config={
+            "Env": [f"PATH={PATH}:/{programs}/bin", f"PG_MAJOR={major}", f"PGDATA={pgdata}"],
+            "StopSignal": "SIGINT",
+            "Volumes": {volume: {}},
+        },
+        suite=suite,
+        mode=0o1777,
+    )
 
 
 SQLITE = Database(
@@ -71,28 +100,8 @@ SQLITE = Database(
     command="serve",
     config={"User": "app"},
 )
-POSTGRESQL = Database(
-    name="postgresql",
-    packages=("postgresql-17",),
-    keep=(
-        *_below("usr/lib/postgresql/17/bin", "postgres initdb psql pg_ctl pg_isready pg_dump pg_dumpall pg_restore"),
-        *_below("usr/lib/postgresql/17/bin", "pg_amcheck pg_basebackup pg_checksums pg_controldata pg_verifybackup"),
-        *_below("usr/lib/postgresql/17", "bin/pg_waldump lib/amcheck.so lib/dict_snowball.so lib/plpgsql.so"),
-        *_below("usr/share/postgresql/17", "*.* timezonesets/* tsearch_data/*.stop"),
-        *_below("usr/share/postgresql/17/extension", "amcheck* plpgsql*"),
-        *_below("usr/share/zoneinfo", "UTC GMT"),
-    ),
-    scripts=database_scripts.POSTGRESQL,
-    user="postgres",
-    uid=999,
-    directory="/var/lib/postgresql/data",
-    command="postgres",
-    config={
-        "Env": [f"PATH={PATH}", "PGDATA=/var/lib/postgresql/data"],
-        "StopSignal": "SIGINT",
-        "Volumes": {"/var/lib/postgresql/data": {}},
-    },
-)
+POSTGRESQL = _postgresql("postgresql", 17, "trixie", "/var/lib/postgresql/data", "/var/lib/postgresql/data")
+POSTGRESQL_18 = _postgresql("postgresql18", 18, "forky", "/var/lib/postgresql", "/var/lib/postgresql/18/docker")
 MARIADB = Database(
     name="mariadb",
     packages=("mariadb-server", "mariadb-backup"),
@@ -108,8 +117,9 @@ MARIADB = Database(
     directory="/var/lib/mysql",
     command="mariadbd",
     config={"Volumes": {"/var/lib/mysql": {}}},
+    mode=0o755,
 )
-DATABASES = {database.name: database for database in (SQLITE, POSTGRESQL, MARIADB)}
+DATABASES = {database.name: database for database in (SQLITE, POSTGRESQL, POSTGRESQL_18, MARIADB)}
 
 
 def load(host: Host, name: str) -> str:
@@ -127,7 +137,7 @@ def load(host: Host, name: str) -> str:
 def build(home: Path, name: str) -> Path:
     """Return the image *name* as an archive for `docker load`. It is built once, below *home*. Raises LabError."""
     database = DATABASES[name]
-    tree = image.plain_tree(home, name, SUITE, ("busybox", *database.packages))
+    tree = image.plain_tree(home, name, database.suite, ("busybox", *database.packages))
     recipe = repr((database, PATH, TOOLS, database_scripts.COMMON))
     # Kept in the tree, so that it is removed with it.
     archive = tree / f"image-{hashlib.sha256(recipe.encode()).hexdigest()[:8]}.tar"
@@ -200,5 +210,7 @@ def _add_own_files(database: Database, root: Path) -> None:
         (root / name).chmod(0o1777)
     (root / "var/run").symlink_to("../run")
     data = root / database.directory.lstrip("/")
-    data.chmod(0o700)
-    os.chown(data, database.uid, database.uid)
+    for directory in (data, root / "var/lib/postgresql"):
+        if directory.exists():
+            directory.chmod(database.mode)
+            os.chown(directory, database.uid, database.uid)

@@ -9,10 +9,19 @@ from .model import Json
 
 #: They are stored in manifests and appear in results, so none of them may hold a secret.
 DATA_VARIABLES = ("PGDATA", "POSTGRES_INITDB_WALDIR")
+#: Stands for the argument --datadir, as MariaDB has no such variable.
+DATADIR = "QUORATE_SWARM_DATADIR"
 
 
 def data_environment(spec: Json) -> dict[str, str]:
-    """Those of DATA_VARIABLES that the spec of a service sets."""
+    """Those of DATA_VARIABLES that the spec of a service sets, and DATADIR if it has that argument."""
     container = spec.get("TaskTemplate", {}).get("ContainerSpec") or {}
     entries = (entry.partition("=") for entry in container.get("Env") or ())
-    return {name: value for name, is_set, value in entries if is_set and name in DATA_VARIABLES}
+    found = {name: value for name, is_set, value in entries if is_set and name in DATA_VARIABLES}
+    words = [*(container.get("Command") or ()), *(container.get("Args") or ())]
+    for word, following in zip(words, [*words[1:], ""]):
+        option, has_value, value = word.partition("=")
+        path = value if has_value else following
+        if option == "--datadir" and path.startswith("/"):
+            found[DATADIR] = path
+    return found

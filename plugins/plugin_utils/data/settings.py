@@ -15,9 +15,11 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage impor
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.object_names import ObjectName, parse_object_names
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data import pasted_examples
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.recipes import RECIPES
 
 _METHODS = ("pause", "dump", "live")
-_SETTINGS = ("method", "dump", "dumped", "restore", "check", "image")
+_SETTINGS = ("recipe", "method", "dump", "dumped", "restore", "check", "image")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -65,42 +67,70 @@ class ServiceSettings:
     is_selected: bool | None = None  #: by its label; False excludes it from what the inventory selects
     patterns: tuple[str, ...] = ()  #: the volumes and paths that its label names
     method: str = "pause"
-    dump: str = ""
+    recipe: str = ""  #: the name of the recipe that supplies the commands which are not given
+    dump: str = ""  #: the script to run, its own or the recipe's
+    dumps_by_recipe: bool = False
     dumped: tuple[str, ...] = ()  #: the mount targets that the dump stands for
-    restore: str = ""
+    restore: str = ""  #: its own command only, as is check
     check: str = ""
-    image: bool = False
+    image: bool | None = None  #: None if it is not given
+    note: str = ""  #: where the backup deviates from these settings, or may not do what the user expects
     problem: str = ""  #: why it cannot be backed up as configured
 
     @classmethod
     def of(cls, name: str, label: str | None, given: t.Mapping[str, t.Any]) -> ServiceSettings:
         """Parse the label quorate.swarm.backup, and the settings by name."""
-        is_selected = None if label is None else True if label == "" else _boolean(label)
+        recipe = str(given.get("recipe") or "").strip().lower()
+        if label is None:
+            is_selected = True if recipe else None
+        else:
+            is_selected = _boolean(label) if label else True
         patterns = tuple(parse_list(label)) if label and is_selected is None else ()
-        dump, restore = str(given.get("dump") or ""), str(given.get("restore") or "")
-        method = str(given.get("method") or ("dump" if dump else "pause")).strip().lower()
-        image = _boolean(given.get("image", False))
-        problems = [f"there is no setting {each}" for each in sorted(map(str, given.keys() - set(_SETTINGS)))]
-        if method not in _METHODS:
-            problems.append(f"the method is {method!r} instead of {', '.join(_METHODS)}")
-        if method == "dump" and not (dump and restore):
-            problems.append("the method dump needs both a dump and a restore command")
-        if image is None:
-            problems.append("image is neither true nor false")
+
+        dump, restore, check = (str(given.get(key) or "") for key in ("dump", "restore", "check"))
+        method = str(given.get("method") or ("dump" if dump or recipe else "pause")).strip().lower()
+        note = ""
+        if method == "dump" and dump:
+            example = pasted_examples.recipe_for_dump(dump, restore)
+            if example and recipe in ("", example):
+                recipe, dump, restore, note = example, "", "", pasted_examples.replaced_note(name, example)
+            else:
+                note = pasted_examples.edited_note(name, dump, restore)
+        dumps_by_recipe = method == "dump" and recipe in RECIPES and not dump
+        if dumps_by_recipe and pasted_examples.recipe_for("restore", restore):
+            restore = ""  # it cannot read the recipe's dump
+
+        problems = _problems(given, recipe, method)
+        if method == "dump" and not dumps_by_recipe and (dump or not recipe) and not (dump and restore):
+            problems.append("the method dump needs both a dump and a restore command, or only a recipe")
         remedy = f"Correct its labels {BACKUP}.*, or swarm_data_services"
+        problem = Refused(f"use the settings of service {name}", "; ".join(problems), remedy)
         return cls(
             is_selected=is_selected,
             patterns=patterns,
-            method=method if not problems else "pause",
-            dump=dump,
+            method="pause" if problems else method,
+            recipe=recipe if recipe in RECIPES else "",
+            dump=RECIPES[recipe].script("dump") if dumps_by_recipe else dump,
+            dumps_by_recipe=dumps_by_recipe and not problems,
             dumped=tuple(map(posixpath.normpath, parse_list(given.get("dumped")))),
             restore=restore,
-            check=str(given.get("check") or ""),
-            image=bool(image),
-            problem=str(Refused(f"use the settings of service {name}", "; ".join(problems), remedy))
-            if problems
-            else "",
+            check=check,
+            image=_boolean(given.get("image")),
+            note=note,
+            problem=str(problem) if problems else "",
         )
+
+
+def _problems(given: t.Mapping[str, t.Any], recipe: str, method: str) -> list[str]:
+    """Unknown settings and values. Commands are never quoted, as they may contain a password."""
+    problems = [f"there is no setting {each}" for each in sorted(map(str, given.keys() - set(_SETTINGS)))]
+    if recipe and recipe not in RECIPES:
+        problems.append(f"the recipe is {recipe!r} instead of {', '.join(RECIPES)}")
+    if method not in _METHODS:
+        problems.append(f"the method is {method!r} instead of {', '.join(_METHODS)}")
+    if _boolean(given.get("image", False)) is None:
+        problems.append("image is neither true nor false")
+    return problems
 
 
 def overrides_of(services: t.Mapping[str, t.Any], name: str) -> t.Mapping[str, t.Any]:

@@ -4,7 +4,7 @@
 
 """Real databases as services: a bank whose accounts sum to zero, a client that keeps writing, and what a copy holds.
 
-*kind* is sqlite, postgresql or mariadb. Times are those of time.time(), which all hosts of a lab share.
+*kind* is sqlite, postgresql, postgresql18 or mariadb. Times are those of time.time(), which all hosts of a lab share.
 """
 
 from __future__ import annotations
@@ -29,6 +29,7 @@ from quorate_lab.lab import HOST_ENVIRONMENT
 from quorate_lab.process import execute, in_parallel, wait_until
 
 RECIPES = Path(__file__).resolve().parents[3] / "docs/examples/data"
+PASTED_EXAMPLES = Path(__file__).resolve().parents[2] / "unit/fixtures/pasted_examples"
 LABEL = "quorate.swarm.backup"
 PASSWORD = "lab-database-password"
 PASSWORD_VARIABLES = {"postgresql": "POSTGRES_PASSWORD", "mariadb": "MARIADB_ROOT_PASSWORD"}
@@ -43,9 +44,11 @@ FILL = {
 #: Commands that fail when the running database is damaged.
 INTEGRITY = {
     "sqlite": "echo 'PRAGMA integrity_check;' | sql | tee /dev/stderr | grep -qx ok",
-    "postgresql": 'pg_amcheck -U "${POSTGRES_USER:-postgres}" --install-missing --heapallindexed postgres',
-    "mariadb": 'report=$(MYSQL_PWD=$(password) mariadb-check --extended --silent app) && echo "$report" && [ -z "$report" ]',
+    "postgresql": 'PGPASSWORD=$(password) pg_amcheck -U "$(superuser)" --install-missing --heapallindexed postgres',
+    "mariadb": 'report=$(MYSQL_PWD=$(password) mariadb-check -h 127.0.0.1 -u root --skip-ssl --extended --silent app) && echo "$report" && [ -z "$report" ]',
 }
+for table in (PASSWORD_VARIABLES, FILL, INTEGRITY):
+    table["postgresql18"] = table["postgresql"]
 SUMMARY = """\
 SELECT id FROM origin;
 SELECT sum(balance), count(*) FROM accounts;
@@ -58,14 +61,18 @@ SELECT count(*) FROM filler;
 
 
 def recipe_labels(kind: str, method: str = "dump") -> dict[str, str]:
-    """The labels of the documented stack file as a service gets them; for pause, without dump and restore."""
+    """The labels of the documented stack file, with another method if that is wanted."""
     stack = yaml.safe_load((RECIPES / f"{kind}.yml").read_text())
-    labels = {name: text.replace("$$", "$") for name, text in stack["services"]["db"]["deploy"]["labels"].items()}
+    labels = dict(stack["services"]["db"]["deploy"]["labels"])
     if method != "dump":
-        del labels[f"{LABEL}.dump"], labels[f"{LABEL}.restore"]
-    if method == "live":
         labels[f"{LABEL}.method"] = method
     return labels
+
+
+def pasted_labels(kind: str) -> dict[str, str]:
+    """The labels of the example of release 1.0.0, as a service got them."""
+    stack = yaml.safe_load((PASTED_EXAMPLES / f"{kind}.yml").read_text())
+    return {name: text.replace("$$", "$") for name, text in stack["services"]["db"]["deploy"]["labels"].items()}
 
 
 def load(hosts: Iterable[Host], kind: str) -> None:
@@ -170,29 +177,34 @@ def deploy(
     labels: Mapping[str, str] | None = None,
     constraints: Sequence[str] = (),
     volume: str | None = None,
+    target: str | None = None,
     options: Sequence[str] = (),
+    command: Sequence[str] = (),
     hosts: Iterable[Host] | None = None,
     tasks: int | None = 1,
 ) -> Service:
     """Create a service and wait for *tasks* tasks, unless that is None.
 
-    *volume* is a name (default NAME-data) or a host path, *options* are for `docker service create`, and the image is
-    loaded into *hosts* (default: all). The password is in the secret NAME-password.
+    *volume* is a name (default NAME-data) or a host path, mounted at *target* (default: as in the official image).
+    *options* are for `docker service create`, and the image is loaded into *hosts* (default: all).
+    The password is in the secret NAME-password, unless an option has it.
     """
     database = databases.DATABASES[kind]
     load(manager.lab.hosts.values() if hosts is None else hosts, kind)
-    source = volume or f"{name}-data"
+    source, target = volume or f"{name}-data", target or database.directory
     arguments = [
         f"--name={name}",
-        f"--mount=type={'bind' if source.startswith('/') else 'volume'},source={source},target={database.directory}",
+        f"--mount=type={'bind' if source.startswith('/') else 'volume'},source={source},target={target}",
         *(f"--label={label}={value}" for label, value in (labels or {}).items()),
         *(f"--constraint={constraint}" for constraint in constraints),
     ]
-    if kind in PASSWORD_VARIABLES:
+    if kind in PASSWORD_VARIABLES and not any(PASSWORD in option for option in options):
         manager.run(["docker", "secret", "create", f"{name}-password", "-"], input=PASSWORD)
         arguments.append(f"--secret=source={name}-password,target=db_password")
         arguments.append(f"--env={PASSWORD_VARIABLES[kind]}_FILE=/run/secrets/db_password")
-    manager.docker("service", "create", "--detach", "--no-resolve-image", *arguments, *options, database.image)
+    manager.docker(
+        "service", "create", "--detach", "--no-resolve-image", *arguments, *options, database.image, *command
+    )
     service = Service(manager.lab, name, kind)
     if tasks is not None:
         service.wait(tasks)

@@ -156,7 +156,6 @@ class Restore(Operation):
         "step: start": "it is started outside the swarm, because there is nobody else in it",
         "task: Remove the node entries of lost managers": "nobody has more managers than come back",
         "task: Apply the labels and availability of a removed node": "only with a list of former nodes",
-        "task: Compare the running swarm with restore_at": "only of a second run",
         "task: Unlock the manager of an earlier run that a power failure interrupted": "only of a second run",
         "task: Clean up after an earlier run that a power failure interrupted": "only of a second run",
     }

@@ -178,3 +178,12 @@ def test_a_quorum_recovery_that_may_not_force_shows_the_plan_of_a_new_cluster(si
     assert site.everything() == before
     assert "will make m1 its only manager" in run.failures["m1"]
     assert "recover_quorum_force" in run.failures["m1"]
+
+
+@pytest.mark.parametrize("confirmed", [True, False])
+def test_a_running_swarm_that_differs_from_restore_at_is_refused(site: Site, confirmed: bool) -> None:
+    options = {**running_swarm(site, "restore", "removed_worker"), "restore_at": "5", "restore_confirmed": confirmed}
+    before = site.everything()
+    run = Run(site.world, "restore", options)
+    assert "differs from that point" in run.failures["m2"]
+    assert site.everything() == before

@@ -85,6 +85,7 @@ class Comparison(Plan):
     unlock: bool = False  #: whether the host is locked, and an earlier run may have restored it
     tidy: bool = False  #: whether to clean up after an earlier run
     preview: bool = False  #: whether the plan needs to know what bringing the other nodes back would change
+    check_point: bool = False  #: whether to compare the running swarm with restore_at before a plan that ends the run
     successors: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: the nodes that each host replaces
     hostnames: dict[str, str] = dataclasses.field(default_factory=dict)  #: their new host names, by node ID
     merged: dict[str, NodeSettings] = dataclasses.field(default_factory=dict)  #: for hosts that replace several
@@ -218,6 +219,7 @@ def compare(play: Play) -> Comparison:
     comparison.unlock = info.state == "locked" and is_same
     is_running = info.cluster_id == cluster and info.state in ("manager", *LEADERLESS)
     comparison.preview = is_running and play.needs_confirmation
+    comparison.check_point = comparison.preview and info.state == "manager" and bool(options.at)
     if comparison.unlock and play.needs_confirmation:  # the checks that follow depend on its state once it is unlocked
         comparison.lines.append(f"Will unlock {host}, if a key matches")
         comparison.intent = (

@@ -63,6 +63,10 @@
     swarm_data_plan: "{{ __restore_compare.data }}"
   when: __restore_compare.data.hosts | length > 0
 
+- name: Check the point in time of a swarm that runs already, for the plan
+  ansible.builtin.include_tasks: same_point.yml
+  when: __restore_compare.check_point
+
 - name: Find out what remains to be done in a swarm that runs already
   ansible.builtin.include_role:
     name: quorate.swarm.swarm
@@ -108,18 +112,6 @@
         settle_timeout: 10
       when: __restore_plan.tidy
 
-    - name: Compare the running swarm with restore_at
-      quorate.swarm.swarm_history:
-        compared_with: "{{ __restore_path }}"
-        compared_at: "{{ restore_at }}"
-        objects: [service, network, secret, config]
-        escrow_cluster_id: "{{ __restore_compare.cluster_id }}"
-      register: __restore_differences
-      when: __restore_plan.check_point
-
-    - name: Check that an earlier run restored the same point in time
-      quorate.swarm.swarm_plan:
-        operation: restore
-        phase: resume
-        seen: [__restore_begin, __restore_differences]
-      when: __restore_differences.events is defined
+- name: Check the point in time of a swarm that runs already
+  ansible.builtin.include_tasks: same_point.yml
+  when: __restore_plan.check_point

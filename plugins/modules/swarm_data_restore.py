@@ -12,6 +12,9 @@ version_added: 1.0.0
 description:
   - Downloads every snapshot beside its destination, and then moves the data into place. It never deletes existing data.
   - A wrong password, a missing snapshot, a lack of space and data that is in use are refused before anything is changed.
+  - A copy inside another one is authoritative for its part, and each of the two is kept or restored by itself. Of two copies of
+    one real path, a dump is used, or else the first.
+  - A local file system that is mounted inside a destination stays mounted, and gets its part of the copy.
   - After an interruption, run it again. It keeps the downloads that were finished.
 extends_documentation_fragment:
   - quorate.swarm.docker
@@ -37,6 +40,7 @@ options:
   existing:
     description:
       - What to do with a destination that has content. V(keep) leaves it as it is, and does not restore it.
+      - Content is a file that is not empty, or a directory with a regular file at any depth, outside the other copies and mounts.
       - V(set_aside) moves the content to a new volume or path with the suffix C(.before-restore-TIME).
     type: str
     choices: [keep, set_aside]
@@ -103,7 +107,15 @@ failed_images:
   type: dict
   version_added: 1.1.0
 missing_paths:
-  description: The entries of O(required_paths) that do not exist after the restore.
+  description:
+    - The entries of O(required_paths) that do not exist after the restore.
+    - Check mode takes a path inside a copy that will be restored to be a part of that copy.
+  returned: success
+  type: list
+  elements: str
+  version_added: 1.1.0
+notes:
+  description: What happens to each file system that is mounted inside the restored data.
   returned: success
   type: list
   elements: str
@@ -117,7 +129,7 @@ from ..module_utils.argspec import DAEMON, DOCKER, WAIT
 from ..module_utils.data.repository import REPOSITORY_OPTIONS
 from ..module_utils.module import run
 from ..module_utils.operations.data.download import DOWNLOAD_OPTIONS
-from ..module_utils.operations.data.restore import DataRestore
+from ..module_utils.operations.data.restore import restore_data
 
 ARGUMENTS: dict[str, t.Any] = {
     "state": {"type": "str", "choices": ["restored", "downloaded", "moved", "cleaned"], "default": "restored"},
@@ -131,7 +143,7 @@ ARGUMENTS: dict[str, t.Any] = {
 
 def main() -> None:
     options = {**DOCKER, **DAEMON, **WAIT, **REPOSITORY_OPTIONS, **DOWNLOAD_OPTIONS, **ARGUMENTS}
-    run(lambda host: DataRestore(host).run(), options)
+    run(restore_data, options)
 
 
 if __name__ == "__main__":

@@ -49,8 +49,13 @@ storage:
   contains:
     hostname: {description: The host name by which a swarm knows it., type: str}
     node_id: {description: "Its node ID. Empty while the engine is down, locked or in no swarm.", type: str}
-    volumes: {description: Names of its volumes., type: list, elements: str}
-    paths: {description: "Those of O(paths) that are files, or directories with content.", type: list, elements: str}
+    volumes: {description: "Names of its volumes, except empty ones whose restore has failed.", type: list, elements: str}
+    paths:
+      description:
+        - Those of O(paths) that have data, which is a file that is not empty or a directory with a regular file at any depth.
+        - A path also counts if M(quorate.swarm.swarm_data_restore) has restored it without any file.
+      type: list
+      elements: str
     shared: {description: Volumes and directories on shared storage., type: list, elements: str}
     containers: {description: Names of the running standalone containers., type: list, elements: str}
     tasks:

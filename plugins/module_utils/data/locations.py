@@ -52,6 +52,11 @@ class Location:
         return paths_overlap(os.path.realpath(mount["Source"]), str(self.path))
 
 
+def content_path(volume: Json) -> Path:
+    """Where a local volume of the API has its content, without symbolic links."""
+    return Path(os.path.realpath(bound_path(volume.get("Options") or {}) or volume["Mountpoint"]))
+
+
 def obstacle_of(volume: Json, shared: t.Container[str]) -> str:
     """Why the content of a volume cannot be backed up from its node; empty if it can."""
     options = volume.get("Options") or {}
@@ -93,16 +98,32 @@ class Volumes:
         volume = self._find(data.source) or {
             "Name": data.source,
             "Driver": "local",
-            "Mountpoint": self.root / "volumes" / data.source / "_data",
+            "Mountpoint": self.directory(data.source),
             "Options": given.get("options"),
             "Labels": given.get("labels"),
         }
         obstacle = obstacle_of(volume, ())
         if obstacle:
             raise Refused(f"use {data}", f"it is not a local volume ({obstacle})", "Use the tools of its storage")
-        options = volume.get("Options") or {}
-        path = Path(os.path.realpath(bound_path(options) or volume["Mountpoint"]))
-        return Location(data, path, options, volume.get("Labels") or {})
+        return Location(data, content_path(volume), volume.get("Options") or {}, volume.get("Labels") or {})
+
+    def directory(self, name: str) -> Path:
+        """The entry of a volume in the data root, which may be a link."""
+        return self.root / "volumes" / name / "_data"
+
+    def users(self) -> list[tuple[Path, Json]]:
+        """Each real path that a started container mounts, with that container. System paths do not count."""
+        if not self.is_engine_up:
+            return []
+        local = {volume["Name"]: volume for volume in volumes_of(self._engine) if not obstacle_of(volume, ())}
+        found: list[tuple[Path, Json]] = []
+        for container in filter(is_started, self._engine.containers()):
+            for mount in container.get("Mounts") or ():
+                if mount.get("Type") == "volume" and mount.get("Name") in local:
+                    found.append((content_path(local[mount["Name"]]), container))
+                elif mount.get("Type") == "bind" and not is_system_path(mount["Source"]):
+                    found.append((Path(os.path.realpath(mount["Source"])), container))
+        return found
 
     def create(self, name: str, *, labels: t.Mapping[str, str], options: t.Mapping[str, str] | None = None) -> Path:
         """Create a volume unless it exists, and return its directory in the data root."""

@@ -1,20 +1,21 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Put downloaded data in the place of a volume or a bind mount, without deleting anything.
+"""Put downloaded data in the place of a volume or a bind mount, without deleting any file.
 
-A file in the workspace records the progress, so that a later run continues after a kill or a power failure.
+Files in the workspace record the progress, so that a later run continues after a kill or a power failure.
 """
 
 from __future__ import annotations
 
 import itertools
+import json
 import os
 import shutil
-import time
 import typing as t
 from pathlib import Path
 
+from ..errors import Refused
 from ..host.disk import replace_file, sync_directory
 from . import trees
 from .locations import OWN_VOLUME, Location, Volumes
@@ -26,17 +27,28 @@ CONTENT = "content"
 _READY = "ready"
 #: Written before existing data is moved. It has the name of the volume or the path that receives it.
 _ASIDE = "aside"
-#: In a mount point, written when the old entries have been moved away.
+#: Written before entries are moved around holes. It has their relative paths, since a later run may be given others.
+_HOLES = "holes"
+_HOLES_VERSION = 1
+#: Written when the old entries have been moved away one by one.
 _EMPTIED = "emptied"
 
 
 class Staging:
-    """The way of one snapshot to one location."""
+    """Stage one snapshot and move it into place.
 
-    def __init__(self, volumes: Volumes, location: Location, snapshot: str) -> None:
+    C(holes) are paths inside the location that belong to another copy or another file system. Nothing at or below a hole is
+    moved, in either direction, and the directories above it stay where they are.
+    """
+
+    def __init__(self, volumes: Volumes, location: Location, snapshot: str, holes: t.Iterable[Path] = ()) -> None:
         self._volumes, self.location, self._snapshot = volumes, location, snapshot
         self.workspace = Workspace.for_restore(volumes, location)
-        self._content = self.workspace.path / CONTENT
+        self.content = self.workspace.path / CONTENT
+        self.holes = frozenset(holes)
+        if self.is_half_moved:
+            self.holes |= self._recorded_holes()
+        self._above_holes = {parent for hole in self.holes for parent in hole.parents}
 
     @property
     def is_ready(self) -> bool:
@@ -45,98 +57,183 @@ class Staging:
 
     @property
     def is_in_place(self) -> bool:
-        return self.is_ready and not os.path.lexists(self._content)
+        return self.is_ready and not os.path.lexists(self.content)
 
     @property
     def is_half_moved(self) -> bool:
-        """Whether a run was interrupted while it moved entries, so that a mount point has only a part of the data."""
-        return self._is_by_entries and self._content.exists() and (self.workspace.path / _ASIDE).exists()
+        """Whether a run was interrupted while it moved entries, so that the location has only a part of the data."""
+        has_begun = self._has(_HOLES) or (self._is_mount_point and self._has(_ASIDE))
+        return has_begun and self.content.exists()
+
+    @property
+    def was_moved(self) -> bool:
+        """Whether content has been moved into place. A mount for which a snapshot has nothing is in place without that."""
+        return self.is_in_place and self._has(_ASIDE)
 
     @property
     def set_aside(self) -> str:
         """The volume or the path with the previous data; empty if there was none."""
         return self._read(_ASIDE)
 
+    @property
+    def has_content(self) -> bool:
+        """Whether the location has data now, apart from its holes."""
+        return trees.has_content(self.location.path, self.holes)
+
+    def covers(self, path: Path) -> bool:
+        """Whether a real path is the location or lies in it, and not at or below a hole."""
+        upwards = (path, *path.parents)
+        return self.location.path in upwards and self.holes.isdisjoint(upwards)
+
+    def staged(self, path: Path) -> Path:
+        """Where the download has a path of the location."""
+        return self.content / path.relative_to(self.location.path)
+
+    def begin(self) -> Path:
+        """Return the empty workspace for a download."""
+        self.discard()
+        return self.workspace.create()
+
     def mark_ready(self) -> None:
         trees.flush(self.workspace.path)
         replace_file(self.workspace.path / _READY, self._snapshot.encode())
+
+    def discard(self) -> None:
+        """Remove the workspace. The mark goes first: with it, a partly removed download would pass for a whole one."""
+        if self._has(_READY):
+            (self.workspace.path / _READY).unlink()
+            sync_directory(self.workspace.path)
+        self.workspace.remove()
 
     def put_in_place(self) -> None:
         """No container may use the location. It is safe to call this again."""
         location = self.location
         if self.is_in_place:
             return
-        if not (self.workspace.path / _ASIDE).exists():
-            aside = self._aside_name() if trees.has_content(location.path) else ""
-            replace_file(self.workspace.path / _ASIDE, os.fsencode(aside))
+        if not self._has(_ASIDE):
+            replace_file(self.workspace.path / _ASIDE, os.fsencode(self._aside_name() if self.has_content else ""))
         if location.data.kind == "volume" and not self._volumes.exists(location.data.source):
             self._volumes.create(location.data.source, labels=location.labels, options=location.options)
-        if self._is_by_entries:
+        if self._is_mount_point or self.holes:
             self._move_entries()
         else:
-            self._move_whole()
+            self._clear_path()
+            self.content.rename(location.path)
+            sync_directory(location.path.parent)
 
     @property
-    def _is_by_entries(self) -> bool:
+    def _is_mount_point(self) -> bool:
         return self.workspace.path.parent == self.location.path
 
     def _aside_name(self) -> str:
-        stamp = f"before-restore-{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}"
-        if self._is_by_entries:
-            return str(self.location.path / f"{trees.OWN_PREFIX}{stamp}")
-        return f"{self.location.data.source if self.location.is_in_data_root else self.location.path}.{stamp}"
-
-    def _move_whole(self) -> None:
-        path = self.location.path
-        if os.path.lexists(path) and (trees.has_content(path) or not self._can_be_replaced(path)):
-            target = self._unused_target(self._recorded_aside())
-            path.rename(target)  # onto a directory only if that is empty
-            sync_directory(target.parent)
-        self._content.rename(path)
-        sync_directory(path.parent)
+        if self._is_mount_point:
+            return str(self.location.path / f"{trees.OWN_PREFIX}{trees.aside_suffix()}")
+        return f"{self.location.data.source if self.workspace.volume else self.location.path}.{trees.aside_suffix()}"
 
     def _recorded_aside(self) -> str:
         if not self.set_aside:
             replace_file(self.workspace.path / _ASIDE, os.fsencode(self._aside_name()))
         return self.set_aside
 
+    def _clear_path(self) -> None:
+        """Set aside what is at the location as a whole. Empty directories and an empty file need not be kept."""
+        path = self.location.path
+        if not os.path.lexists(path):
+            return
+        if trees.has_only_directories(path):
+            trees.remove_directories(path)
+        elif path.is_file() and not self.has_content:
+            path.unlink()
+        else:
+            target = self._unused_target(self._recorded_aside())
+            path.rename(target)  # onto a directory only if that is empty
+            sync_directory(target.parent)
+
     def _unused_target(self, aside: str) -> Path:
         """The name is taken if the location got new content after an interrupted run had moved the old one."""
-        if not self.location.is_in_data_root:
+        if not self.workspace.volume:
             return _unused_path(aside)
-        volumes = (self._volumes.create(name, labels={OWN_VOLUME: "set-aside"}) for name in _numbered(aside))
-        return next(path for path in volumes if not os.listdir(path))
+        return next(path for path in map(self._aside_volume, _numbered(aside)) if not os.listdir(path))
 
-    def _can_be_replaced(self, empty: Path) -> bool:
-        return empty.is_dir() == self._content.is_dir() and not (empty.is_dir() and os.listdir(empty))
+    def _aside_volume(self, name: str) -> Path:
+        return self._volumes.create(name, labels={OWN_VOLUME: "set-aside"})
 
     def _move_entries(self) -> None:
         path = self.location.path
-        if not (self.workspace.path / _EMPTIED).exists():
-            for name in trees.entries_of(path):
-                self._set_entry_aside(name)
+        if self.holes:
+            holes = sorted(str(hole.relative_to(path)) for hole in self.holes)
+            replace_file(self.workspace.path / _HOLES, json.dumps({"version": _HOLES_VERSION, "holes": holes}).encode())
+        if not path.is_dir():
+            self._clear_path()
+            path.mkdir()
+        if not self._has(_EMPTIED):
+            self._empty(path)
             trees.flush(path)
             replace_file(self.workspace.path / _EMPTIED, b"")
-        for name in trees.entries_of(self._content):
-            if os.path.lexists(path / name):  # written after an interrupted run
-                self._set_entry_aside(name)
-            (self._content / name).rename(path / name)
-        root = self._content.stat()
-        os.chown(path, root.st_uid, root.st_gid)
-        shutil.copystat(self._content, path)
+        self._fill(path)
         trees.flush(path)
-        self._content.rename(self.workspace.path / "rest")
+        self.content.rename(self.workspace.path / "rest")
+        sync_directory(self.workspace.path)
 
-    def _set_entry_aside(self, name: str) -> None:
-        directory = Path(self._recorded_aside())
+    def _empty(self, directory: Path) -> None:
+        for name in trees.entries_of(directory):
+            entry = directory / name
+            if entry in self.holes or trees.is_set_aside(name):  # earlier results have named that path
+                continue
+            if entry in self._above_holes and trees.is_directory(entry):
+                self._empty(entry)
+            else:
+                self._set_entry_aside(entry)
+
+    def _fill(self, directory: Path) -> None:
+        source = self.staged(directory)
+        for name in trees.entries_of(source):
+            entry = directory / name
+            if entry in self.holes:
+                continue
+            if entry in self._above_holes and trees.is_directory(source / name):
+                entry.mkdir(mode=0o700, exist_ok=True)
+                self._fill(entry)
+                continue
+            if os.path.lexists(entry):  # written after an interrupted run
+                self._set_entry_aside(entry)
+            (source / name).rename(entry)
+        _copy_attributes(source, directory)
+
+    def _set_entry_aside(self, entry: Path) -> None:
+        if not self.set_aside and trees.has_only_directories(entry):
+            trees.remove_directories(entry)
+            return
+        aside = self._recorded_aside()
+        original, directory = self.location.path, self._aside_volume(aside) if self.workspace.volume else Path(aside)
         directory.mkdir(mode=0o700, exist_ok=True)
-        (self.location.path / name).rename(_unused_path(str(directory / name)))
+        for name in entry.parent.relative_to(original).parts:
+            original, directory = original / name, directory / name
+            if not directory.exists():
+                directory.mkdir(mode=0o700)
+                _copy_attributes(original, directory)
+        entry.rename(_unused_path(str(directory / entry.name)))
+
+    def _recorded_holes(self) -> set[Path]:
+        if not self._has(_HOLES):
+            return set()
+        record = json.loads(self._read(_HOLES))
+        if record["version"] != _HOLES_VERSION:
+            cause = "a newer release of this collection was interrupted while it moved the files"
+            raise Refused(f"restore {self.location}", cause, "Finish the restore with that release")
+        return {self.location.path / hole for hole in record["holes"]}
+
+    def _has(self, name: str) -> bool:
+        return (self.workspace.path / name).exists()
 
     def _read(self, name: str) -> str:
-        try:
-            return os.fsdecode((self.workspace.path / name).read_bytes())
-        except FileNotFoundError:
-            return ""
+        return os.fsdecode((self.workspace.path / name).read_bytes()) if self._has(name) else ""
+
+
+def _copy_attributes(source: Path, target: Path) -> None:
+    status = source.stat()
+    os.chown(target, status.st_uid, status.st_gid)
+    shutil.copystat(source, target)
 
 
 def _numbered(name: str) -> t.Iterator[str]:

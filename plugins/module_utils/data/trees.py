@@ -7,7 +7,10 @@ from __future__ import annotations
 
 import contextlib
 import os
+import re
 import shutil
+import time
+import typing as t
 from pathlib import Path
 
 from ..errors import CopyFailed
@@ -17,6 +20,9 @@ from .programs import output_of, running
 OWN_PREFIX = ".quorate-swarm-"
 #: Seconds for reading the metadata of a tree, or for flushing a file system.
 _PATIENCE = 3600
+_MOUNTS = Path("/proc/self/mountinfo")
+#: The end of a name of aside_suffix(), with the number that a name gets if it is taken.
+_SET_ASIDE = re.compile(r"\.before-restore-\d{8}T\d{6}Z(\.\d+)?$")
 
 
 def entries_of(directory: Path) -> list[str]:
@@ -24,24 +30,88 @@ def entries_of(directory: Path) -> list[str]:
     return [name for name in os.listdir(directory) if _is_data(name)]
 
 
-def has_content(path: Path) -> bool:
-    """Whether a path is a directory with entries, or a file with bytes. Provisioning creates empty ones on a fresh host."""
-    if not path.is_dir():
-        return path.exists() and path.stat().st_size > 0
-    with os.scandir(path) as entries:
-        return any(_is_data(entry.name) for entry in entries)
+def has_content(path: Path, holes: t.Container[Path] = ()) -> bool:
+    """Whether a path is a file with bytes, or a tree with a regular file outside C(holes).
+
+    Provisioning creates empty files, directories and links on a fresh host, so these are no sign of surviving data. Nor is
+    what a restore has set aside. A directory that cannot be read counts as content.
+    """
+    if not os.path.isdir(path):
+        return os.path.isfile(path) and path.stat().st_size > 0
+    pending = [path]
+    while pending:
+        try:
+            with os.scandir(pending.pop()) as entries:
+                for entry in entries:
+                    if not _is_data(entry.name) or is_set_aside(entry.name) or Path(entry.path) in holes:
+                        continue
+                    if entry.is_file(follow_symlinks=False):
+                        return True
+                    if entry.is_dir(follow_symlinks=False):
+                        pending.append(Path(entry.path))
+        except FileNotFoundError:  # an application has just removed it
+            continue
+        except OSError:
+            return True
+    return False
 
 
 def _is_data(name: str) -> bool:
     return name != "lost+found" and not name.startswith(OWN_PREFIX)
 
 
+def aside_suffix() -> str:
+    """Ends the name of the data that a restore replaces now."""
+    return f"before-restore-{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}"
+
+
+def is_set_aside(name: str) -> bool:
+    return _SET_ASIDE.search(name) is not None
+
+
+def is_directory(path: Path) -> bool:
+    """Whether a path is a directory itself, and not a link to one."""
+    return os.path.isdir(path) and not os.path.islink(path)
+
+
+def has_only_directories(path: Path) -> bool:
+    """Whether a path is a directory without any file or link at any depth."""
+    return is_directory(path) and all(map(has_only_directories, path.iterdir()))
+
+
+def remove_directories(path: Path) -> None:
+    """Remove a tree that has only directories. Raises OSError rather than remove anything else."""
+    for entry in filter(is_directory, list(path.iterdir())):
+        remove_directories(entry)
+    path.rmdir()
+
+
+def mount_points() -> dict[Path, str]:
+    """The type of the file system at each mount point, including bind mounts (proc_pid_mountinfo(5))."""
+    found = {}
+    for line in _MOUNTS.read_bytes().splitlines():
+        fields = line.split(b" ")
+        path = re.sub(rb"\\([0-7]{3})", lambda match: bytes([int(match[1], 8)]), fields[4])
+        found[Path(os.fsdecode(path))] = os.fsdecode(fields[fields.index(b"-", 6) + 1])
+    return found
+
+
 def is_mount_point(path: Path) -> bool:
-    """Whether a path cannot be renamed because something is mounted on it, including a bind mount."""
-    escaped = os.fsencode(path)
-    for character in b"\\ \t\n":
-        escaped = escaped.replace(bytes([character]), b"\\%03o" % character)
-    return any(line.split(b" ")[4] == escaped for line in Path("/proc/self/mountinfo").read_bytes().splitlines())
+    """Whether a path cannot be renamed because something is mounted on it."""
+    return path in mount_points()
+
+
+def can_rename(one: Path, other: Path) -> bool:
+    """Whether entries can be renamed from one directory into the other. Neither needs to exist yet."""
+    mounts = mount_points()
+
+    def file_system(directory: Path) -> tuple[Path | None, int]:
+        real = Path(os.path.realpath(directory))
+        upwards = (real, *real.parents)
+        existing = next(path for path in upwards if path.exists())
+        return next((path for path in upwards if path in mounts), None), existing.stat().st_dev
+
+    return file_system(one) == file_system(other)
 
 
 def allocated_bytes(path: Path) -> int:
@@ -85,8 +155,8 @@ def copy_tree(source: Path, target: Path, *, attempted: str, timeout: float) -> 
 
 def remove_tree(path: Path) -> None:
     """Remove a file or a tree, if it exists."""
-    if path.is_dir() and not path.is_symlink():
+    if is_directory(path):
         shutil.rmtree(path)
     else:
-        with contextlib.suppress(FileNotFoundError):
+        with contextlib.suppress(FileNotFoundError, NotADirectoryError):
             path.unlink()

@@ -16,7 +16,7 @@ from pathlib import Path
 from ..errors import Refused, TimedOut
 from ..wait import wait_for
 from .locations import OWN_VOLUME, Location, Volumes
-from .trees import OWN_PREFIX, is_mount_point, remove_tree
+from .trees import OWN_PREFIX, can_rename, is_mount_point, remove_tree
 
 #: Whoever uses workspaces holds a lock on this file.
 LOCK = Path("/run/quorate-swarm-data.lock")
@@ -47,10 +47,10 @@ class Workspace:
 
     @classmethod
     def for_restore(cls, volumes: Volumes, location: Location) -> Workspace:
-        """Where a rename reaches the data."""
+        """Where a rename reaches the data. The content of a volume may be on another disk, by a link or a mount."""
         if location.path.is_dir() and is_mount_point(location.path):
             return cls._hidden(volumes, location.path, "restore", location)
-        if location.is_in_data_root:
+        if location.is_in_data_root and can_rename(volumes.root / "volumes", location.path.parent):
             return cls.in_data_root(volumes, "restore", str(location))
         return cls._hidden(volumes, location.path.parent, "restore", location)
 

@@ -35,7 +35,7 @@ class HostStorage:
     hostname: str
     node_id: str = ""  #: empty while the engine is down, locked or in no swarm
     volumes: t.Sequence[str] = ()
-    paths: t.Sequence[str] = ()  #: the requested paths that are files, or directories with content
+    paths: t.Sequence[str] = ()  #: the requested paths that have data
     shared: t.Sequence[str] = ()  #: volumes and directories on shared storage
     tasks: t.Sequence[TaskContainer] = ()
     containers: t.Sequence[str] = ()  #: names of the running standalone containers

@@ -34,6 +34,7 @@ class DataRestoreResult:
     missing_paths: list[str] = dataclasses.field(
         default_factory=list
     )  #: the required paths that do not exist afterwards
+    notes: list[str] = dataclasses.field(default_factory=list)  #: sentences on the mounts inside the restored data
 
 
 @dataclasses.dataclass(frozen=True)

@@ -5,9 +5,14 @@
 
 from __future__ import annotations
 
+import os
 import re
+import shlex
+import typing as t
+from pathlib import Path
 
 from ...data import trees
+from ...data.lineage import read_lineage, write_lineage
 from ...data.locations import Location, Volumes, containers_using, is_started, obstacle_of
 from ...data.workspace import exclusive
 from ...engine.workload import volumes_of
@@ -26,26 +31,67 @@ def adopt(host: Host) -> AdoptResult:
         raise Refused("rename volumes", "an entry of former_nodes is not a node ID", "Give IDs, not host names")
     if not node_id:
         raise Refused("rename volumes", "this host is in no swarm", "Join it with the availability pause first")
-    volumes, renamed = Volumes(host.engine, host.state.path.parent), {}
+    volumes = Volumes(host.engine, host.state.path.parent)
     with exclusive():
-        names = (volume["Name"] for volume in volumes_of(host.engine) if not obstacle_of(volume, ()))
-        for name, former in [(name, former) for name in names for former in former_ids if former in name]:
-            old = volumes.locate({"kind": "volume", "source": name})
-            new = volumes.locate({"kind": "volume", "source": name.replace(former, node_id), "options": old.options})
-            if new.data == old.data or (old.is_in_data_root and trees.has_content(new.path)):
-                continue
+        pairs = list(_pairs(host, volumes, node_id))
+        for old, new in pairs:
             if any(map(is_started, containers_using(host.engine, [old, new]))):
                 raise Refused(f"rename {old}", "a container uses it already", "Pause the node, and stop the container")
-            renamed[name] = new.data.source
-            if not host.check:
+            _require_movable(volumes, old, new)
+        if not host.check:
+            for old, new in pairs:
                 _rename(volumes, old, new)
-    return AdoptResult(changed=bool(renamed), renamed=renamed)
+    return AdoptResult(changed=bool(pairs), renamed={old.data.source: new.data.source for old, new in pairs})
+
+
+def _pairs(host: Host, volumes: Volumes, node_id: str) -> t.Iterator[tuple[Location, Location]]:
+    """Each volume that is renamed, with its new location. Of two that would get one name, the first with content does."""
+    taken = set()
+    names = [volume["Name"] for volume in volumes_of(host.engine) if not obstacle_of(volume, ())]
+    for name in names:
+        for former in host.params["former_nodes"]:
+            if former not in name or former == node_id:
+                continue
+            old = volumes.locate({"kind": "volume", "source": name})
+            new = volumes.locate({"kind": "volume", "source": name.replace(former, node_id), "options": old.options})
+            if new.data in taken or (old.is_in_data_root and trees.has_content(new.path)):
+                continue
+            if trees.has_content(old.path):
+                taken.add(new.data)
+            yield old, new
+            break
+
+
+def _has_entries(volumes: Volumes, location: Location) -> bool:
+    """Whether there is anything to move. An interrupted run may have done that already."""
+    directory = volumes.directory(location.data.source)
+    return location.is_in_data_root and (directory.is_symlink() or (directory.exists() and bool(os.listdir(directory))))
+
+
+def _require_movable(volumes: Volumes, old: Location, new: Location) -> None:
+    if not _has_entries(volumes, old):
+        return
+    source, target = volumes.directory(old.data.source), volumes.directory(new.data.source)
+    directories = {Path(os.path.realpath(each.parent)) for each in (source, target)}
+    for mount in trees.mount_points():
+        if not directories.isdisjoint((mount, *mount.parents)):
+            remedy = f"Mount it in {target.parent} instead, move any other files of the volume there, and run again"
+            raise Refused(f"rename {old}", f"a file system is mounted on {mount}", remedy)
+    if os.path.lexists(target) and not trees.has_only_directories(target):
+        remedy = f"Run again after: mv -T {shlex.quote(str(target))} {shlex.quote(f'{target}.{trees.aside_suffix()}')}"
+        raise Refused(f"rename {old}", f"{target} is a link or has links", remedy)
 
 
 def _rename(volumes: Volumes, old: Location, new: Location) -> None:
+    """Content that is linked to another disk stays there, and the link moves."""
     volumes.create(new.data.source, labels=old.labels, options=old.options)
-    if old.is_in_data_root:
-        old.path.rename(new.path)
-        sync_directory(new.path.parent)
-        old.path.mkdir()
+    if lineage := read_lineage(volumes, old):
+        write_lineage(volumes, new, lineage)
+    source, target = volumes.directory(old.data.source), volumes.directory(new.data.source)
+    if _has_entries(volumes, old):
+        if target.exists():
+            trees.remove_directories(target)
+        source.rename(target)
+        sync_directory(target.parent)
+    source.mkdir(exist_ok=True)
     volumes.remove(old.data.source)

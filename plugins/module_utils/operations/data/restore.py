@@ -5,16 +5,20 @@
 
 from __future__ import annotations
 
-import collections
-import dataclasses
+import contextlib
+import os
 import typing as t
+from pathlib import Path
 
 from ...data import trees
-from ...data.locations import Volumes, containers_using, is_started, name_of, service_of
+from ...data.layout import Destination, Download, Layout
+from ...data.lineage import write_lineage
+from ...data.locations import Volumes, name_of
+from ...data.restore_records import RestoreRecords
 from ...data.staging import Staging
-from ...data.workspace import exclusive
+from ...data.workspace import Workspace, exclusive
 from ...engine.model import Json
-from ...errors import Refused
+from ...errors import CopyFailed, Refused, SwarmError
 from ...host.critical import ended_with_controller, uninterrupted
 from ...host.disk import require_room
 from ...module import Host
@@ -23,175 +27,311 @@ from ...results.steps import steps_taken
 from ...wait import watch
 from ..recovery.obstacles import Obstacles
 from .download import Downloader, image_name
+from .restore_checks import RestoreChecks, require_movable
 
 _ATTEMPTED = "restore data on this node"
 
 
-@dataclasses.dataclass(frozen=True)
-class _Download:
-    """One snapshot, and where each of its volumes goes."""
-
-    snapshot: Json
-    stagings: list[Staging]
+def restore_data(host: Host) -> DataRestoreResult:
+    with ended_with_controller(), exclusive():
+        return _DataRestore(host).run()
 
 
-class DataRestore:
-    """One run of swarm_data_restore."""
+class _DataRestore:
+    """One run of swarm_data_restore, under the data lock."""
 
     def __init__(self, host: Host) -> None:
         self._host, self._params, self._steps = host, host.params, host.steps
         self._volumes = Volumes(host.engine, host.state.path.parent)
         self._downloader = Downloader(host.params)
+        self._layout = Layout(self._volumes, host.params["snapshots"])
+        self._checks = RestoreChecks(host, self._volumes, self._downloader, self._layout)
         self._replaces = host.params["existing"] == "set_aside"
+        #: The downloads that will be put in place, each with the parts that are not kept. One that fails is taken out.
+        self._wanted: dict[Download, list[Staging]] = {}
+        #: The images that the engine lacks, by name. One that fails is taken out.
+        self._images: dict[str, Json] = {}
+        #: Why a download, or an image by its name, has failed.
+        self._problems: dict[Download | str, SwarmError] = {}
 
     def run(self) -> DataRestoreResult:
-        with ended_with_controller(), exclusive():
-            downloads = self._downloads()
-            if self._params["state"] == "cleaned":
-                return DataRestoreResult(changed=self._clean(downloads))
-            wanted = [download for download in downloads if not self._stays(download)]
-            is_up = self._volumes.is_engine_up
-            images = [image for image in self._params["images"] if is_up and self._downloader.lacks(image)]
-            missing = [download for download in wanted if not self._is_downloaded(download)]
-            stagings = [staging for download in wanted for staging in download.stagings]
-            moves = self._params["state"] != "downloaded"
-            if self._params["state"] == "moved" and (missing or images):
-                raise Refused(_ATTEMPTED, "a download is missing, or was removed", "Run again from the beginning")
-            with self._steps.step("check"):
-                self._check(stagings, missing, images)
-            actions = {staging.location.data: self._action(staging) for staging in stagings}
-            if not self._host.check:
-                self._download(missing, images)
-                if moves:
-                    self._put_in_place(stagings)
-            result = DataRestoreResult(
-                data=[
-                    _outcome(staging, actions.get(staging.location.data, "kept"))
-                    for download in downloads
-                    for staging in download.stagings
-                ],
-                images=list(map(image_name, images)),
-                steps=steps_taken(self._steps),
-                changed=bool(stagings or images),
-            )
-            if moves and not self._params["resume"]:
-                self._clean(downloads)
-            return result
+        if self._params["state"] == "cleaned":
+            return DataRestoreResult(changed=self._clean(self._layout.downloads))
+        self._choose()
+        with self._steps.step("check"):
+            self._check()
+        replaced = {staging for staging in self._stagings if self._has_previous_data(staging)}
+        unregistered = self._unregistered()
+        is_moving = self._params["state"] != "downloaded" and not self._host.check
+        if not self._host.check:
+            self._load_images()
+            self._download_all()
+        if is_moving:
+            self._put_in_place()
+            self._record()
+        result = DataRestoreResult(
+            data=[self._outcome(destination, replaced) for destination in self._layout.destinations],
+            images=list(self._images),
+            steps=steps_taken(self._steps),
+            changed=bool(self._wanted or self._images or unregistered),
+            failed_images={item: str(error) for item, error in self._problems.items() if isinstance(item, str)},
+            missing_paths=self._missing_paths(),
+            notes=[note for download in self._wanted for note in self._mount_notes(download, replaced)],
+        )
+        if is_moving and not self._params["resume"]:
+            self._clean(self._layout.downloads)
+        return result
 
-    def _downloads(self) -> list[_Download]:
-        """The requested snapshots. A path inside another one is restored as a part of that."""
-        found = [
-            _Download(
-                each, [Staging(self._volumes, self._volumes.locate(data), each["snapshot"]) for data in each["data"]]
-            )
-            for each in self._params["snapshots"]
-        ]
-        paths = {staging.location.path for download in found for staging in download.stagings}
-        return [each for each in found if any(paths.isdisjoint(one.location.path.parents) for one in each.stagings)]
+    @property
+    def _stagings(self) -> list[Staging]:
+        return [staging for stagings in self._wanted.values() for staging in stagings]
 
-    def _stays(self, download: _Download) -> bool:
-        """Whether this host has data that must not be replaced. The volumes of a dump belong together."""
-        if self._replaces or any(staging.is_half_moved for staging in download.stagings):
-            return False
-        unrestored = [staging for staging in download.stagings if not staging.is_in_place]
-        if not unrestored:  # by an interrupted run, and possibly lost again since
-            unrestored = download.stagings
-        return any(trees.has_content(staging.location.path) for staging in unrestored) or bool(self._users(unrestored))
+    @property
+    def _missing(self) -> list[Download]:
+        """The wanted downloads that no earlier run has left. Data in place counts only while no application has used it."""
+        missing = []
+        for download, stagings in self._wanted.items():
+            is_used = all(staging.is_in_place for staging in stagings) and not self._params["resume"]
+            if is_used or not all(staging.is_ready for staging in stagings):
+                missing.append(download)
+        return missing
 
-    def _is_downloaded(self, download: _Download) -> bool:
-        """Whether an earlier run has downloaded it. Data that is in place counts only while no application has used it."""
-        if not all(staging.is_ready for staging in download.stagings):
-            return False
-        is_used = all(staging.is_in_place for staging in download.stagings) and not self._params["resume"]
-        return not is_used
+    def _choose(self) -> None:
+        """Decide which data is kept, and which images are loaded."""
+        in_use = self._checks.users(part for download in self._layout.downloads for part in download.parts)
 
-    def _action(self, staging: Staging) -> str:
-        if staging.is_in_place and self._params["resume"]:
-            return "replaced" if staging.set_aside else "restored"
-        return "replaced" if self._replaces and trees.has_content(staging.location.path) else "restored"
+        def is_occupied(staging: Staging) -> bool:
+            return not self._replaces and not staging.is_half_moved and (staging in in_use or staging.has_content)
 
-    def _users(self, stagings: t.Iterable[Staging]) -> list[Json]:
-        if not self._volumes.is_engine_up:
-            return []
-        return list(filter(is_started, containers_using(self._host.engine, (each.location for each in stagings))))
+        for download in self._layout.downloads:
+            stagings = [*download.stagings, *(mount for mount in download.mounts if not is_occupied(mount))]
+            deciding = stagings
+            if all(staging.is_ready for staging in stagings):  # what an interrupted run has moved has not survived
+                deciding = [staging for staging in stagings if not staging.is_in_place] or stagings
+            # The volumes of a dump belong together.
+            if any(staging.is_half_moved for staging in stagings) or not any(map(is_occupied, deciding)):
+                self._wanted[download] = stagings
+        if self._volumes.is_engine_up:
+            self._images = {image_name(each): each for each in self._params["images"] if self._downloader.lacks(each)}
 
-    def _check(self, stagings: t.Sequence[Staging], missing: t.Sequence[_Download], images: t.Sequence[Json]) -> None:
-        """Refuse with every obstacle, before anything is changed."""
-        if stagings and not self._volumes.is_engine_up:
-            names = ", ".join(str(staging.location) for staging in stagings)
+    def _check(self) -> None:
+        """Refuse with every obstacle, before anything is changed. With keep_going, one of a single item fails only that."""
+        missing = self._missing
+        if self._params["state"] == "moved" and (missing or self._images):
+            raise Refused(_ATTEMPTED, "a download is missing, or was removed", "Run again from the beginning")
+        if self._wanted and not self._volumes.is_engine_up:
+            names = ", ".join(map(str, self._wanted))
             raise Refused(f"restore {names}", "the engine of this host is down", "Start it, and run again")
         obstacles = Obstacles(_ATTEMPTED)
-        for staging in stagings:
-            others = [each for each in self._users([staging]) if service_of(each) not in self._params["services"]]
-            if others:
-                names = " ".join(map(name_of, others))
-                remedy = "Stop these containers for the time of the restore"
-                obstacles.add(Refused(f"replace {staging.location}", f"it is in use by {names}", remedy))
-        for staging in (each for download in missing for each in download.stagings if each.is_half_moved):
+        obstacles.add(*self._checks.in_use(self._stagings))
+        for staging in (each for download in missing for each in download.parts if each.is_half_moved):
             cause = "the restore of another recovery point was interrupted while it moved the files"
             obstacles.add(Refused(f"replace {staging.location}", cause, "Finish that restore first"))
-        wanted = {image["snapshot"]: f"image {image_name(image)}" for image in images}
-        wanted.update((each.snapshot["snapshot"], str(each.stagings[0].location)) for each in missing)
-        if wanted:
-            with obstacles.noted():
-                self._downloader.repository.require_snapshots(wanted)
-            with obstacles.noted():
-                self._require_room(missing, images)
+        with obstacles.noted():
+            for item, error in self._checks.lost_snapshots(missing, list(self._images.values())):
+                self._fail(item, error)
+        for download in self._missing:
+            try:
+                for staging in self._wanted[download]:
+                    require_movable(staging)
+                self._checks.require_image(download, coming=self._images.values())
+            except Refused as error:
+                self._fail(download, error)
+        if not self._params["keep_going"]:
+            obstacles.add(*self._problems.values())
+        with obstacles.noted():
+            self._checks.require_room(self._missing, list(self._images.values()))
         if obstacles:
             raise obstacles.error()
 
-    def _require_room(self, missing: t.Iterable[_Download], images: t.Iterable[Json]) -> None:
-        # The engine unpacks an image before it stores the layers.
-        needs = [(self._volumes.root, 2 * image["size"], f"image {image_name(image)}") for image in images]
-        for download in missing:
-            for data, staging in zip(download.snapshot["data"], download.stagings):
-                partial = trees.allocated_bytes(staging.workspace.path) if staging.workspace.path.exists() else 0
-                size = self._downloader.needed_bytes(download.snapshot, data) - partial
-                needs.append((staging.workspace.disk, size, str(staging.location)))
-        by_device = collections.defaultdict(list)
-        for need in needs:
-            by_device[need[0].stat().st_dev].append(need)
-        for own in by_device.values():
-            disks, sizes, names = zip(*own)
-            require_room(disks[0], sum(sizes), attempted=f"restore {', '.join(names)} in {disks[0]}")
+    def _fail(self, item: Download | str, error: SwarmError) -> None:
+        self._problems[item] = error
+        if isinstance(item, str):
+            del self._images[item]
+        else:
+            del self._wanted[item]
 
-    def _download(self, missing: t.Iterable[_Download], images: t.Iterable[Json]) -> None:
-        for image in images:  # a restore command needs its image
-            with self._steps.step(f"load image {image_name(image)}"):
-                self._downloader.load(image)
-        for download in missing:
-            if download.snapshot["restore"]:
-                self._downloader.docker.remove_one_off()
+    def _go_on_without(self, item: Download | str, error: SwarmError) -> None:
+        """Raise the error of one item, unless keep_going is set and the engine and the repository still answer."""
+        if not self._params["keep_going"]:
+            raise error
+        self._host.engine.version()
+        self._downloader.repository.require_open()
+        self._fail(item, error)
+
+    def _load_images(self) -> None:
+        for name, image in list(self._images.items()):
+            try:
+                with self._steps.step(f"load image {name}"):
+                    self._downloader.load(image)
+            except CopyFailed as error:
+                self._go_on_without(name, error)
+
+    def _download_all(self) -> None:
+        for download in self._missing:
+            if download not in self._wanted:  # it has failed with the copy around it
+                continue
+            try:
+                self._checks.require_image(download, coming=())  # the saved one may have failed
+            except Refused as error:
+                self._go_on_without(download, error)
+                continue
             try:
                 with self._steps.step(f"download {download.stagings[0].location}"):
-                    self._downloader.download(
-                        download.snapshot, [each.workspace.create() for each in download.stagings]
-                    )
-                    for staging in download.stagings:
-                        staging.mark_ready()
-            except BaseException:
-                self._clean([download])
-                raise
+                    self._download(download)
+            except CopyFailed as error:
+                self._go_on_without(download, error)
+                if "path" in error.details:  # an inner copy would be put where its service will not look
+                    for inner in set(self._layout.reached_through(Path(error.details["path"]))) & set(self._wanted):
+                        self._fail(inner, error)
 
-    def _put_in_place(self, stagings: t.Sequence[Staging]) -> None:
-        timeout = self._params["wait_timeout"]
-        users: list[Json] = watch(lambda: self._users(stagings), lambda found: not found, first=[], timeout=timeout)
+    def _download(self, download: Download) -> None:
+        """Leave a whole download or none. Raises CopyFailed, or Refused if a disk lacks the room."""
+        stagings = self._wanted[download]
+        if download.snapshot["restore"]:
+            self._downloader.docker.remove_one_off()
+        try:
+            with _disk_errors(f"restore {download}"):
+                for staging in stagings:
+                    staging.begin()
+                self._downloader.download(download.snapshot, self._workspaces(download))
+                for staging in download.stagings:
+                    self._layout.require_same_approaches(staging)
+                for mount in (staging for staging in stagings if staging in download.mounts):
+                    self._copy_to_mount(download.mounts[mount], mount)
+                for staging in stagings:
+                    staging.mark_ready()
+        except BaseException as error:
+            if isinstance(error, CopyFailed) and error.attempted.startswith("run restic"):
+                error.attempted += f" for {download}"
+            self._clean([download])
+            raise
+
+    def _workspaces(self, download: Download) -> list[Path]:
+        """One for each destination of a snapshot. What a dump builds for a path that another one has is dropped."""
+        workspaces = []
+        for number, destination in enumerate(self._layout.requested_for(download)):
+            if destination.download is download:
+                workspaces.append(destination.staging.workspace.path)
+            else:
+                workspaces.append(download.stagings[0].workspace.path / f"unused-{number}")
+                workspaces[-1].mkdir()
+        return workspaces
+
+    def _copy_to_mount(self, outer: Staging, mount: Staging) -> None:
+        """Stage a part of a download on the file system that is mounted there. Without such a part, the mount stays as it is."""
+        source = outer.staged(mount.location.path)
+        if source.is_dir() and os.path.realpath(source) == str(source):
+            attempted = f"restore {mount.location.path} of {outer.location}"
+            require_room(mount.workspace.path, trees.allocated_bytes(source), attempted=attempted)
+            trees.copy_tree(source, mount.content, attempted=attempted, timeout=self._params["transfer_timeout"])
+            self._layout.require_same_approaches(mount)
+
+    def _put_in_place(self) -> None:
+        stagings, timeout = self._stagings, self._params["wait_timeout"]
+        users: dict[Staging, list[Json]] = watch(
+            lambda: self._checks.users(stagings), lambda found: not found, first={}, timeout=timeout
+        )
         if users:
-            cause = f"{', '.join(map(name_of, users))} still uses the data after {timeout} s"
+            names = sorted({name_of(container) for containers in users.values() for container in containers})
+            cause = f"{', '.join(names)} still uses the data after {timeout} s"
             raise Refused(_ATTEMPTED, cause, "Stop it, and run again")
         with self._steps.step("move into place"), uninterrupted():
-            for staging in stagings:
+            for staging in sorted(stagings, key=lambda each: each.location.path):  # an outer one first
                 staging.put_in_place()
 
-    def _clean(self, downloads: t.Iterable[_Download]) -> bool:
-        """Remove the workspaces, unless one has a part of the data in place. Returns whether there were any."""
-        stagings = (staging for download in downloads for staging in download.stagings if not staging.is_half_moved)
-        found = [staging.workspace for staging in stagings if staging.workspace.path.exists()]
-        for workspace in found if self._volumes.is_engine_up and not self._host.check else ():
-            workspace.remove()
-        return bool(found)
+    def _unregistered(self) -> list[Destination]:
+        """The volumes that the engine lacks although their data is there, such as one that is bound to a surviving disk."""
+        found = []
+        for each in self._layout.destinations if self._volumes.is_engine_up else ():
+            is_there = each.download not in self._problems and (each.staging.is_in_place or each.staging.has_content)
+            if is_there and each.location.data.kind == "volume" and not self._volumes.exists(each.location.data.source):
+                found.append(each)
+        return found
+
+    def _record(self) -> None:
+        """Let the engine, later backups and the release of parked services know which data is in place."""
+        for location in (destination.location for destination in self._unregistered()):
+            self._volumes.create(location.data.source, labels=location.labels, options=location.options)
+        for each in self._layout.destinations:
+            if each.given["lineage"] and each.download not in self._problems and each.staging.is_in_place:
+                write_lineage(self._volumes, each.location, each.given["lineage"], is_restore=True)
+        records = RestoreRecords(self._volumes.root)
+        paths = [destination.location.path for destination in self._layout.destinations]
+        for path in (*paths, *(Path(os.path.realpath(path)) for path in self._params["required_paths"])):
+            download, staging = self._layout.owner(path) or (None, None)
+            if staging is not None and download in self._problems:
+                records.note_failed(path, staging.holes)
+            elif staging is not None and (staging.is_in_place or staging.has_content):
+                records.note_complete(path)
+        records.save()
+
+    def _has_previous_data(self, staging: Staging) -> bool:
+        if staging.is_in_place and self._params["resume"]:
+            return bool(staging.set_aside)
+        return self._replaces and (staging.has_content or (staging.is_ready and bool(staging.set_aside)))
+
+    def _outcome(self, destination: Destination, replaced: t.Container[Staging]) -> RestoredData:
+        data, staging = destination.location.data, destination.staging
+        if destination.download in self._problems:
+            return RestoredData(data.kind, data.source, "failed", problem=str(self._problems[destination.download]))
+        set_aside = staging.set_aside if staging.is_in_place else ""
+        if destination.download not in self._wanted:
+            return RestoredData(data.kind, data.source, "kept", set_aside)
+        return RestoredData(data.kind, data.source, "replaced" if staging in replaced else "restored", set_aside)
+
+    def _mount_notes(self, download: Download, replaced: t.Container[Staging]) -> list[str]:
+        """A sentence on each file system that is mounted inside the destinations of a download."""
+        outcomes = {path: f"is not restored, because {reason}" for path, reason in download.left.items()}
+        for mount in download.mounts:
+            if mount not in self._wanted[download]:
+                outcome = "keeps its content"
+            elif mount.is_in_place and not mount.was_moved:
+                outcome = "keeps its content, because the copy does not have that directory"
+            elif mount.is_in_place and mount.set_aside:
+                outcome = f"has its part of the copy, and its previous content in {mount.set_aside}"
+            elif mount in replaced:
+                outcome = "gets its part of the copy, and its content is set aside"
+            else:
+                outcome = "gets its part of the copy"
+            outcomes[mount.location.path] = outcome
+        return [f"The mount {path} inside {download} {outcome}." for path, outcome in sorted(outcomes.items())]
+
+    def _missing_paths(self) -> list[str]:
+        pending = {staging.location.path: staging for staging in self._stagings if not staging.is_in_place}
+        return [path for path in self._params["required_paths"] if not self._will_exist(path, pending)]
+
+    @staticmethod
+    def _will_exist(given: str, pending: t.Mapping[Path, Staging]) -> bool:
+        """A path inside a copy that has not been downloaded is taken to be a part of it."""
+        path = Path(os.path.realpath(given))
+        staging = next((pending[each] for each in (path, *path.parents) if each in pending), None)
+        if staging is None or not staging.covers(path):
+            return path.exists() or any(path in each.parents for each in pending)
+        is_known = staging.is_ready and not staging.is_half_moved
+        return (
+            not is_known or os.path.lexists(staging.staged(path)) or any(path in hole.parents for hole in staging.holes)
+        )
+
+    def _clean(self, downloads: t.Iterable[Download]) -> bool:
+        """Remove the workspaces, unless a part of the data is only half in place. Returns whether there were any."""
+        is_found, is_allowed = False, self._volumes.is_engine_up and not self._host.check
+        for download in downloads:
+            if any(staging.is_half_moved for staging in download.parts):
+                continue
+            for staging in download.parts:
+                # Release 1.0.0 downloaded to the data root even for a volume on another disk.
+                former = Workspace.in_data_root(self._volumes, "restore", str(staging.location))
+                is_found = is_found or staging.workspace.path.exists() or former.path.exists()
+                if is_allowed:
+                    staging.discard()
+                    former.remove()
+        return is_found
 
 
-def _outcome(staging: Staging, action: t.Any) -> RestoredData:
-    data = staging.location.data
-    return RestoredData(data.kind, data.source, action, staging.set_aside if staging.is_in_place else "")
+@contextlib.contextmanager
+def _disk_errors(attempted: str) -> t.Iterator[None]:
+    try:
+        yield
+    except OSError as error:
+        raise CopyFailed(attempted, str(error), "Check the path, its permissions and the free space") from error

@@ -7,11 +7,12 @@ from __future__ import annotations
 
 import contextlib
 import json
-import os
 import socket
 import typing as t
 from pathlib import Path
 
+from ...data.locations import content_path, obstacle_of
+from ...data.restore_records import RestoreRecords
 from ...engine.client import PATIENT, Engine
 from ...engine.host_storage import HostStorage, TaskContainer
 from ...engine.workload import shared_storage, volumes_of
@@ -23,15 +24,21 @@ _LABEL = "com.docker.swarm."
 
 
 def read_storage(host: Host, paths: t.Iterable[str] = ()) -> HostStorage:
-    """Ask the engine of this host, or read its data root if it does not answer."""
-    engine, filled = host.engine, [path for path in paths if _has_content(Path(path))]
+    """Ask the engine of this host, or read its data root if it does not answer.
+
+    An empty volume whose restore has failed is left out, so that its service does not start on it.
+    """
+    engine, root = host.engine, host.state.path.parent
+    records = RestoreRecords(root)
+    filled = [path for path in paths if records.has_data(Path(path))]
     try:
         local = engine.local_state(timeout=PATIENT)
     except (Unreachable, Unsettled):
-        root = host.state.path.parent
-        volumes = sorted(path.parent.name for path in root.glob("volumes/*/_data"))
+        volumes = sorted(path.parent.name for path in root.glob("volumes/*/_data") if not records.awaits_data(path))
         return HostStorage(socket.gethostname(), volumes=volumes, paths=filled, tasks=list(_stored_containers(root)))
-    listed = volumes_of(engine)
+    listed = [
+        each for each in volumes_of(engine) if obstacle_of(each, ()) or not records.awaits_data(content_path(each))
+    ]
     return HostStorage(
         hostname=local.hostname,
         node_id=local.node_id,
@@ -70,12 +77,3 @@ def _container(labels: t.Mapping[str, str], created: int, *, running: bool) -> T
     )
     slot = name.rpartition(".")[0].rpartition(".")[2]
     return TaskContainer(service, int(slot), task, node, created, running) if slot.isdecimal() else None
-
-
-def _has_content(path: Path) -> bool:
-    """An empty directory does not count: provisioning creates those on a fresh host."""
-    try:
-        with os.scandir(path) as entries:
-            return any(entry.name != "lost+found" for entry in entries)
-    except OSError:
-        return os.path.isfile(path)

@@ -22,8 +22,10 @@ def engine(api):
 
 def test_only_paths_with_content_count(run_module, tmp_path):
     (tmp_path / "disk/lost+found").mkdir(parents=True)
-    (tmp_path / "file").touch()
-    paths = [str(tmp_path / name) for name in ("", "file", "disk", "missing")]
+    (tmp_path / "provisioned/uploads").mkdir(parents=True)
+    (tmp_path / "touched").touch()
+    (tmp_path / "file").write_text("data")
+    paths = [str(tmp_path / name) for name in ("", "file", "disk", "provisioned", "touched", "missing")]
     assert run_module(swarm_storage_info.main, paths=paths)["storage"]["paths"] == paths[:2]
 
 

@@ -24,6 +24,26 @@ def test_what_a_fresh_host_has_is_no_content(tmp_path):
     assert trees.has_content(tmp_path / ".hidden")
 
 
+def test_only_a_regular_file_outside_the_holes_is_content(tmp_path):
+    for name in ("a/b", "a/.quorate-swarm-restore-1", "db.before-restore-20260101T000000Z.2", "hole"):
+        (tmp_path / name).mkdir(parents=True)
+        (tmp_path / name / "file").write_text("x")
+    (tmp_path / "link").symlink_to("hole/file")
+    os.mkfifo(tmp_path / "pipe")
+    assert trees.has_content(tmp_path, {tmp_path / "hole"})
+    (tmp_path / "a/b/file").unlink()
+    assert not trees.has_content(tmp_path, {tmp_path / "hole"}) and trees.has_content(tmp_path)
+
+
+def test_removing_directories_stops_at_a_link(tmp_path):
+    (tmp_path / "a/b").mkdir(parents=True)
+    (tmp_path / "a/b/link").symlink_to(tmp_path)
+    assert not trees.has_only_directories(tmp_path / "a")
+    with pytest.raises(OSError, match="not empty"):
+        trees.remove_directories(tmp_path / "a")
+    assert (tmp_path / "a/b/link").is_symlink()
+
+
 @pytest.mark.parametrize(("path", "expected"), [("/srv/my data", True), ("/srv", False), ("/source", False)])
 def test_mount_points_are_read_as_proc_escapes_them(monkeypatch, path, expected):
     line = b"36 35 98:0 /source /srv/my\\040data rw,noatime master:1 - ext3 /dev/root rw\n"

@@ -1,0 +1,176 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Divide the paths of a host among the requested copies, so that each path is restored from exactly one.
+
+An inner copy is authoritative for its part of an outer one. Of two copies of one real path a dump wins, else the first. A file
+system that is mounted inside a copy stays mounted, and gets its part of that copy.
+"""
+
+from __future__ import annotations
+
+import collections
+import dataclasses
+import os
+import shlex
+import typing as t
+from pathlib import Path
+
+from ..engine.model import Json
+from ..engine.storage import LocalData, bound_path, is_network_file_system
+from ..errors import CopyFailed
+from . import trees
+from .locations import Location, Volumes
+from .staging import Staging
+
+
+@dataclasses.dataclass(eq=False)
+class Download:
+    """One requested snapshot, with the places for which it is authoritative."""
+
+    snapshot: Json
+    stagings: list[Staging] = dataclasses.field(default_factory=list)
+    #: For each file system that is mounted in one of these, the staging whose download has its part.
+    mounts: dict[Staging, Staging] = dataclasses.field(default_factory=dict)
+    #: The mounts in these that are not restored, with the reason.
+    left: dict[Path, str] = dataclasses.field(default_factory=dict)
+
+    def __str__(self) -> str:
+        return ", ".join(str(staging.location) for staging in self.stagings)
+
+    @property
+    def parts(self) -> list[Staging]:
+        return [*self.stagings, *self.mounts]
+
+
+@dataclasses.dataclass(frozen=True, eq=False)
+class Destination:
+    """One requested volume or bind mount."""
+
+    given: Json  #: its options
+    location: Location
+    requested: Download  #: the snapshot for which it was given
+    download: Download  #: the one that is authoritative for its path
+    staging: Staging
+
+
+class Layout:
+    """The snapshots of a module's options on this host. C(downloads) has those that are authoritative for any path."""
+
+    def __init__(self, volumes: Volumes, snapshots: t.Iterable[Json]) -> None:
+        self._volumes = volumes
+        downloads = [Download(snapshot) for snapshot in snapshots]
+        requests = [(each, data, volumes.locate(data)) for each in downloads for data in each.snapshot["data"]]
+        locations = [request[2] for request in requests]
+        #: The paths that belong to a copy: its real path, and its source if that is a link.
+        self._sources = {path for location in locations for path in _sources(location)}
+        #: The directories and links through which services reach the copies.
+        self._approaches = {path for location in locations for path in _approach(location)}
+        self._mounts = {
+            path: kind
+            for path, kind in trees.mount_points().items()
+            if not self._sources.isdisjoint(path.parents) and os.path.lexists(path)  # a later mount may hide it
+        }
+        self._holes: dict[Path, set[Path]] = collections.defaultdict(set)
+        for hole in (*self._sources, *self._mounts, *filter(os.path.islink, self._approaches)):
+            for parent in hole.parents:
+                self._holes[parent].add(hole)
+        self._owners: dict[Path, tuple[Download, Staging]] = {}
+        for download, dummy, location in sorted(requests, key=lambda request: not request[0].snapshot["restore"]):
+            if location.path not in self._owners:
+                download.stagings.append(self._staging(download, location))
+                self._owners[location.path] = download, download.stagings[-1]
+        for path in sorted(self._mounts):
+            self._add_mount(path)
+        self.downloads = sorted((each for each in downloads if each.stagings), key=_depth)
+        self.destinations = [
+            Destination(data, location, download, *self._owners[location.path]) for download, data, location in requests
+        ]
+
+    def requested_for(self, download: Download) -> list[Destination]:
+        """The destinations of a snapshot as they were given, including those for which another one is authoritative."""
+        return [destination for destination in self.destinations if destination.requested is download]
+
+    def owner(self, path: Path) -> tuple[Download, Staging] | None:
+        """The innermost requested copy that has a real path."""
+        return next((self._owners[each] for each in (path, *path.parents) if each in self._owners), None)
+
+    def require_same_approaches(self, staging: Staging) -> None:
+        """Raise CopyFailed if a download differs from this host on the way to an inner copy or a mount.
+
+        The error has that path in C(details["path"]).
+        """
+        attempted = f"restore {staging.location}"
+        if staging.holes and not trees.is_directory(staging.content):
+            cause = f"its copy is a file, but {min(staging.holes)} lies inside it"
+            raise CopyFailed(attempted, cause, "Restore only one of the two")
+        approaches = self._approaches.union(*(hole.parents for hole in staging.holes)) - self._sources
+        for path in sorted(path for path in approaches if staging.covers(path.parent) and path not in self._mounts):
+            staged = staging.staged(path)
+            if os.path.lexists(staged) and (_link(staged) != _link(path) or _is_file(staged)):
+                raise CopyFailed(attempted, *_mismatch(path, staged), path=str(path))
+
+    def reached_through(self, path: Path) -> list[Download]:
+        """The downloads with a destination whose source leads through this directory or link."""
+        return [each.download for each in self.destinations if path in _approach(each.location)]
+
+    def _staging(self, download: Download, location: Location) -> Staging:
+        return Staging(self._volumes, location, download.snapshot["snapshot"], self._holes.get(location.path, ()))
+
+    def _add_mount(self, path: Path) -> None:
+        owner = self.owner(path)
+        if owner is None or path in self._owners:
+            return
+        download, outer = owner
+        if is_network_file_system(self._mounts[path]):
+            download.left[path] = "it is shared storage"
+        elif not os.path.isdir(path) or not os.access(path, os.W_OK):
+            download.left[path] = "it is not a writable directory"
+        else:
+            download.mounts[self._staging(download, Location(LocalData("bind mount", str(path)), path))] = outer
+
+
+def _depth(download: Download) -> int:
+    return min(len(staging.location.path.parts) for staging in download.stagings)
+
+
+def _named_path(location: Location) -> Path | None:
+    """The path of the host as the service gives it, with its links."""
+    named = bound_path(location.options) if location.data.kind == "volume" else location.data.source
+    return Path(os.path.normpath(named)) if named else None
+
+
+def _real_entry(path: Path) -> Path:
+    """A path without links, except that it may be one itself."""
+    return Path(os.path.realpath(path.parent), path.name)
+
+
+def _sources(location: Location) -> list[Path]:
+    named = _named_path(location)
+    return [location.path, _real_entry(named)] if named else [location.path]
+
+
+def _approach(location: Location) -> list[Path]:
+    named = _named_path(location)
+    return [_real_entry(parent) for parent in named.parents] if named else []
+
+
+def _is_file(path: Path) -> bool:
+    return not path.is_symlink() and not path.is_dir()
+
+
+def _link(path: Path) -> str:
+    return os.readlink(path) if os.path.islink(path) else ""
+
+
+def _mismatch(path: Path, staged: Path) -> tuple[str, str]:
+    """The cause and the remedy for a path that is one thing on this host, and another in a copy."""
+    start, quoted = f"another copy or a mount is reached through {path}, which is", shlex.quote(str(path))
+    move = f"mv -T {quoted} {quoted}.{trees.aside_suffix()}"
+    if _is_file(staged):
+        return f"{start} a file in this copy", "Restore only one of the two"
+    if not _link(staged):
+        return f"{start} a link on this host, but a directory in this copy", f"Run again after: {move}"
+    first = move if os.path.lexists(path) else f"mkdir -p {shlex.quote(str(path.parent))}"
+    remedy = f"Run again after: {first} && ln -s -- {shlex.quote(_link(staged))} {quoted}"
+    return f"{start} a link to {_link(staged)} in this copy, but not on this host", remedy

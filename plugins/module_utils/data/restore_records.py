@@ -1,0 +1,68 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Record what a look at a path cannot tell after a restore, so that the right parked services are released.
+
+A restored copy may have no files, and its service must start. The place of a failed copy may have the files of other copies,
+or be a volume that provisioning has created, and its service must not start.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import typing as t
+from pathlib import Path
+
+from ..host.disk import replace_file
+from . import trees
+
+_VERSION = 1
+#: In the data root (docs/data_format.md).
+_FILE = "quorate-swarm-restored.json"
+
+
+class RestoreRecords:
+    """The records of one host, by real path. A damaged file counts as none."""
+
+    def __init__(self, root: Path) -> None:
+        self._file = root / _FILE
+        self._empty: dict[str, int] = {}  #: the inode of each path that is complete without any file
+        self._failed: dict[str, list[str]] = {}  #: the holes of each path whose copy has failed
+        with contextlib.suppress(OSError, ValueError, TypeError, KeyError):
+            stored = json.loads(self._file.read_bytes())
+            if stored["version"] == _VERSION:
+                self._empty, self._failed = dict(stored["empty"]), dict(stored["failed"])
+
+    def has_data(self, path: Path) -> bool:
+        """Whether a service that mounts this path finds its data."""
+        real = os.path.realpath(path)
+        if real in self._empty and os.path.exists(real) and os.stat(real).st_ino == self._empty[real]:
+            return True
+        return trees.has_content(Path(real), set(map(Path, self._failed.get(real, ()))))
+
+    def awaits_data(self, path: Path) -> bool:
+        """Whether the restore of a path has failed, and nobody has put data there since."""
+        return os.path.realpath(path) in self._failed and not self.has_data(path)
+
+    def note_complete(self, path: Path) -> None:
+        self._forget(path)
+        if path.exists() and not trees.has_content(path):
+            self._empty[str(path)] = path.stat().st_ino
+
+    def note_failed(self, path: Path, holes: t.Iterable[Path]) -> None:
+        self._forget(path)
+        self._failed[str(path)] = sorted(map(str, holes))
+
+    def save(self) -> None:
+        """The caller holds the data lock. Raises OSError."""
+        if self._empty or self._failed:
+            record = {"version": _VERSION, "empty": self._empty, "failed": self._failed}
+            replace_file(self._file, json.dumps(record).encode())
+        else:
+            trees.remove_tree(self._file)
+
+    def _forget(self, path: Path) -> None:
+        self._empty.pop(str(path), None)
+        self._failed.pop(str(path), None)

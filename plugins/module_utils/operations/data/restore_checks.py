@@ -1,0 +1,118 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Find what would keep a restore of data from succeeding on this host. Nothing here changes anything."""
+
+from __future__ import annotations
+
+import collections
+import os
+import typing as t
+from pathlib import Path
+
+from ...data import trees
+from ...data.image_store import image_store
+from ...data.layout import Download, Layout
+from ...data.locations import Volumes, name_of, service_of
+from ...data.staging import Staging
+from ...engine.model import Json
+from ...errors import Refused, SwarmError
+from ...host.disk import require_room
+from ...module import Host
+from .download import Downloader, image_name
+
+_IMAGE_REMEDY = (
+    "Start its registry, or log in to a private one with docker login as root on this host, or load the image with docker load."
+    " Then run again"
+)
+
+
+class RestoreChecks:
+    """The checks of one run of swarm_data_restore."""
+
+    def __init__(self, host: Host, volumes: Volumes, downloader: Downloader, layout: Layout) -> None:
+        self._host, self._volumes, self._downloader, self._layout = host, volumes, downloader, layout
+        self._image_problems: dict[str, str] = {}
+
+    def users(self, stagings: t.Iterable[Staging]) -> dict[Staging, list[Json]]:
+        """The started containers that use each location, if there are any.
+
+        One that mounts a directory around the location counts only if data may be replaced. Otherwise a running service would
+        keep an inner copy from being restored to a place that is still empty.
+        """
+        at, at_or_below = collections.defaultdict(list), collections.defaultdict(list)
+        for path, container in self._volumes.users():
+            at[path].append(container)
+            for directory in (path, *path.parents):
+                at_or_below[directory].append((path, container))
+        found = {}
+        for staging in stagings:
+            containers = [container for path, container in at_or_below[staging.location.path] if staging.covers(path)]
+            if self._host.params["existing"] == "set_aside":
+                containers += [container for parent in staging.location.path.parents for container in at[parent]]
+            if containers:
+                found[staging] = list({name_of(each): each for each in containers}.values())
+        return found
+
+    def in_use(self, stagings: t.Iterable[Staging]) -> t.Iterator[SwarmError]:
+        """An error for each location with a user that is not stopped for the restore."""
+        for staging, containers in self.users(stagings).items():
+            names = [name_of(each) for each in containers if service_of(each) not in self._host.params["services"]]
+            if names:
+                remedy = "Stop these containers for the time of the restore"
+                yield Refused(f"replace {staging.location}", f"it is in use by {' '.join(names)}", remedy)
+
+    def lost_snapshots(
+        self, downloads: t.Sequence[Download], images: t.Sequence[Json]
+    ) -> t.Iterator[tuple[Download | str, SwarmError]]:
+        """Each download, and each image by its name, that the repository lacks. Raises CopyFailed if that does not open."""
+        wanted: list[tuple[Download | str, str, str]] = [
+            *((image_name(image), f"image {image_name(image)}", image["snapshot"]) for image in images),
+            *((download, str(download), download.snapshot["snapshot"]) for download in downloads),
+        ]
+        lost = self._downloader.repository.missing_snapshots([each[2] for each in wanted]) if wanted else set()
+        for item, what, snapshot in wanted:
+            if snapshot in lost:
+                cause = f"the repository lacks {what} (snapshot {snapshot[:8]})"
+                yield item, Refused("restore data", cause, "Choose another recovery point with swarm_recovery_point")
+
+    def require_image(self, download: Download, coming: t.Iterable[Json]) -> None:
+        """Refuse a dump whose image is not here, not among the images that will be loaded, and cannot be pulled."""
+        name = download.snapshot["image"]
+        if not download.snapshot["restore"] or any(name in (image["id"], *image["tags"]) for image in coming):
+            return
+        if name not in self._image_problems:
+            self._image_problems[name] = self._downloader.image_problem(name)
+        if self._image_problems[name]:
+            raise Refused(f"run the restore command for {download}", self._image_problems[name], _IMAGE_REMEDY)
+
+    def require_room(self, downloads: t.Iterable[Download], images: t.Sequence[Json]) -> None:
+        needs: list[tuple[Path, int, str]] = []
+        if images:  # the engine unpacks an image before it stores the layers
+            store = image_store(self._host.engine, self._volumes.root)
+            needs += [(store, 2 * image["size"], f"image {image_name(image)}") for image in images]
+        for download in downloads:
+            for destination in self._layout.requested_for(download):
+                workspace = destination.staging.workspace
+                if destination.download is not download:
+                    workspace = download.stagings[0].workspace
+                partial = trees.allocated_bytes(workspace.path) if workspace.path.exists() else 0
+                size = self._downloader.needed_bytes(download.snapshot, destination.given) - partial
+                needs.append((workspace.disk, size, str(destination.location)))
+        by_device = collections.defaultdict(list)
+        for need in needs:
+            by_device[need[0].stat().st_dev].append(need)
+        for own in by_device.values():
+            disks, sizes, names = zip(*own)
+            require_room(disks[0], sum(sizes), attempted=f"restore {', '.join(names)} in {disks[0]}")
+
+
+def require_movable(staging: Staging) -> None:
+    """Refuse a location that no rename can replace."""
+    attempted, path, disk = f"restore {staging.location}", staging.location.path, staging.workspace.disk
+    if not path.is_dir() and trees.is_mount_point(path):
+        raise Refused(attempted, f"a file is mounted on {path}", "Unmount it, and run again")
+    if not disk.is_dir():
+        raise Refused(attempted, f"{disk} is not a directory", "Move it away, and run again")
+    if not os.access(disk, os.W_OK):
+        raise Refused(attempted, f"{disk} is read-only", "Make it writable, and run again")

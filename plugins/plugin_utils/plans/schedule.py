@@ -18,6 +18,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Pl
 
 #: Seconds of random delay for a timer that fires at most once an hour. A more frequent one would skip runs with it.
 RANDOM_DELAY = 900
+#: The least seconds that a data backup keeps for the steps before and after the work of the nodes.
+_LEAST_MARGIN = 300
+_TIME_LIMIT = "backup_data_time_limit"
 
 SERVICE = """\
 # Written by quorate.swarm.schedule; changes are lost.
@@ -238,9 +241,23 @@ def _command(options: ScheduleOptions, host: _ControlHost) -> list[str]:
         options.program,
         "-i",
         options.inventory,
+        *_time_limit(options),
         options.playbook,
         *map(str, options.arguments),
     ]
+
+
+def _time_limit(options: ScheduleOptions) -> list[str]:
+    """The arguments with which a data backup ends its dumps in time to store the recovery point.
+
+    They precede the user's arguments, of which a file may set the variable too: the last value counts.
+    """
+    is_data_backup = options.playbook == "quorate.swarm.backup_data" or options.playbook.endswith("/backup_data.yml")
+    is_given = any(re.search(rf"{_TIME_LIMIT}[\"']?\s*[=:]", str(argument)) for argument in options.arguments)
+    if not is_data_backup or is_given or options.timeout <= 0:
+        return []
+    margin = min(max(options.timeout // 8, _LEAST_MARGIN), options.timeout // 2)
+    return ["-e", f"{_TIME_LIMIT}={options.timeout - margin}"]
 
 
 def _directory(options: ScheduleOptions) -> str:

@@ -86,7 +86,10 @@ argument_specs:
         type: bool
         default: true
       schedule_timeout:
-        description: Seconds after which a run is terminated and counts as failed.
+        description:
+          - Seconds after which a run is terminated and counts as failed.
+          - A schedule of C(quorate.swarm.backup_data) derives C(backup_data_time_limit) from it, unless
+            O(schedule_arguments) sets that.
         type: int
         default: 14400
       schedule_lock_timeout:

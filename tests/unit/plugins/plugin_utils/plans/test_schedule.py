@@ -5,11 +5,15 @@
 from __future__ import annotations
 
 import json
+import re
+import shlex
 import subprocess
+import sys
 from pathlib import Path
 from typing import Any
 
 import pytest
+import yaml
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
@@ -175,3 +179,55 @@ def test_a_released_schedule_is_written_again_unchanged_but_for_the_private_lock
     job = reinstalled(folder / "cron.json", folder / "crontab")["job"]
     line = "{minute} {hour} {day} {month} {weekday} {job}".format(**job)
     assert line.replace(added.replace('"', "'"), "") == (folder / "crontab").read_text().splitlines()[-1]
+
+
+DATA = {"playbook": "quorate.swarm.backup_data", "arguments": []}
+
+
+def commands(**options: Any) -> list[str]:
+    """The arguments of ansible-playbook after the inventory, in the service and in the cron job."""
+    service = encode(planned(**{**DATA, **options}).steps["m1"])["units"][0]["text"]
+    job = encode(planned(**{**DATA, **options}, method="cron").steps["m1"])["job"]["job"]
+    return [re.search(r" -i .*?ventory.yml. (.*)", text)[1] for text in (service, job)]
+
+
+@pytest.mark.parametrize(("timeout", "limit"), [(14400, 12600), (86400, 75600), (1800, 1500), (400, 200), (1, 1)])
+def test_a_data_backup_is_told_to_finish_before_the_schedule_ends_it(timeout: int, limit: int) -> None:
+    assert commands(timeout=timeout) == [f"-e backup_data_time_limit={limit} quorate.swarm.backup_data"] * 2
+
+
+@pytest.mark.parametrize(
+    "options",
+    [
+        {"timeout": 0},
+        {"playbook": "quorate.swarm.verify_backup"},
+        {"arguments": ["-e", "backup_data_time_limit=0"]},
+        {"arguments": ['--extra-vars={"backup_data_time_limit": 60}']},
+    ],
+)
+def test_no_time_limit_is_added_where_none_applies_or_the_user_sets_it(options: dict[str, Any]) -> None:
+    assert all(command.startswith("quorate.swarm.") for command in commands(**options))
+
+
+def test_a_time_limit_in_a_file_of_the_user_takes_precedence(tmp_path: Path) -> None:
+    (tmp_path / "own.yml").write_text("backup_data_time_limit: 60\n")
+    (tmp_path / "backup_data.yml").write_text(
+        "- {hosts: localhost, gather_facts: false, tasks: [{assert: {that: backup_data_time_limit == 60}}]}\n"
+    )
+    command = commands(playbook=f"{tmp_path}/backup_data.yml", arguments=["-e", f"@{tmp_path}/own.yml"])[1]
+    assert "backup_data_time_limit=12600" in command
+    words = [sys.executable, "-m", "ansible.cli.playbook", *shlex.split(command)]
+    done = subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
+@pytest.mark.parametrize("limit", ["", "-e backup_data_time_limit=12600 "], ids=["1.0.0", "1.1.0"])
+def test_an_installed_data_schedule_is_updated_and_keeps_its_lock_of_the_inventory(limit: str) -> None:
+    inventory, lock = '"/etc/quorate/in ventory.yml"', '"/etc/quorate/.in ventory.yml.root.lock"'
+    start = f"ExecStart=/usr/bin/flock --close --timeout 3600 {lock} flock --close --timeout 3600 {inventory}"
+    installed = f"{start} ansible-playbook -i {inventory} {limit}quorate.swarm.backup_data"
+    task = yaml.safe_load((Path(__file__).parents[5] / "roles/schedule/tasks/main.yml").read_text())[2]
+    found = re.search(task["ansible.builtin.command"]["argv"][2], installed)
+    service, dummy = encode(planned(**DATA, timer=True, installed=found[0]).steps["m1"])["units"]
+    arguments = f"-i {inventory} -e backup_data_time_limit=12600 quorate.swarm.backup_data"
+    assert f"{start} ansible-playbook {arguments}" in service["text"].splitlines()

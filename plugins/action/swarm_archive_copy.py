@@ -22,6 +22,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.ansible_internals im
 from ansible_collections.quorate.swarm.plugins.plugin_utils.become import stay_user
 from ansible_collections.quorate.swarm.plugins.plugin_utils.confirmation import guarded
 from ansible_collections.quorate.swarm.plugins.plugin_utils.copies import allows_become, entry_at, place_options
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import module_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.staging import stage
 
@@ -34,13 +35,14 @@ class ActionModule(ActionBase):
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:
         result: Json = super().run(tmp, task_vars)
         stay_user(self, task_vars)
-        options = dict(self._task.args)
+        settings = Settings.of(self, task_vars)
+        options = module_options("archive_copy", self._task.args, settings)
         archive, identity = options.pop("archive"), options.pop("age_identity", "")
         is_there = boolean(options.pop("remote_src", False))
         here = self._task.delegate_to or task_vars["inventory_hostname"]
         if "place" in options:
             try:
-                copy = entry_at(Settings.of(self, task_vars).get("swarm_copies"), options.pop("place"))
+                copy = entry_at(settings.get("swarm_copies"), options.pop("place"))
             except SwarmError as error:
                 return {**result, **failure(error)}
             options.update(place_options(copy))

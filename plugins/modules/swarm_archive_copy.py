@@ -11,8 +11,8 @@ short_description: Store a Docker Swarm backup in a directory or a restic reposi
 version_added: 0.1.0
 description:
   - Transfers an archive from the controller to this host, stores it in a directory or a restic repository, reads it
-    back and compares the checksums. Then applies O(keep_last) and the other retention options to that swarm's
-    archives.
+    back and compares the checksums. Then applies O(keep_last) and the other retention options to those archives of
+    that swarm that were stored with the same options.
   - An archive that is already stored is verified, but not written again.
   - Without a destination, the archive is transferred to a temporary directory on this host, and decrypted if
     necessary.
@@ -64,6 +64,13 @@ options:
   keep_monthly:
     description: Keep the newest archive for this many of the most recent months that have one.
     type: int
+  prune_all_series:
+    description:
+      - Apply the retention options also to archives that were stored under other rules, or without any.
+      - Defaults to the variable C(swarm_prune_all_series).
+    type: bool
+    default: false
+    version_added: 1.1.0
 seealso:
   - module: quorate.swarm.swarm_archive_fetch
   - module: quorate.swarm.swarm_backup
@@ -90,6 +97,14 @@ EXAMPLES = r"""
 RETURN = r"""
 checksum: {description: "SHA-256 of the stored copy.", returned: "with a destination, but not in check mode", type: str}
 removed: {description: Names of the archives that were removed., returned: with a destination, type: list, elements: str}
+other_series:
+  description:
+    - The number of archives that retention left alone because they were stored under other rules, by the name of
+      those rules. V(unrecorded) stands for archives of releases before 1.1.0.
+  returned: with a destination, but not in check mode
+  type: dict
+  sample: {last8-hourly24-daily7: 34}
+  version_added: 1.1.0
 path: {description: Where the archive is on this host., returned: without a destination, type: str}
 folder:
   description:
@@ -119,6 +134,7 @@ ARGUMENTS: dict[str, t.Any] = {
     "checksum": {"type": "str"},
     "initialize": {"type": "bool", "default": False},
     **{name: {"type": "int"} for name in KEEP},
+    "prune_all_series": {"type": "bool", "default": False},
 }
 
 

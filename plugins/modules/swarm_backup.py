@@ -85,10 +85,17 @@ options:
       - Number of this manager's archives to keep in O(directory), including the new one. By default all are kept.
       - 'Also accepts the retention rules of M(quorate.swarm.swarm_archive_copy), such as C({"keep_hourly": 24,
         "keep_daily": 14}).'
-      - Only archives made with the same O(method) are counted and removed.
+      - Only archives made with the same O(method) and the same rules are counted and removed.
       - If the swarm has not changed, the new archive replaces the previous one.
       - Archives dated after the new one were made while a clock was ahead. They are kept and not counted.
     type: raw
+  prune_all_series:
+    description:
+      - Apply O(keep) also to archives that were stored under other rules, or without any.
+      - Defaults to the variable C(swarm_prune_all_series).
+    type: bool
+    default: false
+    version_added: 1.1.0
   escrowed_fingerprints:
     description:
       - Fingerprints of the escrowed unlock keys. The backup is refused if the current key is not among them.
@@ -149,6 +156,14 @@ removed:
   returned: success, outside check mode
   type: list
   elements: str
+other_series:
+  description:
+    - The number of archives that retention left alone because they were stored under other rules, by the name of
+      those rules. V(unrecorded) stands for archives of releases before 1.1.0.
+  returned: success, outside check mode
+  type: dict
+  sample: {last8-hourly24-daily7: 34}
+  version_added: 1.1.0
 steps:
   description: The steps that were taken, as C(step) and C(seconds).
   returned: always, outside check mode
@@ -176,6 +191,7 @@ ARGUMENTS: dict[str, t.Any] = {
     "settle_timeout": {"type": "int"},
     "allow_control_plane_outage": {"type": "bool", "default": False},
     "keep": {"type": "raw"},
+    "prune_all_series": {"type": "bool", "default": False},
     "escrowed_fingerprints": {"type": "list", "elements": "str"},
 }
 

@@ -12,7 +12,7 @@ version_added: 0.1.0
 description:
   - This module is deprecated. Use M(quorate.swarm.swarm_archive_copy) instead.
   - Stores an archive in a restic repository, reads all of it back and compares the checksums, and then forgets older
-    archives of the same swarm.
+    archives of the same swarm that were stored with the same retention options.
   - An archive that is already in the repository is verified, but not stored again.
 extends_documentation_fragment:
   - quorate.swarm.restic
@@ -116,7 +116,7 @@ import typing as t
 from pathlib import Path
 
 from ..module_utils.archive.restic_options import ONE_REPOSITORY, RESTIC_ARGUMENTS, repository_of
-from ..module_utils.archive.retention import KEEP
+from ..module_utils.archive.retention import KEEP, describe_other_series
 from ..module_utils.host.files import told_as
 from ..module_utils.module import Host, run
 from ..module_utils.operations.backups.store_archive import store_archive
@@ -137,6 +137,9 @@ def store(host: Host) -> ResticArchiveResult:
     with told_as(f"store {archive}"):
         result = store_archive(host, restic, archive)
         size = None if host.check else archive.stat().st_size
+    if result.other_series:
+        remedy = "To prune them too, use quorate.swarm.swarm_archive_copy with prune_all_series"
+        host.warn(f"In this repository, {describe_other_series(result.other_series)}. {remedy}.")
     snapshots = restic.snapshots_of(archive.name)
     was_there = snapshots and archive.name not in restic.stored
     return ResticArchiveResult(

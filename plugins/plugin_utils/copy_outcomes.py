@@ -7,8 +7,11 @@ from __future__ import annotations
 
 import os
 import re
+import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import ENCRYPTED
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.retention import describe_other_series
+from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_copy import ArchiveCopyResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backup_results import CopyResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.copies import Destination, copy_plan, described
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
@@ -17,6 +20,27 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
 def copy_results(play: Play, host: str, archive: str) -> list[CopyResult]:
     """Return the outcome of copying a host's archive, for each destination."""
     return [_result(play, host, archive, destination) for destination in copy_plan(play)]
+
+
+def other_series_of_copies(play: Play, host: str) -> dict[str, dict[str, int]]:
+    """What retention has left alone where a host's archive was copied, by destination."""
+    made = play.outcome("copies_made", ArchiveCopyResult, host).items
+    return {
+        destination.target: outcome.value.other_series
+        for destination, outcome in zip(copy_plan(play), made)
+        if outcome.value and outcome.value.other_series
+    }
+
+
+def retention_notes(other_series: t.Iterable[tuple[str, t.Mapping[str, int]]]) -> list[str]:
+    """The lines of a report on the archives that retention has left alone in each place."""
+    lines = [f"{place}: {describe_other_series(series)}" for place, series in other_series]
+    if lines:
+        lines.append(
+            "If no schedule uses those rules any more, -e swarm_prune_all_series=true applies this run's rules to "
+            "their archives too, and deletes those that it does not keep."
+        )
+    return lines
 
 
 def _result(play: Play, host: str, archive: str, destination: Destination) -> CopyResult:

@@ -107,7 +107,7 @@ class Scene:
         self.archived_nodes = dict(self.nodes)
         directory = self.directory / "archives"
         run = self.play("backup", {"backup_method": "cold", "swarm_copies": str(directory)})
-        (self.archive,) = directory.iterdir()
+        (self.archive,) = directory.glob("*.tar.gz*")
         (self.archived_host,) = [host.name for host in self.hosts if archives(host)]
         self.archived_cluster = str(ask(self.hosts[0], "GET", "/swarm")["ID"])
         self.archived_key = self.key

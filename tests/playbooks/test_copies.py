@@ -76,3 +76,18 @@ def test_an_address_is_refused_before_the_backup_starts(site: Site) -> None:
     assert run.status == 2
     assert "its directory looks like an address" in run.output
     assert not any(archives(site, host) for host in site.world.hosts)
+
+
+def test_a_one_off_copy_leaves_the_history_of_the_inventory_alone_until_asked(site: Site) -> None:
+    two_swarms(site)
+    archive, copies = site.add_archive("m2"), site.controller / "copies"
+    cluster = archive.name.split("_")[1]
+    copies.mkdir()
+    for year in range(2000, 2020):
+        (copies / f"swarm_{cluster}_m2_{year}0101T000000Z.tar.gz").touch()
+    one_off = ("copy_archive", "copy_archive_host=m2", f"swarm_copies={copies}")
+    run = site.play(*one_off)
+    assert (run.status, len(list(copies.glob("swarm_*")))) == (0, 21), run.output
+    assert "(unrecorded: 20)" in run.output
+    run = site.play(*one_off, "swarm_prune_all_series=true")
+    assert (run.status, len(list(copies.glob("swarm_*")))) == (0, 14), run.output

@@ -65,7 +65,7 @@ def back_up(lab: Lab, playbook: RunPlaybook, variables: dict[str, Any], folder: 
     assert traces(taken) == []
 
     # the copy on the controller is the archive, and as private
-    (copy,) = collected.iterdir()
+    (copy,) = collected.glob("*.tar.gz*")
     assert copy.name == Path(archive).name
     assert (copy.stat().st_mode & 0o777, collected.stat().st_mode & 0o777) == (0o600, 0o700)
     checksum = hashlib.sha256(copy.read_bytes()).hexdigest()
@@ -134,7 +134,8 @@ def test_playbook(lab: Lab, playbook: RunPlaybook, tmp_path: Path) -> None:
         made |= {path for path in archives(taken) if path.endswith(".tar.gz")}
     assert len(made) == 3
     assert set(archives(taken)) == made - {oldest} | {f"{DIRECTORY}/notes.txt"}
-    assert {path.name for path in collected.iterdir()} == {Path(path).name for path in archives(taken)}
+    copies = {path.name for path in collected.iterdir() if not path.name.endswith(".series.json")}
+    assert copies == {Path(path).name for path in archives(taken)}
     assert "1 older removed" in summary(run)[0]
 
 

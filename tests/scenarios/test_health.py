@@ -223,7 +223,7 @@ def test_metrics_of_all_runs_are_what_prometheus_reads(scene: Scene, playbook: R
     text = "".join(path.read_text() for path in files.values())
     promtool(["check", "metrics"], text)
     samples = dict(line.rsplit(" ", 1) for line in text.splitlines() if not line.startswith("#"))
-    (archive,) = collected.iterdir()
+    (archive,) = collected.glob("*.tar.gz*")
     assert samples[f'quorate_swarm_managers_reachable{{cluster_id="{swarm}"}}'] == "3"
     assert samples[f'quorate_swarm_findings{{cluster_id="{swarm}",severity="warning"}}'] == "0"
     for name in ("last_backup_size_bytes", "newest_archive_size_bytes"):
@@ -263,7 +263,7 @@ def test_what_a_swarm_shows_seldom_is_named_too(lab_factory: LabFactory, playboo
     with lab_factory(managers=1, workers=1) as lab:
         manager, worker = lab.host("m1"), lab.host("w1")
         playbook(lab, "backup", {"swarm_copies": str(tmp_path), "backup_allow_control_plane_outage": True})
-        (archive,) = tmp_path.iterdir()
+        (archive,) = tmp_path.glob("*.tar.gz*")
         make_older(archive, hours=30)
         token = ask(manager, "GET", "/swarm")["JoinTokens"]["Worker"]
         join = {"JoinToken": token, "RemoteAddrs": [f"{manager.address}:2377"], "ListenAddr": "0.0.0.0:2377"}

@@ -98,7 +98,7 @@ def site(
         m1 = lab.host("m1")
         fill(m1)
         playbook(lab, "backup", {"swarm_copies": str(directory / "archives"), "backup_hosts": ["m2"]})
-        (archive,) = (directory / "archives").iterdir()
+        (archive,) = (directory / "archives").glob("*.tar.gz*")
         before, worker_id = identity(m1), node_id(lab.host("w1"))
         addresses = {name: lab.host(name).address for name in ("m1", "m2", "m3")}
         free = iter(lab.network.addresses()[20:])

@@ -119,11 +119,11 @@ def test_each_place_has_the_archive_and_keeps_what_it_shall(scene: Scene, playbo
     content = on(scene.manager, new).read_bytes()
     name = Path(new).name
     # the storage host keeps one, encrypted; the controller one a day; the repositories one, and all
-    (encrypted,) = on(scene.store, "/srv/encrypted").iterdir()
+    (encrypted,) = on(scene.store, "/srv/encrypted").glob("*.tar.gz*")
     assert (encrypted.name, encrypted.stat().st_mode & 0o777) == (f"{name}.age", 0o600)
     decrypt = ["age", "--decrypt", "--identity", str(scene.identity), str(encrypted)]
     assert sha256(subprocess.run(decrypt, check=True, capture_output=True).stdout) == sha256(content)
-    (plain,) = (scene.here / "plain").iterdir()
+    (plain,) = (scene.here / "plain").glob("*.tar.gz*")
     assert (plain.name, plain.read_bytes()) == (name, content)
     inside, outside = on(scene.manager, "/srv/restic"), scene.here / "restic"
     assert set(re.findall(rb"swarm_\w+\.tar\.gz", restic(inside, "ls", "latest"))) == {name.encode()}
@@ -170,7 +170,7 @@ def test_copies_that_fail_are_named_after_the_engine_is_up_again(scene: Scene, p
         assert re.search(rf"Could not copy {Path(new).name} to {target}: [^:]*.*{cause}", line), line
     assert line.count(f"It is kept as {new} on m1") == 3
     assert line.count("run quorate.swarm.copy_archive with copy_archive_host=m1") == 3
-    assert [path.name for path in (scene.here / "good").iterdir()] == [Path(new).name]
+    assert [path.name for path in (scene.here / "good").glob("*.tar.gz*")] == [Path(new).name]
     (written,) = (scene.here / "metrics").iterdir()
     copied = re.findall(r'^quorate_swarm_backup_copied{.*target="(.*)"} (.)$', written.read_text(), re.MULTILINE)
     assert copied == [
@@ -183,7 +183,7 @@ def test_copies_that_fail_are_named_after_the_engine_is_up_again(scene: Scene, p
     on(scene.store, "/srv/full").unlink()
     again = {"copy_archive_host": "m1", "swarm_copies": copies[:1]}
     run(scene, playbook, "copy_archive", again)
-    assert [path.name for path in on(scene.store, "/srv/full").iterdir()] == [Path(new).name]
+    assert [path.name for path in on(scene.store, "/srv/full").glob("*.tar.gz*")] == [Path(new).name]
     assert run(scene, playbook, "copy_archive", again).recap["m1"]["changed"] == 0
 
 
@@ -243,7 +243,7 @@ def test_an_archive_that_cannot_be_brought_is_not_good_and_the_others_are_verifi
     scene: Scene, playbook: RunPlaybook
 ) -> None:
     directory = on(scene.store, "/srv/encrypted")
-    (good,) = directory.iterdir()
+    (good,) = directory.glob("*.tar.gz*")
     bad = directory / re.sub(r"_\d{8}T", "_29991231T", good.name)
     bad.write_text("what age did not write")
     given = {"verify_backup_host": "m1", "swarm_archive_on": "store", **encrypted(scene)}
@@ -285,7 +285,7 @@ def test_a_user_with_sudo_gets_the_archive_as_a_stream(scene: Scene, playbook: R
     metrics = {"swarm_metrics_directory": str(tmp_path / "metrics")}
     made = run(scene, playbook, "backup", {**ALONE, "swarm_copies": copies, **metrics}, **given)
     assert "slurp" not in made.stdout
-    (copied,) = (tmp_path / "copied").iterdir()
+    (copied,) = (tmp_path / "copied").glob("*.tar.gz*")
     assert copied.stat().st_uid == 0
     assert on(scene.store, f"/srv/deployed/{copied.name}").read_bytes() == copied.read_bytes()
     where: dict[str, dict[str, Any]] = {
@@ -312,7 +312,7 @@ def test_a_user_with_sudo_gets_the_archive_as_a_stream(scene: Scene, playbook: R
 @pytest.mark.parametrize("place", ["encrypted on a host", "restic on the controller"])
 def test_the_swarm_comes_back_from_a_copy(scene: Scene, playbook: RunPlaybook, place: str) -> None:
     """Last, because the swarm is lost each time."""
-    name = next(on(scene.store, "/srv/encrypted").iterdir()).name
+    name = next(on(scene.store, "/srv/encrypted").glob("*.tar.gz*")).name
     before = identity(scene.manager)
     scene.manager.docker("swarm", "leave", "--force")
     places: dict[str, dict[str, Any]] = {

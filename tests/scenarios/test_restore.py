@@ -123,7 +123,7 @@ def loss(
         worker_id = node_id(worker)
         archived_tasks = running_tasks(m1, worker_id)
         playbook(lab, "backup", {"swarm_copies": str(directory / "archives")})
-        (archive,) = (directory / "archives").iterdir()
+        (archive,) = (directory / "archives").glob("*.tar.gz*")
         archived = read_manifest(archive)["node"]
         before, key_digest = identity(m1), unlock_key_digest(m1)
         # The archive does not know a task that the backup has moved here from the manager that it stopped.

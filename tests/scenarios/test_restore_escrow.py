@@ -34,7 +34,7 @@ def test_an_archive_that_is_two_rotations_old(lab_factory: LabFactory, playbook:
     (archived,) = [entry["fingerprint"] for entry in escrow.entries()]
     host.run(["docker", "config", "create", "kept", "-"], input="in the archive")
     run("backup", **backup)
-    (archive,) = collected.iterdir()
+    (archive,) = collected.glob("*.tar.gz*")
     run("rotate_unlock_key")
     run("rotate_unlock_key")
     newest, middle, oldest = escrow.entries()

@@ -73,7 +73,7 @@ def test_no_playbook_shows_a_secret(lab: Lab, playbook: RunPlaybook, tmp_path: P
 
     run("backup", fails=True, backup_method="cold")
     run("backup", backup_allow_control_plane_outage=True, swarm_copies=str(archives))
-    (archive,) = archives.iterdir()
+    (archive,) = archives.glob("*.tar.gz*")
     address = lab.hosts["m1"].address
     lab.rm("m1")
     host = lab.add("m1", address=address)

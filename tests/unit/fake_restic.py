@@ -47,7 +47,8 @@ if verb == "backup":
     open(os.path.join(repository, name), "wb").write(content)
     json.dump(snapshots, open(index, "w"))
 elif verb == "snapshots":
-    print(json.dumps(snapshots or None))
+    readable = [entry for entry in snapshots if not os.path.exists(os.path.join(repository, entry["id"] + ".damaged"))]
+    print(json.dumps(readable or None))
 elif verb == "list":
     print(*(entry["id"] for entry in snapshots), sep="\n")
 elif verb == "dump":

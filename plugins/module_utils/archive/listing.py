@@ -80,8 +80,13 @@ def of_same_manager(directory: Path, manifest: t.Mapping[str, t.Any]) -> list[tu
     return [
         (listed.path, listed.manifest)
         for listed in list_archives(directory)
-        if listed.manifest and all(listed.manifest[part]["id"] == manifest[part]["id"] for part in ("cluster", "node"))
+        if listed.manifest and is_same_manager(listed.manifest, manifest)
     ]
+
+
+def is_same_manager(one: t.Mapping[str, t.Any], other: t.Mapping[str, t.Any]) -> bool:
+    """Whether two manifests are of the same node of the same swarm."""
+    return all(one[part]["id"] == other[part]["id"] for part in ("cluster", "node"))
 
 
 def renamed_archives(directory: Path) -> dict[str, str]:

@@ -56,6 +56,7 @@ _REQUIRED: dict[str, Form] = {
 #: What a manifest may have. A new field belongs here, because older archives do without it.
 _OPTIONAL: dict[str, Form] = {
     "method": str,
+    "series": str,
     "collection_version": str,
     "cluster.root_ca_sha256": _DIGEST,
     "cluster.root_ca_expires": _TIME,

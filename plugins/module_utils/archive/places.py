@@ -9,15 +9,18 @@ the checks of these in parsing/destinations.py.
 
 from __future__ import annotations
 
+import os
 import shutil
 import typing as t
 from pathlib import Path
 
 from ..host.files import chunks_of, new_file, sha256_of
 from ..parsing.destinations import LOCATIONS
+from .manifest import cluster_of_name
 from .restic import Restic
 from .restic_program import environment_of
-from .retention import archive_copies
+from .retention import UNRECORDED, archive_copies
+from .series_record import SeriesRecord
 
 #: doc_fragments/place.py. Ansible masks a value with no_log wherever it sees it, also where C(20) is a part of a path;
 #: C(GOGC=20) is in no path.
@@ -48,14 +51,24 @@ class Directory:
         return True
 
     def archives(self) -> list[str]:
-        return archive_copies(path.name for path in self._path.glob("swarm_*"))
+        try:
+            return archive_copies(os.listdir(self._path))  # glob() would take an unreadable directory for an empty one
+        except FileNotFoundError:
+            return []
+
+    def series(self, cluster: str) -> tuple[dict[str, str], str]:
+        recorded = SeriesRecord(self._path, cluster).read()
+        return {name: recorded.get(name, UNRECORDED) for name in self.archives()}, ""
 
     def has(self, name: str, checksum: str) -> bool:
         return (self._path / name).exists() and self.read(name) == checksum
 
-    def store(self, archive: Path) -> None:
+    def store(self, archive: Path, series: str) -> None:
+        is_new = not (self._path / archive.name).exists()
         with archive.open("rb") as source, new_file(self._path / archive.name) as target:
             shutil.copyfileobj(source, target)
+        if is_new:
+            SeriesRecord(self._path, cluster_of_name(archive.name)).add(archive.name, series)
 
     def read(self, name: str, target: t.IO[bytes] | None = None) -> str:
         with (self._path / name).open("rb") as source:

@@ -6,46 +6,49 @@
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import fcntl
 import time
 import typing as t
 from pathlib import Path
 
 from ..errors import SwarmError
-from .listing import of_same_manager
+from .listing import is_same_manager, list_archives
 from .manifest import is_unchanged, time_of_name
-from .retention import superseded_copies
+from .retention import UNRECORDED, Pruning, plan_pruning
 from .verification import ArchiveFacts
 
 _PARTIAL_IS_DEAD = 24 * 60 * 60
 
 
-def prune(new: ArchiveFacts, rules: t.Mapping[str, int]) -> list[Path]:
-    """Remove older archives of the same manager and method, and partial files that a killed backup left behind.
+def prune(new: ArchiveFacts, rules: t.Mapping[str, int], *, all_series: bool = False) -> Pruning:
+    """Remove older archives of the same manager, method and series, and partial files that a killed backup left behind.
 
     The *rules* say how many are kept, the new one included; without any, all are. One to which the new archive adds nothing
-    is not kept beside it. Archives with a problem stay.
-
-    Returns: the archives that were removed, newest first.
+    is not kept beside it. Archives with a problem stay, and displace no other.
 
     Raises:
         SwarmError: The directory cannot be read, or a file cannot be removed.
     """
     directory, manifest = new.path.parent, new.manifest or {}
-    mine = {
-        str(path): known
-        for path, known in of_same_manager(directory, manifest)
-        if known.get("method") == manifest.get("method")
-    }
-    superseded = superseded_copies(mine, new.path.name, rules)
-    doomed = [Path(path) for path, known in mine.items() if path in superseded or is_unchanged(known, manifest)]
+    name_of_manager = new.path.name.rpartition("_")[0] + "_"
+    mine, has_unreadable = {}, False
+    for listed in list_archives(directory):
+        if not listed.manifest:
+            has_unreadable |= listed.path.name.startswith(name_of_manager)
+        elif is_same_manager(listed.manifest, manifest) and listed.manifest.get("method") == manifest.get("method"):
+            mine[str(listed.path)] = listed.manifest
+    series = {path: known.get("series", UNRECORDED) for path, known in mine.items()}
+    planned = plan_pruning(series, new.path.name, rules, all_series=all_series, may_adopt=not has_unreadable)
+    superseded = set(planned.removed)
+    removed = [path for path in planned.own if path in superseded or is_unchanged(mine[path], manifest)]
     try:
-        for path in doomed:
-            path.unlink()
+        for path in removed:
+            Path(path).unlink()
         _remove_dead_partials(directory)
     except OSError as error:
         raise SwarmError(f"remove old archives of {directory}", str(error), "Check the permissions") from error
-    return doomed
+    return dataclasses.replace(planned, removed=removed)
 
 
 def _remove_dead_partials(directory: Path) -> None:

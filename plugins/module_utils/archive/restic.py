@@ -12,10 +12,11 @@ from pathlib import Path
 from ..errors import CopyFailed
 from .manifest import cluster_of_name, time_of_name
 from .restic_program import ResticProgram
-from .retention import archive_copies
+from .retention import UNRECORDED, archive_copies
 
 #: The tag of every snapshot of an archive.
 TAG = "quorate-swarm"
+_SERIES = "series="
 
 
 class Restic:
@@ -42,24 +43,42 @@ class Restic:
 
     def archives(self) -> list[str]:
         """The names of all archives, newest first; last those whose time has not come."""
-        self._snapshots = {}
-        for snapshot in self._restic.snapshots("--tag", TAG, *self._read_options):
-            for path in snapshot.get("paths") or ():
-                self._snapshots.setdefault(posixpath.basename(path), []).append(snapshot["id"])
+        self._index(self._restic.snapshots("--tag", TAG, *self._read_options))
         return archive_copies(self._snapshots)
 
+    def series(self, cluster: str) -> tuple[dict[str, str], str]:
+        """The series of each archive of a swarm, and why the list may be incomplete; empty if it is not."""
+        listing = self._restic.listing("--tag", TAG, *self._read_options)
+        self._index(listing.snapshots)
+        recorded = {snapshot["id"]: _series_in(snapshot["tags"]) for snapshot in listing.snapshots}
+        # Two runs may have stored one archive at the same time. It then belongs to neither series alone.
+        series = {
+            name: "+".join(sorted({recorded[snapshot] for snapshot in snapshots}))
+            for name, snapshots in self._snapshots.items()
+            if cluster_of_name(name) == cluster
+        }
+        if listing.is_whole:
+            return series, ""
+        return series, f"restic cannot read {len(listing.unreadable)} of its snapshots, such as {listing.unreadable[0]}"
+
+    def _index(self, snapshots: t.Iterable[t.Mapping[str, t.Any]]) -> None:
+        self._snapshots = {}
+        for snapshot in snapshots:
+            for path in snapshot.get("paths") or ():
+                self._snapshots.setdefault(posixpath.basename(path), []).append(snapshot["id"])
+
     def snapshots_of(self, name: str) -> list[str]:
-        """The IDs of the snapshots with an archive, as of the last call of archives()."""
+        """The IDs of the snapshots with an archive, as of the last listing."""
         return self._snapshots.get(name, [])
 
     def has(self, name: str, checksum: str) -> bool:
         """Whether it has an archive of that name. The caller verifies its content by reading it back."""
         return name in self.archives()
 
-    def store(self, archive: Path) -> None:
-        """Store an archive that has the name of one."""
+    def store(self, archive: Path, series: str) -> None:
+        """Store an archive that has the name of one, and record its series."""
         created = time_of_name(archive.name).replace("T", " ").rstrip("Z")
-        tags = f"{TAG},swarm={cluster_of_name(archive.name)}"
+        tags = f"{TAG},swarm={cluster_of_name(archive.name)},{_SERIES}{series}"
         # By a relative path the archive lies at the top of the snapshot, wherever it was on this host.
         self._restic.run(
             ["backup", "--quiet", "--time", created, "--tag", tags, archive.name], directory=archive.parent
@@ -75,3 +94,7 @@ class Restic:
     def remove(self, names: t.Sequence[str]) -> None:
         """Forget archives, and free their room. restic is told which ones: its rules would count those of a clock that was ahead."""
         self._restic.forget([snapshot for name in names for snapshot in self._snapshots[name]], prune=self._prune)
+
+
+def _series_in(tags: t.Iterable[str]) -> str:
+    return next((tag[len(_SERIES) :] for tag in tags if tag.startswith(_SERIES)), UNRECORDED)

@@ -1,10 +1,12 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which copies of archives retention keeps, by their names. Pure."""
+"""Which copies of archives retention keeps, by their names and the rules under which they were stored. Pure."""
 
 from __future__ import annotations
 
+import collections
+import dataclasses
 import posixpath
 import time
 import typing as t
@@ -21,6 +23,17 @@ KEEP: dict[str, str] = {
     "keep_weekly": "%G-%V",
     "keep_monthly": "%Y-%m",
 }
+#: The series of what was stored before rules were recorded.
+UNRECORDED = "unrecorded"
+
+
+@dataclasses.dataclass(frozen=True)
+class Pruning:
+    """What one run does with the archives in a place."""
+
+    own: list[str]  #: those that its rules apply to
+    removed: list[str]  #: newest first
+    other_series: dict[str, int]  #: how many archives of each other series it leaves alone
 
 
 def keep_rules(given: t.Mapping[str, t.Any], *, attempted: str = "parse the retention rules") -> dict[str, int]:
@@ -28,7 +41,7 @@ def keep_rules(given: t.Mapping[str, t.Any], *, attempted: str = "parse the rete
     rules = {}
     for name in KEEP:
         value = given.get(name) or 0
-        if not str(value).isdigit():
+        if not str(value).strip().isdecimal():
             raise Refused(attempted, f"{name} is {value!r}", f"Set {name} to a number")
         rules[name] = int(value)
     return {name: number for name, number in rules.items() if number}
@@ -89,15 +102,53 @@ def superseded_copies(paths: t.Iterable[str], like: str, keep: t.Mapping[str, t.
             way round; nor is this one.
         keep: The rules, such as C({"keep_daily": 7}); without any, nothing is chosen.
     """
-
-    def series(path: str) -> tuple[str, bool]:
-        return cluster_of_name(path), path.endswith(ENCRYPTED)
-
     rules, name = keep_rules(keep), posixpath.basename(like)
-    older = [path for path in paths if series(path) == series(name) and "" < time_of_name(path) <= time_of_name(name)]
+    older = [path for path in paths if _is_like(path, name) and time_of_name(path) <= time_of_name(name)]
     mine = sorted(older, key=lambda path: (time_of_name(path), path), reverse=True)
     kept = kept_by(rules, {path: time_of_name(path) for path in mine})
     return [path for path in mine if path not in kept and posixpath.basename(path) != name]
+
+
+def plan_pruning(
+    series: t.Mapping[str, str], like: str, rules: t.Mapping[str, int], *, all_series: bool, may_adopt: bool = True
+) -> Pruning:
+    """Apply a run's rules to the archives that were stored under the same rules, as superseded_copies() does.
+
+    Args:
+        series: The series of each archive in a place, by its path; UNRECORDED if it has none.
+        like: The new archive.
+        rules: The rules of this run.
+        all_series: Apply them to the archives of all series together.
+        may_adopt: False if an archive's series could not be read. The unrecorded ones may belong to that series.
+    """
+    comparable = {path: name for path, name in series.items() if _is_like(path, like)}
+    names = {series_of(rules)}
+    unrecorded = {
+        path: time_of_name(path)
+        for path, name in comparable.items()
+        if name == UNRECORDED and time_of_name(path) <= time_of_name(like)
+    }
+    has_other_series = not {*names, UNRECORDED}.issuperset(comparable.values())
+    if may_adopt and adopts_unrecorded(rules, unrecorded, has_other_series):
+        names.add(UNRECORDED)
+    if all_series:
+        names.update(comparable.values())
+    own = [path for path, name in comparable.items() if name in names]
+    others = collections.Counter(name for name in comparable.values() if name not in names)
+    # A run without rules prunes no series, so none is an exception.
+    return Pruning(own, superseded_copies(own, like, rules), dict(sorted(others.items())) if rules else {})
+
+
+def describe_other_series(other_series: t.Mapping[str, int]) -> str:
+    """Say what retention has left alone."""
+    counts = ", ".join(f"{name}: {number}" for name, number in other_series.items())
+    return f"archives stored under other retention rules were left alone ({counts})"
+
+
+def _is_like(path: str, like: str) -> bool:
+    """Whether a path is that of an archive of the same swarm, and both or neither are encrypted."""
+    is_same_swarm = bool(time_of_name(path)) and cluster_of_name(path) == cluster_of_name(like)
+    return is_same_swarm and path.endswith(ENCRYPTED) == like.endswith(ENCRYPTED)
 
 
 def kept_by(rules: t.Mapping[str, int], created: t.Mapping[str, str]) -> set[str]:

@@ -16,6 +16,7 @@ class ArchiveCopyResult:
     # With a destination:
     checksum: str | None = dataclasses.field(default=None, metadata=OMIT_NONE)  #: absent in check mode
     removed: list[str] | None = dataclasses.field(default=None, metadata=OMIT_NONE)
+    other_series: dict[str, int] | None = dataclasses.field(default=None, metadata=OMIT_NONE)
     # Without one, from the action plugin:
     path: str | None = dataclasses.field(default=None, metadata=OMIT_NONE)
     folder: str | None = dataclasses.field(default=None, metadata=OMIT_NONE)

@@ -24,5 +24,6 @@ class BackupResult:
     downtime: float | None = dataclasses.field(default=None, metadata=OMIT_NONE)
     interrupted: list[Interruption] | None = dataclasses.field(default=None, metadata=OMIT_NONE)
     removed: list[str] | None = dataclasses.field(default=None, metadata=OMIT_NONE)
+    other_series: dict[str, int] | None = dataclasses.field(default=None, metadata=OMIT_NONE)
     steps: list[Step] = dataclasses.field(default_factory=list)
     changed: bool = True

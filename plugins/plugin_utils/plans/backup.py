@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
+import posixpath
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
@@ -19,7 +20,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.backup_results impor
     SwarmBackup,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.copies import Destination, copy_plan
-from ansible_collections.quorate.swarm.plugins.plugin_utils.copy_outcomes import copy_results
+from ansible_collections.quorate.swarm.plugins.plugin_utils.copy_outcomes import (
+    copy_results,
+    other_series_of_copies,
+    retention_notes,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.metrics import MetricsFile, backup_metrics
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.backup import BackupOptions
@@ -111,6 +116,7 @@ def report(play: Play) -> BackupReport:
         result.metrics += _metrics(play, backup, copies[backup.archive])
         if not entry.good:
             result.failures.append(line)
+    result.lines += retention_notes(_other_series(play, backups))
     result.retry += [host for host, problem in strays(infos, swarms).items() if problem]
     result.failures += _unusable_named_hosts(play, swarms)
     result.good = not result.failures
@@ -119,6 +125,14 @@ def report(play: Play) -> BackupReport:
         limit = ",".join(result.retry)
         result.failures.append(f"To back up these swarms only, run the same command with --limit '{limit}'")
     return result
+
+
+def _other_series(play: Play, backups: t.Mapping[str, BackupResult]) -> t.Iterator[tuple[str, dict[str, int]]]:
+    """Each place in which retention has left archives alone, with their number in each series."""
+    for host, backup in backups.items():
+        if backup.other_series:
+            yield f"{posixpath.dirname(backup.archive)} on {host}", backup.other_series
+        yield from other_series_of_copies(play, host).items()
 
 
 def _outcomes(play: Play) -> dict[str, Outcome[BackupResult]]:

@@ -11,7 +11,11 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import BackupInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backup_results import CopyResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.copies import Destination, copy_plan
-from ansible_collections.quorate.swarm.plugins.plugin_utils.copy_outcomes import copy_results
+from ansible_collections.quorate.swarm.plugins.plugin_utils.copy_outcomes import (
+    copy_results,
+    other_series_of_copies,
+    retention_notes,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.copy_archive import CopyArchiveOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.presentation import printable
@@ -82,8 +86,9 @@ def _report(play: Play, archives: dict[str, str]) -> CopyReport:
     results = {host: copy_results(play, host, archive) for host, archive in archives.items()}
     copies = [copy for of_host in results.values() for copy in of_host]
     verb = "would be copied" if play.check else "copied"
+    notes = retention_notes(item for host in archives for item in other_series_of_copies(play, host).items())
     return CopyReport(
-        lines=[f"{verb} to {copy.target}" for copy in copies if not copy.problem],
+        lines=[f"{verb} to {copy.target}" for copy in copies if not copy.problem] + notes,
         steps=results,
         problems=[printable(copy.problem) for copy in copies if copy.problem],
     )

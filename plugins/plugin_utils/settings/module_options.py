@@ -46,6 +46,7 @@ SITE_OPTIONS: dict[str, tuple[str, frozenset[str]]] = {
     "shared_volumes": ("swarm_shared_volumes", _WITH_VOLUMES),
     "allow_empty_volumes": ("swarm_allow_empty_volumes", _WITH_VOLUMES),
     "directory": ("swarm_backup_directory", frozenset({"backup", "backup_info"})),
+    "prune_all_series": ("swarm_prune_all_series", frozenset({"archive_copy", "backup"})),
     "dead_man_timeout": (
         "swarm_dead_man_timeout",
         frozenset("backup data_backup engine move reconnect recover repair restore unlock".split()),

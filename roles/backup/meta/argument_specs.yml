@@ -69,6 +69,7 @@ argument_specs:
         description:
           - Number of archives to keep on each manager. Cold and hot backups are counted separately.
           - 'Also accepts retention rules, such as C({"keep_hourly": 24, "keep_daily": 14}).'
+          - Archives that were made with another value are left alone, unless C(swarm_prune_all_series) is set.
           - If the swarm has not changed, the new archive replaces the previous one.
         type: raw
         default: 14

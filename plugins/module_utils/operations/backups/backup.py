@@ -12,7 +12,7 @@ from pathlib import Path
 
 from ...archive import former_snapshot, pruning, verification, writing
 from ...archive.manifest import archive_name
-from ...archive.retention import rules_of
+from ...archive.retention import rules_of, series_of
 from ...engine.model import Node
 from ...engine.quorum import quorum_health
 from ...engine.survey import survey, wait_until_settled
@@ -164,6 +164,7 @@ class Backup:
             written = self._archive(copy, facts, before, marker=marker, downtime=downtime)
         finally:
             shutil.rmtree(copy.parent, ignore_errors=True)
+        pruned = pruning.prune(written, self.keep, all_series=self.params["prune_all_series"])
         return BackupResult(
             archive=str(written.path),
             checksum=written.sha256,
@@ -171,7 +172,8 @@ class Backup:
             manifest=Manifest.from_json(written.manifest or {}),
             downtime=downtime,
             interrupted=self.workloads.interrupted if self.is_cold else [],
-            removed=[str(path) for path in pruning.prune(written, self.keep)],
+            removed=pruned.removed,
+            other_series=pruned.other_series,
             steps=steps_taken(self.steps),
         )
 
@@ -235,6 +237,7 @@ class Backup:
         return {
             "created": self.created,
             "method": self.params["method"],
+            "series": series_of(self.keep),
             "collection_version": COLLECTION_VERSION,
             **manifest_of(facts, unlock_key=self.source.key_bytes),
             "engine": {"version": self.engine_version},

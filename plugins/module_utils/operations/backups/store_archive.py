@@ -8,8 +8,9 @@ from __future__ import annotations
 import typing as t
 from pathlib import Path
 
+from ...archive.manifest import cluster_of_name
 from ...archive.places import Place
-from ...archive.retention import archive_copies, keep_rules, superseded_copies
+from ...archive.retention import Pruning, archive_copies, keep_rules, plan_pruning, series_of
 from ...errors import CopyFailed, Refused
 from ...host.files import remove_leftovers
 from ...module import Host
@@ -43,26 +44,43 @@ def store_archive(host: Host, place: Place, archive: Path) -> ArchiveCopyResult:
     if host.check:
         return ArchiveCopyResult(changed=made or archive.name not in place.archives(), removed=[])
     remove_leftovers(archive.parent)
-    return _store(place, archive, checksum, rules)
+    is_new = not place.has(archive.name, checksum)
+    if is_new:
+        place.store(archive, series_of(rules))
+    _verify(place, archive.name, checksum)
+    pruning = _prune(host, place, archive.name, rules)
+    return ArchiveCopyResult(
+        changed=is_new or bool(pruning.removed),
+        checksum=checksum,
+        removed=pruning.removed,
+        other_series=pruning.other_series,
+    )
 
 
-def _store(place: Place, archive: Path, checksum: str, rules: t.Mapping[str, int]) -> ArchiveCopyResult:
-    """Store an archive, verify the copy, and apply retention.
-
-    Raises:
-        CopyFailed: It could not be stored, or the copy has another checksum. Nothing was removed then.
-    """
-    changed = not place.has(archive.name, checksum)
-    if changed:
-        place.store(archive)
-    names, found = place.archives(), place.read(archive.name)
+def _verify(place: Place, name: str, checksum: str) -> None:
+    """Read a copy back. Raises CopyFailed if it has another checksum."""
+    found = place.read(name)
     if found != checksum:
         raise CopyFailed(
-            f"verify the copy of {archive.name}",
+            f"verify the copy of {name}",
             f"the stored copy has SHA-256 {found}, and the archive has {checksum}",
             "Check the storage. For a restic repository, run restic check --read-data",
         )
-    removed = superseded_copies(names, archive.name, rules)
-    if removed:
-        place.remove(removed)
-    return ArchiveCopyResult(changed=changed or bool(removed), checksum=found, removed=removed)
+
+
+def _prune(host: Host, place: Place, name: str, rules: t.Mapping[str, int]) -> Pruning:
+    """Apply retention after a verified copy. Raises CopyFailed instead of removing anything by an incomplete listing."""
+    if not rules:
+        return Pruning([], [], {})
+    series, gap = place.series(cluster_of_name(name))
+    pruning = plan_pruning(series, name, rules, all_series=bool(host.params.get("prune_all_series")))
+    if gap:
+        remedy = "Run restic check. If that file in snapshots/ is damaged, replace it or move it out of the repository"
+        if pruning.removed:
+            raise CopyFailed(
+                "apply retention", f"the copy is stored and verified, but nothing was removed: {gap}", remedy
+            )
+        host.warn(f"{gap}. {remedy}.")
+    if pruning.removed:
+        place.remove(pruning.removed)
+    return pruning

@@ -5,7 +5,9 @@
 from __future__ import annotations
 
 import hashlib
+import json
 import os
+import shutil
 import time
 from pathlib import Path
 from typing import Any
@@ -71,7 +73,7 @@ def test_a_directory_is_private_and_so_is_what_is_in_it(scene: Scene) -> None:
     )
     kept.write_text("cut sh")
     assert scene.run(archive, "directory")["changed"]
-    assert [path.read_text() for path in scene.kept.iterdir()] == ["archive 1"]
+    assert [path.read_text() for path in scene.kept.glob("*.gz*")] == ["archive 1"]
 
 
 def test_what_restic_is_asked(scene: Scene) -> None:
@@ -79,14 +81,15 @@ def test_what_restic_is_asked(scene: Scene) -> None:
     scene.run(archive)
     assert scene.restic.verbs == ["cat", "init", "snapshots", "backup", "snapshots", "dump"]
     (backup,) = [arguments for arguments in scene.restic.asked if arguments[0] == "backup"]
-    assert backup[1:] == ["--quiet", "--time", "2026-01-01 00:00:00", "--tag", "quorate-swarm,swarm=blue", archive.name]
+    tags = "quorate-swarm,swarm=blue,series=all"
+    assert backup[1:] == ["--quiet", "--time", "2026-01-01 00:00:00", "--tag", tags, archive.name]
 
 
 @both_places
 def test_older_archives_of_the_swarm_are_removed(scene: Scene, kind: str) -> None:
-    scene.run(scene.archive(1, "green"), kind)
+    scene.run(scene.archive(1, "green"), kind, keep_last=1, keep_monthly=12)
     old = scene.archive(1)
-    scene.run(old, kind)
+    scene.run(old, kind, keep_last=1, keep_monthly=12)
     result = scene.run(scene.archive(2), kind, keep_last=1, keep_daily=0, keep_monthly=12)
     assert (result["changed"], result["removed"]) == (True, [old.name])
     again = scene.run(scene.archive(2), kind, keep_last=1)
@@ -101,8 +104,64 @@ def test_archives_of_a_clock_that_was_ahead_cost_no_other(scene: Scene, kind: st
     assert removed == [[], [], [scene.archive(1).name]]
 
 
+@both_places
+@pytest.mark.parametrize(("rules", "series"), [({"keep_daily": 30}, "daily30"), ({}, "all")])
+def test_other_rules_prune_a_series_only_when_asked(scene: Scene, kind: str, rules: dict, series: str) -> None:
+    for day in (1, 2):
+        scene.run(scene.archive(day), kind, **rules)
+    scene.run(scene.archive(2), kind, keep_last=1)  # this does not move the copy to another series
+    results = [scene.run(scene.archive(day), kind, keep_last=1) for day in (3, 4)]
+    assert [result["removed"] for result in results] == [[], [scene.archive(3).name]]
+    assert results[1]["other_series"] == {series: 2}
+    asked = scene.run(scene.archive(4), kind, keep_last=1, prune_all_series=True)
+    assert (asked["removed"], asked["other_series"]) == ([scene.archive(day).name for day in (2, 1)], {})
+
+
+@pytest.mark.parametrize(("keep", "removed", "others"), [(3, [1], {}), (2, [], {"unrecorded": 3})])
+def test_released_copies_are_pruned_by_rules_that_had_kept_them(scene: Scene, keep, removed, others) -> None:
+    scene.kept.mkdir(parents=True)
+    for day in (1, 2, 3):
+        shutil.copy(scene.archive(day), scene.kept)
+    result = scene.run(scene.archive(4), "directory", keep_last=keep)
+    assert (result["removed"], result["other_series"]) == ([scene.archive(day).name for day in removed], others)
+
+
+def test_version_1_of_the_record_of_a_directory_is_read_and_written(scene: Scene) -> None:
+    scene.kept.mkdir(parents=True)
+    for day in (1, 2):
+        shutil.copy(scene.archive(day), scene.kept)
+    record = scene.kept / ".swarm_blue.series.json"
+    shutil.copy(Path(__file__).parents[2] / "fixtures/copy-series-1.json", record)
+    result = scene.run(scene.archive(3), "directory", keep_last=1)
+    assert (result["removed"], result["other_series"]) == ([scene.archive(2).name], {"daily7-monthly12": 1})
+    scene.run(scene.archive(4), "directory", keep_last=1)
+    written = json.loads(record.read_text())
+    assert (written["version"], written["copies"][scene.archive(1).name]) == (1, "daily7-monthly12")
+    assert scene.archive(2).name not in written["copies"]
+
+
+@pytest.mark.parametrize("text", ["", "[]", '{"version": 2, "copies": {}}', '{"version": 1, "copies": {"a": []}}'])
+def test_with_an_unreadable_record_the_copy_is_stored_and_nothing_is_removed(scene: Scene, text: str) -> None:
+    scene.run(scene.archive(1), "directory", keep_last=1)
+    record = scene.kept / ".swarm_blue.series.json"
+    record.write_text(text)
+    result = scene.run(scene.archive(2), "directory", keep_last=1)
+    assert result["failed"] and str(record) in result["msg"], result
+    assert (len(list(scene.kept.glob("swarm_*"))), record.read_text()) == (2, text)
+
+
+def test_nothing_is_removed_while_restic_skips_a_snapshot(scene: Scene) -> None:
+    scene.run(scene.archive(1), keep_daily=30)
+    (hidden,) = json.loads((scene.restic.repository / "index.json").read_text())
+    (scene.restic.repository / f"{hidden['id']}.damaged").touch()
+    assert hidden["id"][:8] in str(scene.run(scene.archive(2), keep_last=1)["warnings"])
+    result = scene.run(scene.archive(3), keep_last=1)
+    assert result["failed"] and hidden["id"][:8] in result["msg"] and "stored and verified" in result["msg"], result
+    assert (scene.restic.verbs.count("backup"), "forget" in scene.restic.verbs) == (3, False)
+
+
 def test_a_lock_is_waited_for(scene: Scene, clock: Clock) -> None:
-    scene.run(scene.archive(1))
+    scene.run(scene.archive(1), keep_last=1)
     (scene.restic.repository / "locked").touch()
     assert scene.run(scene.archive(2), keep_last=1)["removed"]
     assert clock.pauses == [5]
@@ -115,7 +174,7 @@ def test_an_archive_that_comes_back_as_another_one_is_a_failure_and_nothing_is_r
     scene.run(scene.archive(1))
     scene.run(scene.archive(2))
     scene.restic.damage()
-    result = scene.run(scene.archive(2), keep_last=1)
+    result = scene.run(scene.archive(2), keep_last=1, prune_all_series=True)
     assert (result["failed"], result["error"]) == (True, "copy_failed")
     assert "the stored copy has SHA-256" in result["msg"]
     assert "forget" not in scene.restic.verbs

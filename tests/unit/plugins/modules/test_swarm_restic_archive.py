@@ -52,13 +52,15 @@ def test_stored_once_and_proven_each_time(scene: Scene) -> None:
 
 
 def test_older_archives_of_the_swarm_are_forgotten(scene: Scene) -> None:
-    scene.run(scene.archive(1, "green"))
-    old = scene.run(scene.archive(1))["snapshot"]
+    scene.run(scene.archive(1, "green"), keep_last=1, keep_monthly=12)
+    old = scene.run(scene.archive(1), keep_last=1, keep_monthly=12)["snapshot"]
     result = scene.run(scene.archive(2), keep_last=1, keep_daily=0, keep_monthly=12)
     assert result["forgotten"] == [old]
     assert scene.restic.asked[-1] == ["forget", "--prune", old]
-    scene.run(scene.archive(3), keep_last=1, prune=False)
+    scene.run(scene.archive(3), keep_last=1, keep_monthly=12, prune=False)
     assert scene.restic.asked[-1] == ["forget", result["snapshot"]]
+    other = scene.run(scene.archive(4), keep_last=1)
+    assert other["forgotten"] == [] and "last1-monthly12: 1" in str(other["warnings"])
 
 
 @pytest.mark.parametrize("exists", [True, False])

@@ -577,11 +577,21 @@ def days(paths: list[Path]) -> list[str]:
     return [path.name.split("_")[3][6:8] for path in paths]
 
 
-def prune(backups: Path, day: int, keep: int, node: str = "nodeid") -> list[Path]:
-    """Retire archives after that of a day was made."""
-    return pruning.prune(
-        verification.verify(backups / f"swarm_blue_{node}_202611{day:02}T000000Z.tar.gz"), {"keep_last": keep}
-    )
+def prune(backups: Path, day: int, keep: int, node: str = "nodeid", *, all_series: bool = True) -> list[Path]:
+    """Retire archives after that of a day was made. They have no recorded rules."""
+    new = verification.verify(backups / f"swarm_blue_{node}_202611{day:02}T000000Z.tar.gz")
+    return [Path(path) for path in pruning.prune(new, {"keep_last": keep}, all_series=all_series).removed]
+
+
+def test_prune_adopts_unrecorded_archives_only_if_it_could_read_all(backups: Path, state_dir: Path) -> None:
+    facts = {**FACTS, "created": "2026-11-06T00:00:00Z", "series": "last5"}
+    with writing.new_archive(state_dir=state_dir, destination=backups, facts=facts):
+        pass
+    bad = backups / "swarm_blue_nodeid_20261001T000000Z.tar.gz"
+    bad.write_bytes(b"x")
+    assert prune(backups, 6, keep=5, all_series=False) == []
+    bad.rename(backups / "swarm_blue_other_20261001T000000Z.tar.gz")
+    assert days(prune(backups, 6, keep=5, all_series=False)) == ["01"]
 
 
 def test_prune_keeps_the_newest(backups: Path) -> None:

@@ -137,10 +137,21 @@ def test_a_released_repository_opens_even_when_it_is_read_only(backend, commit):
 
 def test_new_snapshots_have_the_tags_and_times_of_released_ones(backend, tmp_path):
     (tmp_path / BLUE).write_text("again")
-    backend.open("1396835").store(tmp_path / BLUE)
+    backend.open("1396835").store(tmp_path / BLUE, "last2")
     command = ["restic", "snapshots", "--json", "--no-lock", "--tag", "swarm=blue"]
     old, new = json.loads(subprocess.check_output(command, env=backend.environment))
-    assert (new["tags"], new["time"]) == (old["tags"], old["time"])
+    assert (new["tags"], new["time"]) == ([*old["tags"], "series=last2"], old["time"])
+
+
+def test_released_snapshots_have_no_series_and_an_unreadable_one_is_named(backend, tmp_path):
+    restic, new = backend.open(), tmp_path / "swarm_blue_m1_20260103T020304Z.tar.gz"
+    new.write_text("new")
+    restic.store(new, "last8-daily7")
+    assert restic.series("blue") == ({BLUE: "unrecorded", new.name: "last8-daily7"}, "")
+    (snapshot,) = restic.snapshots_of(GREEN)
+    backend.files[f"/snapshots/{snapshot}"] = backend.files[f"/snapshots/{snapshot}"][:100]
+    shutil.rmtree(tmp_path / "cache")
+    assert snapshot in restic.series("blue")[1]
 
 
 def test_reading_has_a_time_limit(backend, expire):

@@ -145,3 +145,70 @@ def test_equal_rules_have_one_name(rules: dict[str, int], series: str) -> None:
 def test_a_run_adopts_only_what_its_rules_would_have_kept(rules, has_other_series, adopts) -> None:
     oldest_first = {day: day for day in (DAYS[0], DAYS[-2], DAYS[-1])}
     assert module.adopts_unrecorded(rules, oldest_first, has_other_series) is adopts
+
+
+def run(stored: dict[str, str], seconds: float, rules: dict[str, int], *, all_series: bool = False) -> list[str]:
+    """Store an archive, and apply retention. Returns what was removed."""
+    new = name(moment_text(seconds))
+    stored[new] = module.series_of(rules)
+    removed = module.plan_pruning(stored, new, rules, all_series=all_series).removed
+    for path in removed:
+        del stored[path]
+    return removed
+
+
+START = moment("2026-03-01T00:00:00Z")
+
+
+def test_ten_days_of_the_manuals_two_schedules_keep_the_history_of_both() -> None:
+    """docs/schedule.md: every 15 minutes, beside a nightly backup that is hot as well."""
+    stored: dict[str, str] = {}
+    for quarter in range(10 * 96):
+        run(stored, START + 900 * quarter, {"keep_last": 8, "keep_hourly": 24, "keep_daily": 7})
+        if quarter % 96 == 8:
+            run(stored, START + 900 * quarter + 300, {"keep_last": 14})
+    expected = {f"2026-03-10T{hour}:{minute:02}:00Z" for hour in (22, 23) for minute in (0, 15, 30, 45)}
+    expected |= {f"2026-03-10T{hour:02}:45:00Z" for hour in range(24)}
+    expected |= {f"2026-03-{day:02}T23:45:00Z" for day in range(4, 11)}
+    expected |= {f"2026-03-{day:02}T02:05:00Z" for day in range(1, 11)}
+    assert set(stored) == set(map(name, expected))
+
+
+def kept_alone(times: list[float], rules: dict[str, int]) -> set[str]:
+    """What restic forget documents for these rules: the newest of each of the last periods that have one."""
+    kept = set() if rules else set(times)
+    for rule, number in rules.items():
+        length = {"keep_last": 1, "keep_hourly": 3600, "keep_daily": 86400}[rule]
+        kept.update(sorted({seconds // length: seconds for seconds in times}.values())[-number:])
+    return {name(moment_text(seconds)) for seconds in kept}
+
+
+@pytest.mark.parametrize("seed", range(40))
+def test_in_any_history_each_series_keeps_what_it_would_keep_alone(seed: int) -> None:
+    chance = random.Random(seed)
+    drawn = [
+        {rule: chance.randint(1, 6) for rule in ("keep_last", "keep_hourly", "keep_daily") if chance.random() < 0.6}
+        for dummy in range(chance.randint(1, 4))
+    ]
+    schedules = [rules for index, rules in enumerate(drawn) if rules not in drawn[:index]]
+    released = [START - 40_000 * age for age in range(chance.randint(0, 8), 0, -1)]
+    stored = {name(moment_text(seconds)): module.UNRECORDED for seconds in released}
+    unrecorded, history, now = set(stored), [[] for dummy in schedules], START
+    for dummy in range(60):
+        now += chance.choice((1, 900, 3600, 30_000, 200_000))
+        (index,) = chance.choices(range(len(schedules)), (20, 5, 2, 1)[: len(schedules)])
+        history[index].append(now)
+        if unrecorded.intersection(run(stored, now, schedules[index])):
+            # Only the one series that there has ever been removes them, and only if it would have kept them all.
+            assert sum(map(bool, history)) == 1
+            assert kept_alone(released, schedules[index]) == unrecorded
+            assert set(stored) == kept_alone(released + history[index], schedules[index])
+        assert set(stored) - unrecorded == set().union(*map(kept_alone, history, schedules))
+    run(stored, now + 1, {"keep_last": 1}, all_series=True)
+    assert list(stored) == [name(moment_text(now + 1))]
+
+
+def test_other_swarms_and_clocks_that_were_ahead_do_not_prevent_adoption() -> None:
+    stored = {name(day): module.UNRECORDED for day in (*DAYS[:2], DAYS[-1])}
+    stored[name(DAYS[0], "green")] = stored[name(DAYS[0], suffix=".age")] = "daily7"
+    assert run(stored, moment(DAYS[2]), {"keep_last": 2}) == [name(DAYS[0])]

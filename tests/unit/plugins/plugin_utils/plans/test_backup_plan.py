@@ -153,6 +153,15 @@ def test_a_backup_is_one_line(made: dict[str, Any], line: str) -> None:
     assert answer.stats.swarms[0].archive == "/srv/a.tar.gz"
 
 
+def test_archives_that_were_left_alone_are_named_and_fail_nothing() -> None:
+    made = {"m2": {**MADE, "other_series": {"last8-hourly24": 31}}}
+    answer = told(fleet(), made, copies=[{"other_series": {"unrecorded": 20}}], swarm_copies=["/srv/b"])
+    dummy, manager, copies, remedy = answer.lines
+    assert manager.startswith("/srv on m2: ") and "last8-hourly24: 31" in manager
+    assert copies.startswith("/srv/b on the controller: ") and "unrecorded: 20" in copies
+    assert "swarm_prune_all_series=true" in remedy and not answer.failures
+
+
 def test_a_copy_that_failed_is_a_failure_that_names_the_archive_and_is_not_made_by_another_backup() -> None:
     copies = [{"changed": True}, {"failed": True, "msg": "Could not copy a.tar.gz: no room. Make room."}]
     options = {"swarm_copies": ["/srv/b", STORE], "swarm_metrics_directory": "/srv/metrics"}

@@ -32,6 +32,14 @@ def test_the_newest_archive_is_copied_to_all_places() -> None:
     assert report.problems[0].startswith("Could not copy a to /more on m1: timed out. It is kept as /srv/a on m1; ")
 
 
+def test_the_report_names_the_series_that_were_left_alone() -> None:
+    made = {"m1": {"results": [{"other_series": {}}, {"other_series": {"daily30": 30, "unrecorded": 2}}]}}
+    said = {"copies_taken": {"m1": {"results": [{}, {}]}}, "copies_made": made}
+    *dummy, note, remedy = copy_archive.report(play({"m1": GOOD}, said=said, swarm_copies=["/a", "/b"])).lines
+    assert note.startswith("/b on the controller: ") and "daily30: 30, unrecorded: 2" in note
+    assert "-e swarm_prune_all_series=true" in remedy
+
+
 @pytest.mark.parametrize(
     ("info", "copies", "words"),
     [

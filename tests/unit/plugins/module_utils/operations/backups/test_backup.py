@@ -17,6 +17,7 @@ import pytest
 import requests.exceptions
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive import pruning, verification, writing
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.retention import Pruning
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Impact
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
@@ -64,6 +65,7 @@ OPTIONS = {
     "leader": "refuse",
     "allow_control_plane_outage": False,
     "keep": None,
+    "prune_all_series": False,
     "escrowed_fingerprints": None,
     "wait_timeout": 20,
     "settle_timeout": None,
@@ -425,9 +427,9 @@ def test_downtime_is_from_the_stop_until_the_engine_answers(
     world.host.run = slow  # type: ignore[method-assign]
     world.host.state.before["copy"] = lambda: clock.pause(0.125)
 
-    def prune(*dummy: Any, **dummy2: Any) -> list[Path]:
+    def prune(*dummy: Any, **dummy2: Any) -> Pruning:
         clock.pause(100)
-        return []
+        return Pruning([], [], {})
 
     monkeypatch.setattr(pruning, "prune", prune)
     assert world.make(keep=1)["downtime"] == 3.875
@@ -438,13 +440,28 @@ def test_older_archives_are_retired_after_the_new_one_was_verified(
 ) -> None:
     asked: list[Any] = []
 
-    def prune(new: verification.ArchiveFacts, rules: dict[str, int]) -> list[Path]:
+    def prune(new: verification.ArchiveFacts, rules: dict[str, int], *, all_series: bool) -> Pruning:
         asked.append((new.path.exists(), rules, list(world.effects)))
-        return [Path("/old/one")]
+        return Pruning([], ["/old/one"], {})
 
     monkeypatch.setattr(pruning, "prune", prune)
     assert world.make(keep=3)["removed"] == ["/old/one"]
     assert asked == [(True, {"keep_last": 3}, COLD)]
+
+
+def test_a_backup_with_other_rules_leaves_the_archives_of_a_schedule_alone(world: World) -> None:
+    scheduled = [world.make(is_changed=True, keep={"keep_last": 3, "keep_daily": 7})["archive"] for dummy in range(2)]
+    manual = world.make(is_changed=True, keep=1)
+    assert (manual["removed"], manual["other_series"]) == ([], {"last3-daily7": 2})
+    assert manual["manifest"]["series"] == "last1"
+    asked = world.make(is_changed=True, keep=1, prune_all_series=True)
+    assert (asked["removed"], asked["other_series"]) == ([manual["archive"], *reversed(scheduled)], {})
+
+
+def test_an_unchanged_swarm_does_not_cost_another_series_its_newest_archive(world: World) -> None:
+    world.make(keep=3)
+    assert world.make(keep=1)["removed"] == []
+    assert len(world.make(keep=1)["removed"]) == 1
 
 
 def test_two_backups_of_the_same_second_have_names_of_their_own(world: World, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -1,0 +1,56 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The record of the retention series of the copies in a directory (docs/offsite_copies.md).
+
+A copy's name is fixed and its content may be encrypted, so its series is kept beside it. Each swarm has its own file,
+because several swarms are copied at the same time.
+"""
+
+from __future__ import annotations
+
+import json
+import typing as t
+from pathlib import Path
+
+from ..errors import CopyFailed
+from ..host.files import new_file
+
+VERSION = 1
+
+
+class SeriesRecord:
+    """The series of each copy of one swarm in a directory."""
+
+    def __init__(self, directory: Path, cluster: str) -> None:
+        self._path = directory / f".swarm_{cluster}.series.json"
+
+    def read(self) -> dict[str, str]:
+        """The series by file name; empty without a record. Raises CopyFailed if it is damaged or of another version."""
+        try:
+            document = json.loads(self._path.read_bytes())
+        except FileNotFoundError:
+            return {}
+        except ValueError:
+            document = None
+        if not _is_record(document):
+            raise CopyFailed(
+                "apply retention",
+                f"the copy is stored, but nothing was removed: {self._path} is damaged or from a newer release",
+                "Upgrade the collection, or delete that file; the existing copies then have no recorded rules",
+            )
+        return dict(document["copies"])
+
+    def add(self, name: str, series: str) -> None:
+        """Record a new copy, and drop the entries of those that are gone. Raises as read() does."""
+        copies = {known: its for known, its in self.read().items() if (self._path.parent / known).exists()}
+        document = {"version": VERSION, "copies": {**copies, name: series}}
+        with new_file(self._path) as file:
+            file.write(json.dumps(document, indent=1).encode() + b"\n")
+
+
+def _is_record(document: t.Any) -> bool:
+    if not isinstance(document, dict) or document.get("version") != VERSION:
+        return False
+    copies = document.get("copies")
+    return isinstance(copies, dict) and all(isinstance(series, str) for series in copies.values())

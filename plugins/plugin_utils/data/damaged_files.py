@@ -35,7 +35,7 @@ def damaged_files(repository: Path, kind: str, *, written_since: float = -math.i
     """The files that are empty, or were written since that time and do not have the content that their name says."""
     found = []
     for path, status in files_of(repository, kind):
-        if status.st_size == 0 or (status.st_ctime >= written_since and _differs_from_its_name(path)):
+        if status.st_size == 0 or (status.st_mtime >= written_since and _differs_from_its_name(path)):
             found.append(path)
     return found
 

@@ -222,7 +222,7 @@ def _clear_failed_uploads(path: Path, volumes: t.Callable[[], ResticProgram]) ->
     for file in (*indexed, *others):
         file.unlink()
     for lock, status in files_of(repository, LOCKS):
-        if status.st_ctime >= began and _is_lock_of_a_node(lock, volumes()):
+        if status.st_mtime >= began and _is_lock_of_a_node(lock, volumes()):
             lock.unlink(missing_ok=True)
     _sync_packs(repository, unsynced)
     for record in uploads:
@@ -250,7 +250,7 @@ def _rebuild_index(path: Path, restic: ResticProgram) -> None:
 def _sync_packs(repository: Path, written_since: float) -> None:
     if written_since == math.inf:
         return
-    packs = [pack for pack, status in files_of(repository, PACKS) if status.st_ctime >= written_since]
+    packs = [pack for pack, status in files_of(repository, PACKS) if status.st_mtime >= written_since]
     for pack in packs:
         with contextlib.suppress(FileNotFoundError), pack.open("rb") as file:
             os.fsync(file.fileno())

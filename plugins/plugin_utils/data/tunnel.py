@@ -13,10 +13,15 @@ import secrets
 import typing as t
 from pathlib import Path
 
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, Refused, SwarmError
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, Refused, SwarmError, TimedOut
+from ansible_collections.quorate.swarm.plugins.module_utils.wait import wait_for
 from ansible_collections.quorate.swarm.plugins.plugin_utils import ansible_internals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import directory
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.damaged_files import without_damaged_index
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.damaged_files import (
+    LOCKS,
+    files_of,
+    without_damaged_index,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.forward import forwarded
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import VOLUMES
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.server import ATTEMPTED, USER, serving
@@ -24,6 +29,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.server import A
 Json = t.Dict[str, t.Any]
 #: Runs the task's module with this address of the repository, and returns its result.
 Transfer = t.Callable[[str], Json]
+#: Seconds that an interrupted restic gets to remove its lock.
+_UNLOCK_TIMEOUT = 15
 
 
 def upload(path: Path, connection: t.Any, transfer: Transfer) -> Json:
@@ -48,14 +55,16 @@ def _run(path: Path, served: Path, connection: t.Any, transfer: Transfer) -> Jso
     if transport not in ("ssh", "local"):
         remedy = "Use the connection ssh, or a repository that the nodes reach by themselves"
         raise Refused(ATTEMPTED, f"the connection {transport} cannot forward a port", remedy)
-    password = secrets.token_hex(16)
+    password, earlier_locks = secrets.token_hex(16), _locks(served)
     with serving(served, password) as server, contextlib.ExitStack() as forward:
         port = server.port if transport == "local" else forward.enter_context(forwarded(connection, server.port))
         try:
             with ansible_internals.interrupted_when(lambda: bool(server.write_failure)):
                 result = transfer(f"rest:http://{USER}:{password}@127.0.0.1:{port}/")
         except ansible_internals.ConnectionInterrupted:
-            raise _write_failure(path, server.write_failure) from None
+            error = _write_failure(path, server.write_failure)
+            _wait_for_unlock(served, earlier_locks)
+            raise error from None
     if result.get("failed") and server.write_failure:
         return {**result, "msg": str(_write_failure(path, server.write_failure))}
     if result.get("failed") and server.last_error:
@@ -63,9 +72,25 @@ def _run(path: Path, served: Path, connection: t.Any, transfer: Transfer) -> Jso
     return result
 
 
+def _locks(repository: Path) -> set[Path]:
+    return {lock for lock, status in files_of(repository, LOCKS) if status.st_size}
+
+
+def _wait_for_unlock(repository: Path, earlier_locks: set[Path]) -> None:
+    """Keep serving until the node's restic has removed its lock. It would otherwise retry, and keep its module waiting."""
+    with contextlib.suppress(TimedOut):  # the lock may be another node's
+        wait_for(
+            lambda: _locks(repository),
+            earlier_locks.issuperset,
+            attempted="see restic end",
+            timeout=_UNLOCK_TIMEOUT,
+            sleep=0.1,
+        )
+
+
 def _write_failure(path: Path, logged: str) -> SwarmError:
     if directory.NO_SPACE.search(logged):
-        return directory.full_disk(path, f"rclone logged: {logged}")
+        return directory.full_disk(path, f"the next file does not fit, and rclone logged: {logged}")
     remedy = "Check that disk, and the permissions of the directory"
     return CopyFailed(f"write to {path} on the controller", f"rclone logged: {logged}", remedy)
 

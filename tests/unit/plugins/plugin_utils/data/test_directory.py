@@ -123,6 +123,9 @@ def test_what_a_running_upload_writes_is_not_removed(site):
 
 def test_an_older_pack_or_snapshot_with_damage_stays_for_restic_to_salvage(site):
     damaged = [site.leave(kind, b"what was being wr1tten") for kind in ("data", "snapshots")]
+    for path in damaged:
+        os.utime(path, (0, 0))
+    site.lose_power_while_uploading()
     assert site.tidy() == []
     assert all(path.exists() for path in damaged)
 

@@ -22,9 +22,7 @@ done
 
 # mariadb-check exits with 0 even if a table is corrupt.
 report=$(mariadb-check "$socket" --all-databases --extended --silent) || fail "$report$newline$(tail -n 8 "$work/log")"
-if printf '%s\n' "$report" | grep -i '^error' >/dev/null; then
-    fail "$report"
-fi
+case $newline$report in *"$newline"[Ee]rror*) fail "$report" ;; esac
 tables=$(mariadb "$socket" --batch --skip-column-names --execute="SELECT count(*) FROM information_schema.tables
     WHERE table_schema NOT IN ('information_schema', 'mysql', 'performance_schema', 'sys')")
 mariadb-admin "$socket" shutdown

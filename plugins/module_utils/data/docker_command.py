@@ -1,36 +1,56 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Stream data through the docker command: the users' scripts in containers, and images."""
+"""Stream data through the docker command: the users' scripts in containers, and images.
+
+Its exit status does not prove that a stream was whole, so every stream here has its own proof.
+"""
 
 from __future__ import annotations
 
 import contextlib
 import csv
+import dataclasses
 import io
 import os
+import re
 import shlex
 import typing as t
 from pathlib import Path
 
 from ..errors import CopyFailed
 from .freezer import Freezer
-from .programs import output_of, running
+from .image_archive import ImageArchive
+from .programs import Program, output_of, running, started, with_messages
+from .scripts import ENDING_TIME, Script
+from .streams import Delivered
 
-#: The script travels in this variable, so that it is in the arguments of no process.
-_VARIABLE = "QUORATE_SWARM_SCRIPT"
-_SHELL = ["-c", f'set -e; if (set -o pipefail) 2>/dev/null; then set -o pipefail; fi; eval "${_VARIABLE}"']
 #: The mount targets that a script stands for, one on each line.
 _TARGETS = "QUORATE_SWARM_TARGETS"
 #: There is one at a time on a host (workspace.exclusive()).
 _ONE_OFF = "quorate-swarm-one-off"
+#: The exit status of docker run if the engine could not create the container.
+_NOT_STARTED = 125
+_CHUNK = 1 << 20
+
+Write = t.Callable[[bytes], object]
+
+
+@dataclasses.dataclass(frozen=True)
+class OneOff:
+    """A new container without a network, for one script."""
+
+    image: str
+    user: str
+    mounts: t.Mapping[str, Path]  #: host paths by target
+    environment: t.Mapping[str, t.Any]  #: not secret
 
 
 class DockerCommand:
     """The docker command for the engine of a module's options. Each run may take C(transfer_timeout) seconds."""
 
     def __init__(self, params: t.Mapping[str, t.Any]) -> None:
-        self._docker = ["docker", "--host", params["docker_host"]]
+        self._docker = ["docker", *_connection(params)]
         self._timeout = params["transfer_timeout"]
 
     def unpause_command(self, container_id: str, freezer: Freezer | None) -> str:
@@ -47,61 +67,120 @@ class DockerCommand:
         again = f'{thaw}; [ "$(timeout 60 {inspect})" = true ] || break; {freeze}'
         return f"for attempt in $(seq 10); do timeout 5 {unpause} && break; {again}; done; {thaw}"
 
-    def execute(
-        self, container_id: str, script: str, *, targets: t.Iterable[str], attempted: str
-    ) -> t.ContextManager[t.IO[bytes]]:
-        """Run a script in a running container, and yield its output."""
-        argv = [*self._docker, "exec", "--env", _VARIABLE, *_variables({}, targets), container_id, "sh", *_SHELL]
-        remedy = "Correct the dump command, or check the service"
-        return running(argv, attempted=attempted, remedy=remedy, timeout=self._timeout, environment={_VARIABLE: script})
+    @contextlib.contextmanager
+    def dump(
+        self, container_id: str, text: str, *, targets: t.Iterable[str], attempted: str
+    ) -> t.Iterator[t.Iterator[bytes]]:
+        """Run a script in a running container, and yield its output. Its processes end if the reader does.
+
+        Raises CopyFailed at the end of the block, unless the script has succeeded and all its output was read.
+        """
+        script, remedy = Script(text), "Correct the dump command, or check the service"
+        argv = [*self._docker, "exec", "--interactive", *_variables(script, {}, targets), container_id]
+        with started(
+            [*argv, "sh", *script.dump_arguments],
+            attempted=attempted,
+            remedy=remedy,
+            timeout=self._timeout,
+            environment=script.variables,
+            pipes=["stdin", "stdout"],
+            grace=ENDING_TIME,
+        ) as program:
+
+            def confirm(has_succeeded: bool) -> None:
+                with contextlib.suppress(BrokenPipeError, ValueError), program.input:  # the time limit has closed it
+                    program.input.write(b"\n" if has_succeeded else b"")
+
+            yield script.dumped(_chunks(program.output), confirm)
+        if script.status is None:
+            cause = with_messages("its output broke off before the end", program.said)
+            raise CopyFailed(attempted, cause, "Run again when the service and the engine are stable")
+        if script.status:
+            raise CopyFailed(attempted, with_messages(f"it exited with status {script.status}", program.said), remedy)
+        if script.has_surplus:
+            raise CopyFailed(attempted, "a background process wrote after the command had ended", remedy)
+
+    def restore(
+        self, container: OneOff, text: str, send: t.Callable[[Write], Delivered], *, attempted: str, remedy: str
+    ) -> None:
+        """Run a script with the input that C(send) writes. Raises CopyFailed unless it has read all of that."""
+        script = Script(text)
+        with self._one_off(container, script, script.restore_arguments, attempted, remedy) as program:
+            sent = send(program.input.write)
+        problem = script.input_problem(program.said, size=sent.size, padding=sent.padding)
+        if problem:
+            raise CopyFailed(attempted, problem, remedy)
+
+    def check(self, container: OneOff, text: str, *, attempted: str, remedy: str) -> None:
+        """Run a script without input. Raises CopyFailed."""
+        script = Script(text)
+        with self._one_off(container, script, script.check_arguments, attempted, remedy):
+            pass
 
     @contextlib.contextmanager
-    def one_off(
-        self,
-        script: str,
-        *,
-        image: str,
-        user: str,
-        mounts: t.Mapping[str, Path],
-        environment: t.Mapping[str, t.Any],
-        attempted: str,
-        remedy: str,
-    ) -> t.Iterator[t.IO[bytes]]:
-        """Run a script in a new container without a network, and yield its input. C(mounts) has host paths by target."""
+    def _one_off(
+        self, container: OneOff, script: Script, arguments: t.Sequence[str], attempted: str, remedy: str
+    ) -> t.Iterator[Program]:
         argv = [*self._docker, "run", "--interactive", "--name", _ONE_OFF, "--network=none", "--no-healthcheck"]
-        argv += ["--log-driver=none", "--entrypoint=sh", "--env", _VARIABLE, *([f"--user={user}"] if user else [])]
-        argv += _variables(environment, mounts)
-        argv += [
-            f"--mount={_csv('type=bind', f'source={path}', f'target={target}')}" for target, path in mounts.items()
-        ]
+        argv += ["--log-driver=none", "--entrypoint=sh", *_variables(script, container.environment, container.mounts)]
+        if container.user:
+            argv.append(f"--user={container.user}")
+        for target, path in container.mounts.items():
+            argv.append(f"--mount={_csv('type=bind', f'source={path}', f'target={target}')}")
         self.remove_one_off()
-        with contextlib.ExitStack() as cleanup:
-            cleanup.callback(self.remove_one_off)
-            yield cleanup.enter_context(
-                running(
-                    [*argv, "--", image, *_SHELL],
-                    attempted=attempted,
-                    remedy=remedy,
-                    timeout=self._timeout,
-                    environment={_VARIABLE: script},
-                    pipe="stdin",
-                )
-            )
+        try:
+            with started(
+                [*argv, "--", container.image, *arguments],
+                attempted=attempted,
+                remedy=remedy,
+                timeout=self._timeout,
+                environment=script.variables,
+                pipes=["stdin"],
+            ) as program:
+                yield program
+        except CopyFailed as error:
+            if error.attempted == attempted and error.details.get("status") == _NOT_STARTED:
+                error.remedy = f"Check that this host can run image {container.image}"
+            raise
+        finally:
+            self.remove_one_off()
 
     def remove_one_off(self) -> None:
-        """Remove the container of one_off(), which outlives a docker command that is killed."""
+        """Remove the container of restore() or check(), which outlives a docker command that is killed."""
         with contextlib.suppress(CopyFailed):  # there is none
             self._call("rm", "--force", "--volumes", _ONE_OFF, attempted="remove a temporary container")
 
-    def save(self, image_id: str, *, attempted: str) -> t.ContextManager[t.IO[bytes]]:
-        """Yield an image as a tar stream."""
+    @contextlib.contextmanager
+    def save(self, image_id: str, *, attempted: str) -> t.Iterator[t.Iterator[bytes]]:
+        """Yield an image as a tar stream. Raises CopyFailed at the end of the block, unless the stream was whole."""
+        archive, remedy = ImageArchive(), "Check the free space and the log of the engine"
         argv = [*self._docker, "save", "--", image_id]
-        return running(argv, attempted=attempted, remedy="Check the free space of the engine", timeout=self._timeout)
+        with running(argv, attempted=attempted, remedy=remedy, timeout=self._timeout) as output:
+            yield filter(None, map(archive.feed, _chunks(output)))
+        if archive.problem:
+            raise CopyFailed(attempted, archive.problem, f"{remedy}, or pull the image again")
 
-    def load(self, *, attempted: str) -> t.ContextManager[t.IO[bytes]]:
-        """Yield a pipe for the stream of save()."""
-        remedy = "Check the free space of the engine"
-        return running([*self._docker, "load"], attempted=attempted, remedy=remedy, timeout=self._timeout, pipe="stdin")
+    def load(
+        self, send: t.Callable[[Write], Delivered], *, attempted: str, on_id: t.Callable[[str], None] | None = None
+    ) -> str:
+        """Load the stream of save() that C(send) writes, without any tag. For C(on_id), see ImageArchive.
+
+        Returns the ID of the image here, which is another one than before if it comes from the other image store.
+        """
+        archive, remedy = ImageArchive(on_id), "Check the free space and the log of the engine"
+        argv = [*self._docker, "load", "--quiet"]
+        with started(argv, attempted=attempted, remedy=remedy, timeout=self._timeout, pipes=["stdin"]) as program:
+            send(lambda chunk: program.input.write(archive.feed(chunk)))
+            if archive.problem:
+                raise CopyFailed(attempted, archive.problem, "Choose another recovery point, or pull the image")
+        loaded = re.search(r"^Loaded image ID: (sha256:[0-9a-f]{64})$", program.said, re.MULTILINE)
+        # The containerd store only prints that it could not unpack the layers (moby daemon/containerd/image_exporter.go).
+        if not loaded or "Error unpacking image" in program.said:
+            raise CopyFailed(attempted, with_messages("the engine loaded no usable image", program.said), remedy)
+        return loaded[1]
+
+    def image_ids(self) -> set[str]:
+        return set(self._call("image", "ls", "--all", "--quiet", "--no-trunc", attempted="list the images").split())
 
     def tag(self, image_id: str, name: str) -> None:
         self._call("tag", "--", image_id, name, attempted=f"tag image {name}")
@@ -124,9 +203,30 @@ class DockerCommand:
         return output_of([*self._docker, *words], attempted=attempted, remedy="Check the engine", timeout=self._timeout)
 
 
-def _variables(environment: t.Mapping[str, t.Any], targets: t.Iterable[str]) -> list[str]:
-    """Options for variables that are not secret. In its own environment, some would change what the docker command does."""
-    return [f"--env={name}={value}" for name, value in {**environment, _TARGETS: "\n".join(targets)}.items()]
+def _connection(params: t.Mapping[str, t.Any]) -> list[str]:
+    """The options with which the docker command connects as Engine.from_params() does."""
+    address = params["docker_host"]
+    options = ["--host", re.sub(r"^https?://", "tcp://", address)]
+    if not (params.get("tls") or params.get("validate_certs")):
+        return options
+    options += ["--tls", f"--tlsverify={'true' if params.get('validate_certs') else 'false'}"]
+    # An empty name selects the authorities of the system instead of ~/.docker/ca.pem. Version 20.10 needs it in quotes.
+    options.append("--tlscacert=" + (params.get("ca_path") or '""'))
+    if params.get("client_cert") and params.get("client_key"):
+        options += [f"--tlscert={params['client_cert']}", f"--tlskey={params['client_key']}"]
+    return options
+
+
+def _variables(script: Script, environment: t.Mapping[str, t.Any], targets: t.Iterable[str]) -> list[str]:
+    """Only those of the script come from the docker command's own environment, where others could change what it does."""
+    public = {**environment, _TARGETS: "\n".join(targets)}
+    options = [f"--env={name}={value}" for name, value in public.items() if name not in script.variables]
+    return options + [f"--env={name}" for name in script.variables]
+
+
+def _chunks(pipe: t.IO[bytes]) -> t.Iterator[bytes]:
+    """The bytes of a pipe as soon as they arrive."""
+    return iter(lambda: os.read(pipe.fileno(), _CHUNK), b"")
 
 
 def _csv(*fields: str) -> str:

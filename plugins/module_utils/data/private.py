@@ -15,13 +15,18 @@ import stat
 import typing as t
 from pathlib import Path
 
-from ..host.mounts import Extent, Mounts
+from ..archive.manifest import cluster_of_name
+from ..errors import CopyFailed
+from ..file_names import NODE_KEY
+from ..host.mounts import Extent, Mounts, is_within
+from .programs import running
 
 _STATE = "the swarm's state and keys"
 _SECRETS = "the secrets of running tasks"
 _ARCHIVES = "raft archives or keys"
 #: Our entries beside the state directory: the kept key and the records, and the folders with copied or staged states.
 _OWN_ENTRIES = ("quorate-swarm-*", ".quorate-swarm-*")
+_NODE_KEY = Path(NODE_KEY).name
 
 _Inode = t.Tuple[int, int]
 
@@ -80,9 +85,25 @@ class PrivatePlaces:
         return places
 
 
-def private_reason(path: Path | str, state_path: Path | str, private_paths: t.Iterable[Path | str]) -> str:
-    """Why a file or a tree must not be stored, as a clause; empty if it may be. See PrivatePlaces for many paths."""
-    return PrivatePlaces(state_path, private_paths).reason(path)
+def stray_secret(tree: Path, *, timeout: float) -> str:
+    """Like PrivatePlaces.reason(), for files that their names give away: copies lie in places that no option names."""
+    names = ["-name", "swarm_*Z.tar.gz", "-o", "-name", _NODE_KEY, "-o", "-path", "*/points/config"]
+    argv, found = ["find", str(tree), "-type", "f", "(", *names, ")", "-print0"], b""
+    try:
+        with running(argv, attempted=f"search {tree}", remedy="Check the disk", timeout=timeout) as output:
+            found = output.read()
+    except CopyFailed as error:
+        if error.details.get("status") != 1:  # files have vanished meanwhile; unreadable ones fail the copy
+            raise
+    for file in (Path(os.fsdecode(name)) for name in found.split(b"\0") if name):
+        password = file.parent.parent / "password"
+        if file.name == _NODE_KEY:
+            return f"it contains the node key {file}"
+        if cluster_of_name(file.name):
+            return f"it contains the unencrypted raft archive {file}"
+        if file.name == "config" and is_within(password, tree) and password.is_file():
+            return f"it contains {password}, the password of a data repository"
+    return ""
 
 
 def _states(state: Path) -> list[Path]:

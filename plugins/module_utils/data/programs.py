@@ -18,6 +18,104 @@ from ..host.children import ending_with_parent
 
 #: Bytes of a program's messages that an error quotes.
 _QUOTED = 600
+#: Bytes of a program's messages that its caller can read.
+_KEPT = 64 << 10
+
+
+class Program:
+    """A program that started() runs. Its output, unless that is a pipe, and its errors are its messages."""
+
+    def __init__(self, process: subprocess.Popen[bytes], messages: t.IO[bytes], grace: float) -> None:
+        self._process, self._messages, self._grace = process, messages, grace
+        self.input, self.output = t.cast("t.IO[bytes]", process.stdin), t.cast("t.IO[bytes]", process.stdout)
+        self.has_expired = False
+        #: The end of its messages, once it has ended.
+        self.said = ""
+
+    def expire(self) -> None:
+        self.has_expired = True
+        self._stop()
+
+    def wait(self) -> None:
+        for pipe in filter(None, (self.input, self.output)):
+            pipe.close()
+        self._process.wait()
+
+    def end(self) -> None:
+        """Stop it if it still runs, and read its messages."""
+        if self.output:
+            self.output.close()
+        self._stop()
+        self._process.wait()
+        self._close_input()
+        self._messages.seek(max(0, os.fstat(self._messages.fileno()).st_size - _KEPT))
+        self.said = self._messages.read().decode(errors="replace")
+
+    def _stop(self) -> None:
+        if self._grace:
+            self._close_input()
+            with contextlib.suppress(subprocess.TimeoutExpired):
+                self._process.wait(self._grace)
+        self._process.kill()
+
+    def _close_input(self) -> None:
+        if self.input:
+            with contextlib.suppress(BrokenPipeError):
+                self.input.close()
+
+
+@contextlib.contextmanager
+def started(
+    argv: t.Sequence[str],
+    *,
+    attempted: str,
+    remedy: str,
+    timeout: float,
+    pipes: t.Collection[t.Literal["stdin", "stdout"]],
+    environment: t.Mapping[str, str] | None = None,
+    grace: float = 0,
+) -> t.Iterator[Program]:
+    """Start a program with pipes to its input or from its output. It has ended when the block is left.
+
+    A program that ends by itself when its input is closed gets C(grace) seconds for that, before it is killed.
+
+    Raises:
+        CopyFailed: It failed, stopped reading its input, or reached the time limit. The details have its C(status), and
+            whether it has C(expired).
+    """
+    with tempfile.TemporaryFile() as messages:
+        try:
+            # run_command() cannot stream, and expands variables in arguments.
+            process = subprocess.Popen(  # pylint: disable=ansible-bad-function
+                argv,
+                env={**os.environ, "LC_ALL": "C", **(environment or {})},
+                stdin=subprocess.PIPE if "stdin" in pipes else subprocess.DEVNULL,
+                stdout=subprocess.PIPE if "stdout" in pipes else messages,
+                stderr=messages,
+                preexec_fn=ending_with_parent(signal.SIGKILL),  # noqa: PLW1509 -- one C call, which takes no lock
+            )
+        except OSError as error:
+            raise CopyFailed(attempted, f"{argv[0]}: {error.strerror}", f"Install {argv[0]} on this host") from error
+        program, problem = Program(process, messages, grace), ""
+        timer = threading.Timer(timeout, program.expire)
+        timer.start()
+        try:
+            try:
+                yield program
+                program.wait()
+            except BrokenPipeError:
+                problem = "it did not read all of its input"
+                process.wait()
+        finally:
+            timer.cancel()
+            program.end()
+    if program.has_expired:
+        problem = f"it did not finish within {timeout:.0f} s"
+    elif process.returncode:
+        problem = f"it exited with status {process.returncode}"
+    if problem:
+        cause = with_messages(problem, program.said)
+        raise CopyFailed(attempted, cause, remedy, expired=program.has_expired, status=process.returncode)
 
 
 @contextlib.contextmanager
@@ -28,47 +126,12 @@ def running(
     remedy: str,
     timeout: float,
     environment: t.Mapping[str, str] | None = None,
-    pipe: t.Literal["stdin", "stdout"] = "stdout",
 ) -> t.Iterator[t.IO[bytes]]:
-    """Start a program, and yield a pipe to its input or from its output. It has ended when the block is left.
-
-    Raises:
-        CopyFailed: It failed, stopped reading its input, or was killed at the time limit.
-    """
-    with tempfile.TemporaryFile() as messages:
-        streams: dict[str, t.Any] = {"stdin": subprocess.DEVNULL, "stdout": messages, pipe: subprocess.PIPE}
-        try:
-            # run_command() cannot stream, and expands variables in arguments.
-            process = subprocess.Popen(  # pylint: disable=ansible-bad-function
-                argv,
-                env={**os.environ, "LC_ALL": "C", **(environment or {})},
-                stderr=messages,
-                preexec_fn=ending_with_parent(signal.SIGKILL),  # noqa: PLW1509 -- one C call, which takes no lock
-                **streams,
-            )
-        except OSError as error:
-            raise CopyFailed(attempted, f"{argv[0]}: {error.strerror}", f"Install {argv[0]} on this host") from error
-        expired, problem = threading.Event(), ""
-        timer = threading.Timer(timeout, _expire, (process, expired))
-        timer.start()
-        try:
-            try:
-                with getattr(process, pipe) as stream:
-                    yield stream
-            except BrokenPipeError:
-                problem = "it did not read all of its input"
-            process.wait()
-        finally:
-            timer.cancel()
-            process.kill()
-            process.wait()
-        if expired.is_set():
-            problem = f"it did not finish within {timeout:.0f} s"
-        elif process.returncode:
-            problem = f"it exited with status {process.returncode}"
-        if problem:
-            said = _tail(messages)
-            raise CopyFailed(attempted, f"{problem}: {said}" if said else problem, remedy, expired=expired.is_set())
+    """Start a program, and yield its output. See started()."""
+    with started(
+        argv, attempted=attempted, remedy=remedy, timeout=timeout, environment=environment, pipes=["stdout"]
+    ) as program:
+        yield program.output
 
 
 def output_of(
@@ -84,11 +147,7 @@ def output_of(
         return output.read().decode(errors="replace")
 
 
-def _expire(process: subprocess.Popen[bytes], expired: threading.Event) -> None:
-    expired.set()
-    process.kill()
-
-
-def _tail(file: t.IO[bytes]) -> str:
-    file.seek(max(0, os.fstat(file.fileno()).st_size - _QUOTED))
-    return " ".join(file.read().decode(errors="replace").split())
+def with_messages(problem: str, messages: str) -> str:
+    """A cause that quotes the end of a program's messages."""
+    quoted = " ".join(messages[-_QUOTED:].split())
+    return f"{problem}: {quoted}" if quoted else problem

@@ -7,19 +7,24 @@ from __future__ import annotations
 
 import collections
 import contextlib
-import select
+import dataclasses
+import math
 import stat
+import time
 import typing as t
 from pathlib import Path
 
 from ...data import trees
 from ...data.docker_command import DockerCommand
+from ...data.lineage import write_lineage
 from ...data.locations import Location, Volumes
-from ...data.private import PrivatePlaces
+from ...data.private import PrivatePlaces, stray_secret
 from ...data.repository import STREAM, DataRepository, Snapshot
+from ...data.scripts import ENDING_TIME
+from ...data.streams import store_chunks
 from ...data.workspace import Workspace, exclusive, remove_leftovers
 from ...engine.model import Json
-from ...errors import CopyFailed, DaemonFailed, Refused, SwarmError
+from ...errors import CopyFailed, DaemonFailed, Refused, SwarmError, TimedOut
 from ...host.critical import ended_with_controller
 from ...host.disk import require_room
 from ...module import Host
@@ -30,6 +35,20 @@ from .pause import Pause
 
 #: The share of a tree's size that must be free for a reflink copy: blocks that change during the upload exist twice.
 _CHANGING_SHARE = 0.1
+#: With a time limit, the seconds at its end that are kept for ending a program and cleaning up; at most a tenth of it.
+_RESERVE = 60
+
+
+@dataclasses.dataclass(frozen=True)
+class _Item:
+    """A volume or a bind mount to store."""
+
+    location: Location
+    allocated: int
+    lineage: str
+
+    def __str__(self) -> str:
+        return str(self.location)
 
 
 class DataBackup:
@@ -37,8 +56,9 @@ class DataBackup:
 
     def __init__(self, host: Host) -> None:
         self._host, self._params, self._steps = host, host.params, host.steps
+        limit = host.params["time_limit"]
+        self._deadline = time.monotonic() + limit - min(_RESERVE, limit / 10) if limit else math.inf
         self._volumes = Volumes(host.engine, host.state.path.parent)
-        self._repository, self._docker = DataRepository(host.params), DockerCommand(host.params)
         self._pause = Pause(host)
         self._result = DataBackupResult()
         self._failures: list[str] = []
@@ -50,22 +70,38 @@ class DataBackup:
             if not self._host.check:
                 remove_leftovers(self._volumes, "backup")
                 with self._steps.step("open the repository"):
-                    self._repository.require_open()  # before any application is paused
-            for group in self._params["groups"]:
-                with self._failure_noted():
-                    self._store_group(group)
-            for image in self._params["images"] if not self._host.check else ():
-                with self._failure_noted(), self._steps.step(f"store image {image[:19]}"):
-                    self._store_image(image)
+                    self._repository("the data of this node").require_open()  # before any application is paused
+            self._store_all()
+            patience = max(0, min(self._params["wait_timeout"], self._deadline - time.monotonic()))
             self._result.notes += [
                 f"{name} is still unhealthy after its pause, and Swarm will not replace it. Check the application"
-                for name in self._pause.unhealthy(self._params["wait_timeout"])
+                for name in self._pause.unhealthy(patience)
             ]
         self._result.paused, self._result.steps = self._pause.longest, steps_taken(self._steps)
         if self._failures:
             self._host.report(self._result)
             raise CopyFailed("back up all data of this node", " ".join(self._failures))
         return self._result
+
+    def _store_all(self) -> None:
+        """Dumps come last, because they may hang. The largest is the very last, since that one gets all the time left."""
+        dumps = []
+        for group in self._params["groups"]:
+            with self._failure_noted():
+                items = self._items(group)
+                if group["method"] == "dump":
+                    dumps.append((group, items))
+                else:
+                    self._store_files(group["method"], items)
+        if self._host.check:
+            return
+        for image in self._params["images"]:
+            with self._failure_noted(), self._steps.step(f"store image {image[:19]}"):
+                self._store_image(image)
+        dumps.sort(key=lambda dump: sum(item.allocated for item in dump[1]))
+        for number, (group, items) in enumerate(dumps, 1):
+            with self._failure_noted(), _naming(items):
+                self._store_dump(group, items, share=1 if number == len(dumps) else 0.5)
 
     @contextlib.contextmanager
     def _failure_noted(self) -> t.Iterator[None]:
@@ -76,73 +112,90 @@ class DataBackup:
         except SwarmError as error:
             self._failures.append(str(error))
 
-    def _store_group(self, group: Json) -> None:
-        locations = [self._volumes.locate(data) for data in group["data"]]
-        names = ", ".join(map(str, locations))
-        private = PrivatePlaces(self._host.state.path, self._params["private_paths"])
-        for location in locations:
-            reason = private.reason(location.path)
-            if reason:
-                cause = f"{reason}, and every node can read the repository"
-                raise Refused(f"back up {location}", cause, "List it in swarm_disposable_volumes, or do not select it")
-            if not location.path.exists():
-                raise Refused(f"back up {location}", f"{location.path} does not exist", "Check the service's mounts")
-        try:
-            sizes = [trees.allocated_bytes(location.path) for location in locations]
-            if group["method"] == "pause":
-                self._store_paused(locations, sizes)
-            elif not self._host.check and group["method"] == "dump":
-                self._store_dump(group, locations, sizes)
-            elif not self._host.check:
-                self._store_live(locations, sizes)
-        except OSError as error:
-            raise CopyFailed(f"back up {names}", str(error), "Check the disk and its free space") from error
-        except CopyFailed as error:
-            if error.attempted.startswith("run restic"):
-                error.attempted += f" for {names}"
-            raise
+    def _seconds(self, what: object, share: float = 1) -> int:
+        """The time that the next program may take. Raises TimedOut if none is left."""
+        left = self._deadline - time.monotonic()
+        if left <= 0:
+            cause = f"the time limit of {self._params['time_limit']} s was reached"
+            raise TimedOut(f"back up {what}", cause, "Raise the time limit, or select less data")
+        return math.ceil(min(float(self._params["transfer_timeout"]), left * share))
 
-    def _store_paused(self, locations: t.Sequence[Location], sizes: t.Sequence[int]) -> None:
-        workspaces = [Workspace.for_backup(self._volumes, location) for location in locations]
+    def _repository(self, what: object) -> DataRepository:
+        return DataRepository(self._within(self._seconds(what)))
+
+    def _within(self, seconds: int) -> dict[str, t.Any]:
+        return {**self._params, "transfer_timeout": seconds}
+
+    def _items(self, group: Json) -> list[_Item]:
+        """Find and measure the data of a group. Raises Refused if it is missing or private."""
+        locations = [self._volumes.locate(data) for data in group["data"]]
+        private = PrivatePlaces(self._host.state.path, self._params["private_paths"])
+        with _naming(locations):
+            for location in locations:
+                if not location.path.exists():
+                    cause = f"{location.path} does not exist"
+                    raise Refused(f"back up {location}", cause, "Check the service's mounts")
+                reason = private.reason(location.path)
+                if not reason and group["method"] != "dump":
+                    reason = stray_secret(location.path, timeout=self._seconds(location))
+                if reason:
+                    remedy = (
+                        "Keep these files elsewhere, list the data in swarm_disposable_volumes, or do not select it"
+                    )
+                    raise Refused(f"back up {location}", f"{reason}, and every node can read the repository", remedy)
+            return [
+                _Item(location, trees.allocated_bytes(location.path), data["lineage"])
+                for location, data in zip(locations, group["data"])
+            ]
+
+    def _store_files(self, method: str, items: t.Sequence[_Item]) -> None:
+        with _naming(items):
+            if method == "pause":
+                self._store_paused(items)
+            elif not self._host.check:
+                self._store_live(items)
+
+    def _store_paused(self, items: t.Sequence[_Item]) -> None:
+        workspaces = [Workspace.for_backup(self._volumes, item.location) for item in items]
         if self._host.check:
             return
         with contextlib.ExitStack() as cleanup:
-            targets = [
-                (location, cleanup.enter_context(workspace.temporary()) / "data")
-                for location, workspace in zip(locations, workspaces)
-            ]
+            paths = [cleanup.enter_context(workspace.temporary()) / "data" for workspace in workspaces]
 
             def clear() -> None:
-                for dummy, path in targets:
+                for path in paths:
                     trees.remove_tree(path)
 
             with self._steps.step("prepare the copy"):
-                _prepare_copies(targets, sizes)
+                _prepare_copies(items, paths)
             created = moment_text()
             with self._steps.step("pause and copy"):
-                self._pause.copy(targets, clear=clear)
-            for (location, path), size in zip(targets, sizes):
-                with self._steps.step(f"store {location}"):
-                    self._record([location], [size], "pause", created, self._repository.store_tree(path), path.name)
+                targets = [(item.location, path) for item, path in zip(items, paths)]
+                self._pause.copy(targets, clear=clear, timeout=self._seconds(_names(items)))
+            for item, path in zip(items, paths):
+                with self._steps.step(f"store {item}"):
+                    self._record([item], "pause", created, self._repository(item).store_tree(path), path.name)
 
-    def _store_live(self, locations: t.Sequence[Location], sizes: t.Sequence[int]) -> None:
-        for location, size in zip(locations, sizes):
-            created = moment_text()
-            with self._steps.step(f"store {location}"):
-                snapshot = self._repository.store_tree(location.path, is_live=True)
-            self._record([location], [size], "live", created, snapshot, location.path.name)
+    def _store_live(self, items: t.Sequence[_Item]) -> None:
+        for item in items:
+            created, path = moment_text(), item.location.path
+            with self._steps.step(f"store {item}"):
+                snapshot = self._repository(item).store_tree(path, is_live=True)
+            self._record([item], "live", created, snapshot, path.name)
 
-    def _store_dump(self, group: Json, locations: t.Sequence[Location], sizes: t.Sequence[int]) -> None:
-        attempted, created = f"dump {', '.join(map(str, locations))}", moment_text()
+    def _store_dump(self, group: Json, items: t.Sequence[_Item], *, share: float) -> None:
+        attempted, created = f"dump {_names(items)}", moment_text()
+        seconds = self._seconds(_names(items), share)
         container_id = self._container_of(group["task"], attempted)
-        with self._steps.step(attempted), self._docker.execute(
-            container_id, group["dump"], targets=group["targets"], attempted=attempted
-        ) as dump:
-            # Versions of restic differ in what they make of an empty input.
-            snapshot = self._repository.store_stream(dump) if _has_output(dump) else None
+        docker = DockerCommand(self._within(seconds))
+        # restic gets longer, so that the error names a dump that hangs.
+        repository = DataRepository(self._within(seconds + ENDING_TIME))
+        dump = docker.dump(container_id, group["dump"], targets=group["targets"], attempted=attempted)
+        with self._steps.step(attempted), dump as chunks:
+            snapshot = store_chunks(repository, chunks)
         if snapshot is None:
             raise CopyFailed(attempted, "the dump command printed nothing", "It must write the dump to standard output")
-        self._record(locations, sizes, "dump", created, snapshot, STREAM)
+        self._record(items, "dump", created, snapshot, STREAM)
 
     def _container_of(self, task_id: str, attempted: str) -> str:
         for container in self._host.engine.containers():
@@ -152,23 +205,17 @@ class DataBackup:
         raise Refused(attempted, f"task {task_id} is not running on this node", "Run again when the service is stable")
 
     def _store_image(self, image_id: str) -> None:
-        with self._docker.save(image_id, attempted=f"save image {image_id[:19]}") as stream:
-            snapshot = self._repository.store_stream(stream)
+        name = f"image {image_id[:19]}"
+        docker = DockerCommand(self._within(self._seconds(name)))
+        with _naming([name]), docker.save(image_id, attempted=f"save {name}") as chunks:
+            snapshot = t.cast(Snapshot, store_chunks(self._repository(name), chunks))  # save() refuses an empty stream
         self._result.images.append(StoredImage(image_id, snapshot.id, snapshot.size))
         self._result.added += snapshot.added
 
-    def _record(
-        self,
-        locations: t.Sequence[Location],
-        sizes: t.Sequence[int],
-        method: str,
-        created: str,
-        snapshot: Snapshot,
-        entry: str,
-    ) -> None:
+    def _record(self, items: t.Sequence[_Item], method: str, created: str, snapshot: Snapshot, entry: str) -> None:
         self._result.added += snapshot.added
-        for location, size in zip(locations, sizes):
-            root = location.path.stat()
+        for item in items:
+            location, root = item.location, item.location.path.stat()
             stored = StoredData(
                 kind=location.data.kind,
                 source=location.data.source,
@@ -177,28 +224,42 @@ class DataBackup:
                 snapshot=snapshot.id,
                 entry=entry,
                 size=snapshot.size,
-                allocated=size,
+                allocated=item.allocated,
                 owner=f"{root.st_uid}:{root.st_gid}",
                 mode=stat.S_IMODE(root.st_mode),
                 options=dict(location.options),
                 labels=dict(location.labels),
             )
             self._result.stored.append(stored)
+        for item in items:
+            if item.lineage:
+                write_lineage(self._volumes, item.location, item.lineage)
 
 
-def _prepare_copies(targets: t.Sequence[tuple[Location, Path]], sizes: t.Sequence[int]) -> None:
+def _names(items: t.Iterable[object]) -> str:
+    return ", ".join(map(str, items))
+
+
+@contextlib.contextmanager
+def _naming(items: t.Iterable[object]) -> t.Iterator[None]:
+    """Let the errors of the disk and of restic say which data they concern."""
+    try:
+        yield
+    except OSError as error:
+        raise CopyFailed(f"back up {_names(items)}", str(error), "Check the disk and its free space") from error
+    except CopyFailed as error:
+        if error.attempted.startswith("run restic"):
+            error.attempted += f" for {_names(items)}"
+        raise
+
+
+def _prepare_copies(items: t.Sequence[_Item], paths: t.Sequence[Path]) -> None:
     """Refuse copies that would fill a disk. Flush what will be cloned, because a clone would do that during the pause."""
     needed: t.Counter[int] = collections.Counter()
-    for (location, path), size in zip(targets, sizes):
+    for item, path in zip(items, paths):
+        location, size = item.location, item.allocated
         is_clone, device = trees.can_clone(location.path, path.parent), path.parent.stat().st_dev
         needed[device] += int(size * _CHANGING_SHARE) if is_clone else size
         require_room(path.parent, needed[device], attempted=f"make a local copy of {location} in {path.parent}")
         if is_clone:
             trees.flush(location.path)
-
-
-def _has_output(pipe: t.IO[bytes]) -> bool:
-    """Wait until a pipe has bytes or is closed, without reading from it."""
-    poll = select.poll()
-    poll.register(pipe, select.POLLIN)
-    return bool(poll.poll()[0][1] & select.POLLIN)

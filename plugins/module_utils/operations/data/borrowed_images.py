@@ -6,10 +6,11 @@
 from __future__ import annotations
 
 import contextlib
-import typing as t
 
+from ...data.image_store import image_store
 from ...data.locations import Volumes
 from ...data.workspace import Workspace
+from ...engine.client import Engine
 from ...engine.model import Json
 from ...errors import CopyFailed, Refused
 from ...host.disk import replace_file, require_room
@@ -19,26 +20,22 @@ from .download import Downloader, image_name
 class BorrowedImages:
     """The images that this host lacked. A scratch volume lists them, so that the run after a kill removes them too."""
 
-    def __init__(self, volumes: Volumes, downloader: Downloader, saved: t.Iterable[Json]) -> None:
-        self._volumes, self._downloader, self._docker = volumes, downloader, downloader.docker
-        self._saved = {image["id"]: image for image in saved}
+    def __init__(self, engine: Engine, volumes: Volumes, downloader: Downloader) -> None:
+        self._engine, self._volumes, self._downloader, self._docker = engine, volumes, downloader, downloader.docker
         self._workspace = Workspace.in_data_root(volumes, "verify", "images")
         self._list = self._workspace.path / "images"
 
     def provide(self, name: str) -> None:
-        """See that the engine has an image. A saved one is named by its ID, and gets no tag.
+        """See that the engine has an image. A saved one is named by its recorded ID, and gets no tag.
 
         Raises Refused if this host cannot get it, and CopyFailed if the saved copy is bad.
         """
-        if self._docker.image_id(name):
+        if self._docker.image_id(self._downloader.local_name(name)):
             return
-        saved = self._saved.get(name)
-        if saved:  # the engine unpacks an image before it stores the layers
-            require_room(self._volumes.root, 2 * saved["size"], attempted=f"load image {image_name(saved)}")
+        if name in self._downloader.saved:
+            self._load(self._downloader.saved[name])
+            return
         self._note(name)
-        if saved:
-            self._downloader.load({**saved, "tags": []})
-            return
         try:
             self._docker.pull(name)
         except CopyFailed as error:
@@ -51,10 +48,23 @@ class BorrowedImages:
                 self._docker.remove_image(name)
         self._workspace.remove()
 
+    def _load(self, image: Json) -> None:
+        """An image from the other store may turn out to be one that this host has. That one is not borrowed."""
+        store = image_store(self._engine, self._volumes.root)
+        # The engine unpacks an image before it stores the layers.
+        require_room(store, 2 * image["size"], attempted=f"load image {image_name(image)} in {store}")
+        known = self._docker.image_ids()
+
+        def note_if_new(image_id: str) -> None:
+            if image_id not in known:
+                self._note(image_id)
+
+        note_if_new(self._downloader.load_untagged(image, note_if_new))
+
     def _names(self) -> list[str]:
         return self._list.read_text(encoding="utf-8").split() if self._list.exists() else []
 
     def _note(self, name: str) -> None:
         if not self._list.exists():
             self._workspace.create()
-        replace_file(self._list, "\n".join([*self._names(), name]).encode())
+        replace_file(self._list, "\n".join(dict.fromkeys([*self._names(), name])).encode())

@@ -10,10 +10,11 @@ import re
 import typing as t
 from pathlib import Path
 
-from ...data.docker_command import DockerCommand
+from ...data.docker_command import DockerCommand, OneOff
 from ...data.locations import DATA_OPTIONS
 from ...data.repository import DataRepository
 from ...data.staging import CONTENT
+from ...data.streams import deliver
 from ...engine.client import Engine
 from ...engine.model import Json
 from ...errors import CopyFailed, SwarmError, Unsettled
@@ -64,6 +65,8 @@ class Downloader:
     def __init__(self, params: t.Mapping[str, t.Any]) -> None:
         self.repository, self.docker = DataRepository(params), DockerCommand(params)
         self._engine = Engine.from_params(params)
+        self.saved: dict[str, Json] = {image["id"]: image for image in params["images"]}
+        self._loaded: dict[str, str] = {}  # the IDs here, by recorded ID
 
     def needed_bytes(self, snapshot: Json, data: Json) -> int:
         """The disk space that one volume of a snapshot will take."""
@@ -73,11 +76,17 @@ class Downloader:
 
     def lacks(self, image: Json) -> bool:
         """Whether an image has to be loaded. One that has the same tag is newer, and stays."""
-        return not all(map(self.docker.image_id, image["tags"] or [image["id"]]))
+        if image["tags"]:
+            return not all(map(self.docker.image_id, image["tags"]))
+        return not self.present_id(image)
+
+    def present_id(self, image: Json) -> str:
+        """The ID that a saved image has here; empty if it is not known to be here."""
+        return self.docker.image_id(self._loaded.get(image["id"]) or image["id"]) or self.docker.image_id(_alias(image))
 
     def image_problem(self, name: str) -> str:
         """Why this host neither has an image nor could pull it, as a clause; empty if it can. Changes nothing."""
-        if self.docker.image_id(name):
+        if self.docker.image_id(self.local_name(name)):
             return ""
         if _IMAGE_ID.fullmatch(name):
             return f"this host lacks image {name}, and an image cannot be pulled by its ID"
@@ -89,13 +98,35 @@ class Downloader:
             return f"this host lacks image {name}, and cannot pull it ({error.cause})"
         return ""
 
-    def load(self, image: Json) -> None:
-        if not self.docker.image_id(image["id"]):
-            with self.docker.load(attempted=f"load image {image_name(image)}") as stream:
-                self.repository.restore_stream(image["snapshot"], stream)
-        for tag in image["tags"]:
+    def load(self, image: Json) -> str:
+        """Load an image, and give it those of its tags that no image has. Returns its ID here."""
+        image_id = self.present_id(image) or self.load_untagged(image)
+        for tag in image["tags"] or ([_alias(image)] if image_id != image["id"] else []):
             if not self.docker.image_id(tag):
-                self.docker.tag(image["id"], tag)
+                self.docker.tag(image_id, tag)
+        return image_id
+
+    def load_untagged(self, image: Json, on_id: t.Callable[[str], None] | None = None) -> str:
+        """Load an image, and return its ID here. C(on_id) learns the likely IDs before the engine has the image."""
+        self._loaded[image["id"]] = self.docker.load(
+            lambda write: deliver(self.repository, image["snapshot"], write, size=image["size"]),
+            attempted=f"load image {image_name(image)}",
+            on_id=on_id,
+        )
+        return self._loaded[image["id"]]
+
+    def renamed_problem(self, image: Json) -> str:
+        """Why services cannot start with a loaded image that they name by its ID; empty if they can."""
+        if image["tags"] or self.docker.image_id(image["id"]) or not self.docker.image_id(_alias(image)):
+            return ""
+        return (
+            f"Image {image['id'][:19]} has another ID on this host, which uses the other image store, so a service that "
+            f"names it by ID cannot start. Run: docker service update --no-resolve-image --image {_alias(image)} SERVICE"
+        )
+
+    def local_name(self, name: str) -> str:
+        """The name of an image here. A saved one may be named by its recorded ID."""
+        return (self.present_id(self.saved[name]) if name in self.saved else "") or name
 
     def download(self, snapshot: Json, workspaces: t.Sequence[Path]) -> None:
         """Create CONTENT in the empty workspace of each volume of a snapshot."""
@@ -114,23 +145,27 @@ class Downloader:
         """Let the restore command build the files, so that the service never runs on empty volumes."""
         for data, directory in zip(snapshot["data"], directories):
             user, group = map(int, data["owner"].split(":"))
-            directory.mkdir()
+            directory.mkdir(exist_ok=True)  # two destinations may be one directory
             os.chown(directory, user, group)
             directory.chmod(data["mode"])
         names = ", ".join(f"{data['kind']} {data['source']}" for data in snapshot["data"])
         attempted, remedy = f"run the restore command for {names}", "Correct it in swarm_data_services, and run again"
-        with self.docker.one_off(
+        mounts = {data["target"]: directory for data, directory in zip(snapshot["data"], directories)}
+        size = max(data["size"] for data in snapshot["data"])
+        self.docker.restore(
+            OneOff(self.local_name(snapshot["image"]), snapshot["user"], mounts, snapshot["environment"]),
             snapshot["restore"],
-            image=snapshot["image"],
-            user=snapshot["user"],
-            mounts={data["target"]: directory for data, directory in zip(snapshot["data"], directories)},
-            environment=snapshot["environment"],
+            lambda write: deliver(self.repository, snapshot["snapshot"], write, size=size),
             attempted=attempted,
             remedy=remedy,
-        ) as stream:
-            self.repository.restore_stream(snapshot["snapshot"], stream)
+        )
         if not any(map(os.listdir, directories)):
             raise CopyFailed(attempted, "it wrote nothing to the volumes", remedy)
+
+
+def _alias(image: Json) -> str:
+    """The tag of a saved image that has none of its own, and whose recorded ID means nothing in this store."""
+    return f"quorate-swarm-restored:{image['id'].rpartition(':')[2]}"
 
 
 def image_name(image: Json) -> str:

@@ -48,8 +48,10 @@ class Pause:
         self._freezers: dict[str, Freezer | None] = {}
         self.longest = 0.0
 
-    def copy(self, targets: t.Sequence[tuple[Location, Path]], *, clear: t.Callable[[], None]) -> None:
+    def copy(self, targets: t.Sequence[tuple[Location, Path]], *, clear: t.Callable[[], None], timeout: float) -> None:
         """Copy each location to its path, all at one moment. C(clear) removes the result of a failed attempt.
+
+        C(timeout) has the seconds for a copy during which nothing is paused.
 
         Raises:
             CopyFailed: The copy failed, took too long or was disturbed repeatedly. Nothing is paused any more.
@@ -57,10 +59,10 @@ class Pause:
         """
         for dummy in range(_ATTEMPTS - 1):
             with contextlib.suppress(_Disturbed):
-                return self._attempt(targets)
+                return self._attempt(targets, timeout)
             clear()
             time.sleep(2)
-        return self._attempt(targets)
+        return self._attempt(targets, timeout)
 
     def unhealthy(self, timeout: float) -> list[str]:
         """Wait until the containers that were healthy before their pause are healthy again. Returns the others' names.
@@ -73,11 +75,12 @@ class Pause:
 
         return watch(look, lambda names: not names, first=[], timeout=timeout)
 
-    def _attempt(self, targets: t.Sequence[tuple[Location, Path]]) -> None:
+    def _attempt(self, targets: t.Sequence[tuple[Location, Path]], timeout: float) -> None:
         locations = [location for location, dummy in targets]
         attempted = f"copy {', '.join(map(str, locations))}"
         writers = containers_using(self._engine, locations, writers=True)
-        with self._paused([each for each in writers if each["State"] == "running"], attempted) as deadline:
+        running = [each for each in writers if each["State"] == "running"]
+        with self._paused(running, attempted, timeout) as deadline:
             before = self._states(locations)
             if any(status in ("running", "restarting") for status, dummy in before.values()):
                 raise _disturbed(attempted)
@@ -85,7 +88,7 @@ class Pause:
                 for location, path in targets:
                     copy_tree(location.path, path, attempted=attempted, timeout=deadline - time.monotonic())
             except CopyFailed as error:
-                if error.details.get("expired"):
+                if error.details.get("expired") and running:
                     remedy = "Raise pause_limit, use a dump command, or use a file system with reflinks, such as XFS"
                     raise CopyFailed(attempted, f"the pause limit of {self._limit} s was reached", remedy) from None
                 self._require_undisturbed(locations, before, attempted)
@@ -101,10 +104,10 @@ class Pause:
             raise _disturbed(attempted)
 
     @contextlib.contextmanager
-    def _paused(self, containers: t.Sequence[Json], attempted: str) -> t.Iterator[float]:
+    def _paused(self, containers: t.Sequence[Json], attempted: str, timeout: float) -> t.Iterator[float]:
         """Pause containers, and yield the time by which they must run again."""
         if not containers:
-            yield time.monotonic() + self._host.params["transfer_timeout"]
+            yield time.monotonic() + timeout
             return
         for container in containers:
             state = self._state(container["Id"])

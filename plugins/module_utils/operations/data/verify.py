@@ -10,6 +10,7 @@ import os
 import typing as t
 from pathlib import Path
 
+from ...data.docker_command import OneOff
 from ...data.locations import Volumes
 from ...data.staging import CONTENT
 from ...data.workspace import Workspace, exclusive, remove_leftovers
@@ -33,7 +34,7 @@ class DataVerification:
         self._host, self._params = host, host.params
         self._volumes = Volumes(host.engine, host.state.path.parent)
         self._downloader = Downloader(host.params)
-        self._images = BorrowedImages(self._volumes, self._downloader, host.params["images"])
+        self._images = BorrowedImages(host.engine, self._volumes, self._downloader)
 
     def run(self) -> DataVerifyResult:
         if not self._volumes.is_engine_up:
@@ -94,16 +95,12 @@ class DataVerification:
                 self._check(trial, {each["target"]: _part(contents[_data(each)], each) for each in trial["mounts"]})
 
     def _check(self, trial: Json, mounts: t.Mapping[str, Path]) -> None:
-        with self._downloader.docker.one_off(
+        self._downloader.docker.check(
+            OneOff(self._downloader.local_name(trial["image"]), trial["user"], mounts, trial["environment"]),
             trial["check"],
-            image=trial["image"],
-            user=trial["user"],
-            mounts=mounts,
-            environment=trial["environment"],
             attempted="pass the check command",
             remedy="Check the live data with the same command, and back it up again",
-        ):
-            pass  # it gets no input
+        )
 
 
 def require_consistent(params: t.Mapping[str, t.Any]) -> None:

@@ -8,7 +8,7 @@ import os
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.data.programs import output_of, running
+from ansible_collections.quorate.swarm.plugins.module_utils.data.programs import output_of, running, started
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed
 
 OPTIONS = {"attempted": "run it", "remedy": "Repair it", "timeout": 60}
@@ -39,14 +39,14 @@ def test_the_time_limit_ends_a_program():
 
 
 def test_input_is_streamed(tmp_path):
-    with running(["tee", str(tmp_path / "copy")], pipe="stdin", **OPTIONS) as stream:
-        stream.write(bytes(1 << 20))
+    with started(["tee", str(tmp_path / "copy")], pipes=["stdin"], **OPTIONS) as program:
+        program.input.write(bytes(1 << 20))
     assert (tmp_path / "copy").stat().st_size == 1 << 20
 
 
 def test_a_program_that_ignores_its_input_fails():
-    with pytest.raises(CopyFailed, match="did not read all"), running(["true"], pipe="stdin", **OPTIONS) as stream:
-        stream.write(bytes(1 << 22))
+    with pytest.raises(CopyFailed, match="did not read all"), started(["true"], pipes=["stdin"], **OPTIONS) as program:
+        program.input.write(bytes(1 << 22))
 
 
 def test_an_error_of_the_caller_ends_the_program():

@@ -8,7 +8,7 @@ import os
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.data.private import private_reason
+from ansible_collections.quorate.swarm.plugins.module_utils.data.private import PrivatePlaces, stray_secret
 from ansible_collections.quorate.swarm.plugins.module_utils.host import mounts
 
 FILES = (
@@ -34,9 +34,7 @@ def _root(tmp_path):
 
 
 def reason(root, path):
-    return private_reason(
-        root / path, root / "docker/swarm", [str(root / "backups/quorate-swarm"), str(root / "new/a")]
-    )
+    return PrivatePlaces(root / "docker/swarm", [root / "backups/quorate-swarm", root / "new/a"]).reason(root / path)
 
 
 @pytest.fixture(name="mount")
@@ -107,3 +105,21 @@ def test_only_the_visible_mount_counts(root, mount):
     assert not reason(root, "srv")
     mount("docker", "srv/app", parent=above)
     assert reason(root, "srv")
+
+
+@pytest.mark.parametrize(
+    ("files", "is_secret"),
+    [
+        (["copies/swarm_abc_m1_20260101T000000Z.tar.gz"], True),
+        (["copies/swarm_abc_m1_20260101T000000Z.tar.gz.age", "swarm_logoZ.tar.gz"], False),
+        (["old/certificates/swarm-node.key"], True),
+        (["repository/points/config", "repository/password"], True),
+        (["repository/points/config", "other/password"], False),
+    ],
+)
+def test_copies_of_secrets_are_found_by_name(tmp_path, files, is_secret):
+    for name in files:
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).touch()
+    reason = stray_secret(tmp_path, timeout=60)
+    assert str(tmp_path / files[-1]) in reason if is_secret else not reason

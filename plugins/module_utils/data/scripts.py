@@ -1,0 +1,185 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The shell code around the users' scripts in containers, and the reports that it gives.
+
+It needs only a POSIX shell, writes no file, and works for any user. It uses cat, sleep, tee and wc where they exist.
+"""
+
+from __future__ import annotations
+
+import re
+import secrets
+import typing as t
+
+#: Seconds that the wrapper of a dump needs at most to end its processes.
+ENDING_TIME = 10
+
+#: Defines C(run), which runs the script so that a failure inside a pipeline counts. See _without_pipelines().
+_RUN = r"""
+options='set -e; set -o pipefail'
+if (set -o pipefail) 2>/dev/null; then
+    shell=sh
+elif [ -z "$QUORATE_SWARM_PROBE" ]; then
+    shell=sh options='set -e'
+elif command -v bash >/dev/null 2>&1; then
+    shell=bash options="shopt -s xpg_echo inherit_errexit 2>/dev/null; $options" # both as in dash
+elif busybox sh -c "$options" 2>/dev/null; then
+    shell='busybox sh'
+elif printf '%s\n' "$QUORATE_SWARM_PROBE" | sh -n 2>/dev/null; then
+    shell=sh options='set -e'
+else
+    printf '%s\n' "$QUORATE_SWARM_SCRIPT" | sh -n || exit
+    echo 'the command has a pipeline, in which a failure would go unnoticed: sh has no pipefail, and there is no bash.' \
+        'Add bash to the image, or use a temporary file instead of the pipeline' >&2
+    exit 2
+fi
+run() { $shell -c "$options"'; eval "$QUORATE_SWARM_SCRIPT"'; }
+"""
+
+#: Defines C(end_script), because the engine cannot end an exec. The script's processes are those in our session, those
+#: with QUORATE_SWARM_DUMP, and their descendants. Children go first, so that their parents collect them: PostgreSQL as
+#: process 1 takes a killed orphan for a crashed backend, and restarts.
+_END = r"""
+is_marked() {
+    while IFS= read -r text || [ -n "$text" ]; do
+        case $text in *"QUORATE_SWARM_DUMP=$QUORATE_SWARM_RUN"*) return 0 ;; esac
+    done <"/proc/$1/environ"
+    return 1
+}
+find_members() {
+    known=$members members=' ' parents=' '
+    for entry in /proc/[0-9]*; do
+        pid=${entry#/proc/}
+        case $pid in "$$" | "$watcher") continue ;; esac
+        read -r text <"$entry/stat" || continue
+        set -f; set -- ${text##*) }; set +f # state, parent, group, session
+        [ "$1" != Z ] || continue
+        case "$known$members" in
+            *" $pid "* | *" $2 "*) ;;
+            *) [ "$4" = $$ ] || is_marked "$pid" || continue ;;
+        esac
+        members="$members$pid " parents="$parents$2 "
+    done
+}
+end_script() {
+    read -r watcher text </proc/self/stat
+    members=' '
+    for round in TERM TERM TERM KILL KILL KILL ALL ALL; do
+        find_members
+        [ "$members" != ' ' ] || break
+        for pid in $members; do
+            case "$round$parents" in
+                ALL*) kill -s KILL "$pid" ;;
+                *" $pid "*) ;;
+                *) kill -s "$round" "$pid" ;;
+            esac
+        done
+        sleep 0.5 || sleep 1
+    done
+}
+"""
+
+#: Two seconds after an exec has ended, the engine drops its unread output and reports success (moby daemon/monitor.go).
+#: So the output ends with a trailer, and a watcher keeps the exec alive until the reader has confirmed that with a line.
+#: An input that ends without the line means that the reader has given up, or was killed.
+#: cat waits for background processes of the script that still write.
+_DUMP = r"""
+exec 3>&1 4<&0 </dev/null
+{ read -r text || end_script; } <&4 >/dev/null 2>&1 3>&- 4<&- &
+exec 4<&-
+export QUORATE_SWARM_DUMP="$QUORATE_SWARM_RUN"
+if command -v cat >/dev/null 2>&1; then
+    status=$({ { run 3>&- 4>&-; echo $? >&4; } | cat >&3 || echo 1 >&4; } 4>&1)
+    case $status in '' | *[!0-9]*) status=1 ;; esac
+else
+    run 3>&-
+    status=$?
+fi
+trap '' PIPE
+printf '<end of %s>%03d' "$QUORATE_SWARM_RUN" "$status"
+wait
+exit "$status"
+"""
+_STATUS_DIGITS = 3
+
+#: Counts the bytes that arrive in the container, and those that the script leaves unread.
+_RESTORE = r"""
+if ! { command -v tee && command -v wc && [ -e /dev/fd/1 ]; } >/dev/null 2>&1; then
+    run || exit
+    echo "<input of $QUORATE_SWARM_RUN>"
+    exit
+fi
+exec 5>&1
+counts=$({
+    { tee /dev/fd/3 | echo "received $(wc -c)" >&4; } 3>&1 | { run >&5 4>&- 5>&- || exit; echo "unread $(wc -c)"; }
+} 4>&1) || exit
+echo "<input of $QUORATE_SWARM_RUN>" $counts
+"""
+
+
+class Script:
+    """One run of a user's script. The C(_arguments) are those of sh.
+
+    Attributes:
+        variables: What the wrappers need. The script is among them, so that it is in the arguments of no process.
+    """
+
+    dump_arguments = ("-c", _RUN + _END + _DUMP)
+    restore_arguments = ("-c", _RUN + _RESTORE)
+    check_arguments = ("-c", _RUN + "run")
+
+    def __init__(self, text: str) -> None:
+        self._run = secrets.token_hex(16)
+        probe = _without_pipelines(text)
+        self.variables = {
+            "QUORATE_SWARM_SCRIPT": text,
+            "QUORATE_SWARM_PROBE": probe if probe != text else "",
+            "QUORATE_SWARM_RUN": self._run,
+        }
+        #: The exit status in the trailer of a dump; None until that has been read.
+        self.status: int | None = None
+        #: Whether output has followed the trailer.
+        self.has_surplus = False
+
+    def dumped(self, chunks: t.Iterable[bytes], confirm: t.Callable[[bool], None]) -> t.Iterator[bytes]:
+        """Yield the output of a dump without its trailer. Calls C(confirm) at the trailer, with whether it succeeded."""
+        marker, held, chunks = f"<end of {self._run}>".encode(), b"", iter(chunks)
+        size = len(marker) + _STATUS_DIGITS
+        for chunk in chunks:
+            held += chunk
+            position = held.find(marker)
+            if 0 <= position <= len(held) - size:
+                digits = held[position + len(marker) : position + size]
+                self.status = int(digits) if digits.isdigit() else 1
+                confirm(self.status == 0)
+                self.has_surplus = bool(len(held) - position - size + sum(map(len, chunks)))
+                if position:
+                    yield held[:position]
+                return
+            if len(held) > size:
+                yield held[:-size]
+                held = held[-size:]
+
+    def input_problem(self, messages: str, *, size: int, padding: int) -> str:
+        """Why a restore script cannot have read C(size) bytes; empty if it has. It may skip C(padding) bytes at the end."""
+        report = re.search(rf"<input of {self._run}>(.*)", messages)
+        if not report:
+            return "its container did not report that it has finished"
+        counts = {name: int(number) for name, number in re.findall(r"(received|unread) (\d+)", report[1])}
+        if not report[1]:  # the image has no tools to count with
+            return ""
+        if counts.get("received") != size:
+            return f"its container received {counts.get('received', 0)} of {size} bytes"
+        unread = counts.get("unread", size)
+        if unread > padding or 0 < unread == size:
+            return f"it did not read all of its input, only {size - unread} of {size} bytes"
+        return ""
+
+
+def _without_pipelines(script: str) -> str:
+    """The script, changed so that each pipeline in it is a syntax error. The shell's own parser then finds them.
+
+    C(|fi|) is as valid as C(|) in quotes, comments, here-documents, expansions and the patterns of C(case).
+    """
+    return re.sub(r"(?s)\\.|\|\||>\||(\|)", lambda match: "|fi|" if match[1] else match[0], script)

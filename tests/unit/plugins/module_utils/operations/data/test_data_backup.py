@@ -1,0 +1,203 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""swarm_data_backup on real directories, with real restic."""
+
+from __future__ import annotations
+
+import json
+from unittest import mock
+
+import pytest
+
+from ansible_collections.quorate.swarm.plugins.module_utils.data.docker_command import DockerCommand
+from ansible_collections.quorate.swarm.plugins.module_utils.data.lineage import read_lineages
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.data import backup, pause
+from ansible_collections.quorate.swarm.plugins.modules import swarm_data_backup
+from ansible_collections.quorate.swarm.tests.unit.backup_node import Node, Repository
+from ansible_collections.quorate.swarm.tests.unit.fake_docker import Image
+
+ROWS = "".join(f"{number}\n" for number in range(1, 400_001)).encode()
+
+
+@pytest.fixture(name="repository", scope="module")
+def _repository(tmp_path_factory):
+    return Repository(tmp_path_factory.mktemp("restic"))
+
+
+@pytest.fixture(name="node")
+def _node(tmp_path, monkeypatch):
+    return Node(tmp_path, monkeypatch)
+
+
+@pytest.fixture(name="back_up")
+def _back_up(run_module, node, repository):
+    def back_up(*groups, **options):
+        return run_module(swarm_data_backup.main, groups=groups, **node.options, **repository.options, **options)
+
+    return back_up
+
+
+@pytest.fixture(name="clock")
+def _clock(monkeypatch):
+    clock = mock.Mock(**{"monotonic.return_value": 0})
+    monkeypatch.setattr(backup, "time", clock)
+    return clock
+
+
+def group(name, **more):
+    return {"data": [{"source": name, "lineage": f"of-{name}"}], **more}
+
+
+def dump_group(node, name, script):
+    node.volume(name)
+    node.container(name, name)
+    return group(name, method="dump", task=name, dump=script, targets=["/data"])
+
+
+def stored(result):
+    return {each["source"]: each for each in result["stored"]}
+
+
+def test_every_kind_of_data_is_stored(back_up, node, repository):
+    content = node.volume("files", labels={"owner": "shop"}, a="before")
+    content.chmod(0o750)
+    node.container("writer", "files")
+    node.container("reader", "files", writes=False)
+    node.on_pause = lambda state: (content / "a").write_text("at the pause")
+    node.volume("logs", b="live")
+    image = Image()
+    dump = dump_group(node, "db", 'test "$QUORATE_SWARM_TARGETS" = /data; seq 400000')
+
+    result = back_up(dump, group("files"), group("logs", method="live"), images=[node.docker.add(image)])
+
+    assert not result.get("failed"), result["msg"]
+    files, logs, db = (stored(result)[name] for name in ("files", "logs", "db"))
+    assert repository.restic("dump", files["snapshot"], f"/{files['entry']}/a") == b"at the pause"
+    assert repository.restic("dump", logs["snapshot"], f"/{logs['entry']}/b") == b"live"
+    assert repository.restic("dump", db["snapshot"], "/stream") == ROWS
+    assert repository.restic("dump", result["images"][0]["snapshot"], "/stream") == image.archive
+    assert (db["size"], result["images"][0]["size"]) == (len(ROWS), len(image.archive))
+    assert (files["mode"], files["labels"]) == (0o750, {"owner": "shop"})
+    assert node.events[0].endswith("unpause writer")
+    assert node.events[1:] == ["pause writer", "unpause writer", "release"]
+    assert set(node.volumes) == {"files", "logs", "db"}
+    assert {each.source: each.id for each in read_lineages(node.root)} == {name: f"of-{name}" for name in node.volumes}
+
+
+def test_a_dump_of_which_restic_stores_less_fails(back_up, node, repository):
+    real = f'{repository.program} "$@"'
+    node.docker.install("restic", f"case $* in *--stdin*) sed 1d | {real};; *) {real};; esac")
+    result = back_up(dump_group(node, "db", "seq 3"))
+    assert "restic backup for volume db: it stored 4 of 6 bytes" in result["msg"] and not result["stored"]
+
+
+class TestFailures:
+    def test_each_is_named_and_the_rest_is_stored(self, back_up, node):
+        node.docker.set(output_limit=2000)
+        node.volume("files", a="1")
+        result = back_up(
+            dump_group(node, "cut", "seq 1000"),
+            dump_group(node, "empty", "true"),
+            dump_group(node, "piped", "false | gzip"),
+            {**dump_group(node, "moved", "echo rows"), "task": "other"},
+            group("missing"),
+            dump_group(node, "good", "echo rows"),
+            group("files"),
+            images=[node.docker.add(Image())],
+        )
+        assert result["failed"] and not result["images"]
+        assert set(stored(result)) == {each.source for each in read_lineages(node.root)} == {"good", "files"}
+        for words in (
+            "cut: its output broke off",
+            "empty: the dump command printed nothing",
+            "piped: it exited with status 1",
+            "task other is not running",
+            "missing/_data does not exist",
+            "archive breaks off",
+        ):
+            assert words in result["msg"]
+
+    def test_restic_that_fails_during_a_dump_is_the_cause(self, back_up, node):
+        node.docker.install("restic", "case $* in *--stdin*) echo no space >&2; exit 1;; version) echo 0.18.0;; esac")
+        assert (
+            "restic backup for volume db: it exited with status 1: no space"
+            in back_up(dump_group(node, "db", "yes"))["msg"]
+        )
+
+    def test_dumps_that_hang_leave_time_for_the_others(self, back_up, node, clock, monkeypatch):
+        def dump(command, task, *words, real=DockerCommand.dump, **options):
+            if task.startswith("hangs"):  # all the time that it is given passes at once
+                clock.monotonic.return_value += command._timeout
+                command._timeout = 0.1
+            return real(command, task, *words, **options)
+
+        monkeypatch.setattr(DockerCommand, "dump", dump)
+        node.volume("files", a="1")
+        hanging = [dump_group(node, name, "echo begun; sleep 600") for name in ("hangs1", "hangs2")]
+        others = [dump_group(node, "db", "echo rows"), group("files")]
+        result = back_up(*hanging, *others, images=[node.docker.add(Image())], time_limit=3600)
+        assert result["msg"].count("did not finish within") == 2 and clock.monotonic() < 3600
+        assert set(stored(result)) == {"db", "files"} and result["images"]
+
+    def test_what_the_time_limit_leaves_out_is_named(self, back_up, node, clock):
+        node.volume("slow", a="1")
+        node.container("writer", "slow")
+        node.on_pause = lambda state: setattr(clock.monotonic, "return_value", 3600)
+        result = back_up(group("slow"), dump_group(node, "db", "echo rows"), time_limit=3600)
+        for name in ("slow", "db"):
+            assert f"volume {name}: the time limit of 3600 s was reached" in result["msg"]
+
+    @pytest.mark.parametrize("check", [False, True])
+    def test_private_data_is_refused(self, back_up, node, tmp_path, check):
+        (tmp_path / "backups/swarm").mkdir(parents=True)
+        (node.root / "swarm.quarantine-1").mkdir()
+        node.volume("bound", options={"type": "none", "o": "bind", "device": str(tmp_path / "backups")})
+        node.volume("copied", **{"swarm_abc_m1_20260101T000000Z.tar.gz": ""})
+        quarantine = {"data": [{"kind": "bind mount", "source": str(node.root / "swarm.quarantine-1")}]}
+        result = back_up(
+            group("bound"), group("copied"), quarantine, private_paths=[f"{tmp_path}/backups/swarm"], check=check
+        )
+        assert result["msg"].count("every node can read the repository") == 3 and not result["stored"]
+
+    def test_check_mode_does_nothing(self, back_up, node):
+        node.volume("files", a="1")
+        node.container("writer", "files")
+        result = back_up(group("files"), dump_group(node, "db", "echo rows"), images=["sha256:1"], check=True)
+        assert not result.get("failed") and not result["stored"]
+        assert (node.events, node.docker.calls, read_lineages(node.root)) == ([], [], [])
+
+
+class TestPause:
+    @pytest.fixture(autouse=True)
+    def _writer(self, node, monkeypatch):
+        node.volume("files", a="1")
+        node.container("writer", "files")
+        monkeypatch.setattr(pause.time, "sleep", lambda seconds, sleep=pause.time.sleep: sleep(min(seconds, 0.01)))
+
+    def test_a_copy_is_repeated_if_a_writer_starts(self, back_up, node):
+        node.on_pause = lambda state: "second" in node.containers or node.container("second", "files")
+        assert set(stored(back_up(group("files")))) == {"files"}
+        assert [each for each in node.events if each.startswith("pause")] == [
+            "pause writer",
+            "pause writer",
+            "pause second",
+        ]
+
+    def test_a_writer_that_is_resumed_during_every_copy_fails_it(self, back_up, node, monkeypatch):
+        def copy_tree(*paths, copy=pause.copy_tree, **options):
+            copy(*paths, **options)
+            node.containers["writer"]["State"].update(Status="running", Paused=False)
+
+        monkeypatch.setattr(pause, "copy_tree", copy_tree)
+        result = back_up(group("files"))
+        assert "during each of 3 attempts" in result["msg"] and not result["stored"]
+
+    def test_the_pause_limit_abandons_the_copy(self, back_up, node):
+        node.docker.install("cp", '[ "$1" = --archive ] && exec sleep 600')
+        assert "pause limit of 1 s" in back_up(group("files"), pause_limit=1)["msg"]
+        assert node.events[-2:] == ["unpause writer", "release"] and set(node.volumes) == {"files"}
+
+    def test_a_container_that_stays_unhealthy_is_named(self, back_up, node):
+        node.on_pause = lambda state: state.update(Health={"Status": "unhealthy"})
+        assert "writer is still unhealthy" in json.dumps(back_up(group("files"), wait_timeout=0)["notes"])

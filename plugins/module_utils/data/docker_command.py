@@ -24,6 +24,7 @@ from .image_archive import ImageArchive
 from .programs import Program, output_of, running, started, with_messages
 from .scripts import ENDING_TIME, Script
 from .streams import Delivered
+from .trees import OWN_PREFIX
 
 #: The mount targets that a script stands for, one on each line.
 _TARGETS = "QUORATE_SWARM_TARGETS"
@@ -125,6 +126,10 @@ class DockerCommand:
         argv += ["--log-driver=none", "--entrypoint=sh", *_variables(script, container.environment, container.mounts)]
         if container.user:
             argv.append(f"--user={container.user}")
+        if any(part.startswith(OWN_PREFIX) for path in container.mounts.values() for part in path.parts):
+            argv.append(
+                "--security-opt=label=disable"
+            )  # SELinux labels only volumes for containers, not this workspace
         for target, path in container.mounts.items():
             argv.append(f"--mount={_csv('type=bind', f'source={path}', f'target={target}')}")
         self.remove_one_off()

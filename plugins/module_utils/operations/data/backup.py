@@ -67,7 +67,9 @@ class DataBackup:
         """Raises CopyFailed, which names everything that was not stored."""
         with ended_with_controller(), exclusive():
             self._host.engine.version()  # fails with the reason if the engine is down
-            if not self._host.check:
+            if self._host.check:
+                DataRepository(self._params).require_program()
+            else:
                 remove_leftovers(self._volumes, "backup")
                 with self._steps.step("open the repository"):
                     self._repository("the data of this node").require_open()  # before any application is paused

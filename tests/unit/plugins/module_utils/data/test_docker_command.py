@@ -250,6 +250,14 @@ def test_a_missing_image_is_not_blamed_on_the_command():
     assert "Correct it" not in str(failed.value)
 
 
+@pytest.mark.parametrize(
+    ("workspace", "is_confined"), [("volumes/scratch/_data", True), (".quorate-swarm-restore-1", False)]
+)
+def test_selinux_confines_a_command_unless_it_works_outside_the_volumes(docker, tmp_path, workspace, is_confined):
+    DockerCommand(PARAMS).check(OneOff("app:1", "", {"/data": tmp_path / workspace / "content"}, {}), "true", **WORDS)
+    assert ("label=disable" not in str(docker.calls)) == is_confined
+
+
 def save(name):
     with DockerCommand(PARAMS).save(name, attempted="save") as chunks:
         return b"".join(chunks)

@@ -119,7 +119,9 @@ class TestFailures:
             assert words in result["msg"]
 
     def test_restic_that_fails_during_a_dump_is_the_cause(self, back_up, node):
-        node.docker.install("restic", "case $* in *--stdin*) echo no space >&2; exit 1;; version) echo 0.18.0;; esac")
+        node.docker.install(
+            "restic", "case $* in *--stdin*) echo no space >&2; exit 1;; version) echo restic 0.18.0 compiled;; esac"
+        )
         assert (
             "restic backup for volume db: it exited with status 1: no space"
             in back_up(dump_group(node, "db", "yes"))["msg"]

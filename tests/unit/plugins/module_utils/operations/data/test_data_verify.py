@@ -109,7 +109,8 @@ def test_bad_copies_fail(verify, repository):
 
 def test_a_restic_that_breaks_off_fails_the_restore_command(verify, node, repository):
     node.docker.install(
-        "restic", "case $1 in dump) echo row; echo pack missing >&2; exit 1;; version) echo 0.18.0;; esac"
+        "restic",
+        "case $1 in dump) echo row; echo pack missing >&2; exit 1;; version) echo restic 0.18.0 compiled;; esac",
     )
     ((result, problem),) = verify([dump(repository, size=0)], [{"snapshots": [0]}])
     assert result == "failed" and "pack missing" in problem and "swarm_data_services" not in problem

@@ -8,11 +8,13 @@ from __future__ import annotations
 import typing as t
 from pathlib import Path
 
+from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, failure
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data import evidence, points
+from ansible_collections.quorate.swarm.plugins.plugin_utils.confirmation import guarded
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data import evidence, history, points, pruning, storing
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import Catalog
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import Repository
@@ -26,7 +28,13 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.staging import stage
 Json = t.Dict[str, t.Any]
 
 ARGUMENTS: Json = {
-    "step": {"type": "str", "required": True, "choices": ["prepare", "store", "read", "read_each", "record", "status"]},
+    "step": {
+        "type": "str",
+        "required": True,
+        "choices": ["prepare", "store", "read", "read_each", "record", "status", "remove"],
+    },
+    "ids": {"type": "list", "elements": "str", "default": []},
+    "with_retired": {"type": "bool", "default": False},
     "records": {"type": "list", "elements": "dict", "default": []},
     "manifest": {"type": "dict"},
     "archive": {"type": "str", "default": ""},
@@ -43,24 +51,32 @@ class ActionModule(ActionBase):
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:
         result: Json = super().run(tmp, task_vars)
         dummy, args = self.validate_argument_spec(ARGUMENTS, required_if=[("step", "store", ["manifest"])])
-        settings = Settings.of(self, task_vars)
+        return {**result, **guarded(self, task_vars, lambda: self._result_of(args, Settings.of(self, task_vars)))}
+
+    def _result_of(self, args: Json, settings: Settings) -> Json:
         try:
             catalog = Catalog(Repository.parse(settings.get("swarm_data_repository")))
-            return {**result, **encode(self._run_step(catalog, args, settings))}
+            for warning in () if self._task.check_mode else catalog.tidy():
+                self._display.warning(printable(warning))
+            return t.cast(Json, encode(self._run_step(catalog, args, settings)))
         except SwarmError as error:
-            return {**result, **failure(error)}
+            return failure(error)
         except OSError as error:
             remedy = "Check the path, its permissions and the free space on the controller"
-            return {**result, **failure(SwarmError("use swarm_data_repository", str(error), remedy))}
+            return failure(SwarmError("use swarm_data_repository", str(error), remedy))
 
     def _run_step(self, catalog: Catalog, args: Json, settings: Settings) -> object:
         step, check_mode = args["step"], self._task.check_mode
         wanted, named = settings.get("swarm_recovery_point") or "latest", settings.get("swarm_archive_cluster_id")
         cluster_ids = [named] if named else args["cluster_ids"]
         if step == "prepare":
-            return {"changed": catalog.prepare(check_mode=check_mode)}
+            return storing.open_repository(catalog, args["cluster_ids"], check_mode=check_mode)
+        if step == "remove":
+            return pruning.remove_points(catalog, args["ids"], cluster_ids, check_mode=check_mode)
         if step == "read":
-            return _read(catalog, wanted, cluster_ids, with_archive=args["with_archive"])
+            return _read(
+                catalog, wanted, cluster_ids, with_archive=args["with_archive"], with_retired=args["with_retired"]
+            )
         if step == "read_each":
             return evidence.read_each(catalog, wanted, cluster_ids)
         if step == "status":
@@ -74,13 +90,17 @@ class ActionModule(ActionBase):
         point, archive = decode(Point, args["manifest"], "manifest"), args["archive"]
         if check_mode:
             return StoredPoint(point, [])
-        return catalog.store(point, Path(archive) if archive else None, Path(stage()))
+        takes_all = boolean(settings.get("swarm_prune_all_series"))
+        return storing.store(catalog, point, Path(archive) if archive else None, Path(stage()), takes_all=takes_all)
 
 
-def _read(catalog: Catalog, wanted: t.Any, cluster_ids: t.Sequence[str], *, with_archive: bool) -> ChosenPoint:
+def _read(
+    catalog: Catalog, wanted: t.Any, cluster_ids: t.Sequence[str], *, with_archive: bool, with_retired: bool
+) -> ChosenPoint:
     listed = catalog.listed()
     chosen = points.choose(listed, wanted, cluster_ids)
-    point, own = catalog.read(chosen), [each for each in listed if each.cluster_id == chosen.cluster_id]
+    own = [each for each in listed if each.cluster_id == chosen.cluster_id]
+    point = history.read_wanted(catalog, chosen, own, wanted, with_retired=with_retired)
     if not with_archive:
         return ChosenPoint(point, own)
     if point.archive is None:

@@ -273,6 +273,9 @@ data:
     images: {description: The images of this engine., type: list, elements: dict}
     keeps_digests: {description: Whether a saved image keeps its registry digest., type: bool}
     services: {description: "On a manager, the image, backup labels and replicas of each service.", type: list, elements: dict}
+    lineages: {description: Which backed-up data each volume and path holds., type: list, elements: dict}
+    links: {description: The real path of each source of a bind mount that has a symbolic link in it., type: dict}
+    writers: {description: The writable mounts of standalone containers., type: list, elements: dict}
 start_problems:
   description: Why the engine would not start as a member of its swarm, with O(gather=start). Null when that cannot be checked.
   returned: success

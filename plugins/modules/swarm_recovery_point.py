@@ -30,14 +30,28 @@ options:
   step:
     description:
       - V(prepare) opens the repository, removes the locks of dead processes, and creates the repository if that is allowed.
+        It returns the ledgers of O(cluster_ids).
       - V(store) writes O(manifest) and O(archive), and applies retention.
-      - V(read) returns a point and the list of all points of its swarm.
+      - V(read) returns a point and the list of all points of its swarm. Unless it is named by its ID, the point also has the
+        newest complete copies of the data that it did not select.
       - V(read_each) returns a point of each swarm, with its raft archive.
       - V(record) adds O(records) to the verification records. If that fails, the task returns RV(problems) and succeeds.
       - V(status) returns the newest points and the last verifications of O(cluster_ids).
+      - V(remove) removes the points O(ids) with their data.
     type: str
     required: true
-    choices: [prepare, store, read, read_each, record, status]
+    choices: [prepare, store, read, read_each, record, status, remove]
+  ids:
+    description: The points to remove. An ID may also be that of data whose point is missing.
+    type: list
+    elements: str
+    default: []
+    version_added: 1.1.0
+  with_retired:
+    description: With V(read), also take the newest copies of data that the swarm no longer has.
+    type: bool
+    default: false
+    version_added: 1.1.0
   records:
     description: Results of verifications, each in the format of a verification record.
     type: list
@@ -75,7 +89,7 @@ RETURN = r"""
 point: {description: The manifest., returned: with V(store) and V(read), type: dict}
 points:
   description: The C(id), C(cluster_id), C(is_complete) and C(snapshot) of each point of the swarm, newest first.
-  returned: with V(read)
+  returned: with V(read) and V(remove)
   type: list
   elements: dict
 archive: {description: Path of the raft archive. Empty without O(with_archive)., returned: with V(read), type: str}
@@ -95,7 +109,11 @@ swarms:
       verification record. C(problem) and C(record_problem) say why either could not be read.
   returned: with V(status)
   type: dict
-removed: {description: IDs of the points that retention has removed., returned: with V(store), type: list, elements: str}
+ledgers: {description: "By cluster ID, the data that the points of a swarm have together.", returned: with V(prepare), type: dict}
+notes: {description: Warnings on points that could not be read., returned: with V(prepare), type: list, elements: str}
+removed: {description: IDs of the points that were removed., returned: with V(store) and V(remove), type: list, elements: str}
+last_copies: {description: The removed data of which no other point has a copy., returned: with V(remove), type: list, elements: str}
+retention_lines: {description: What else retention has removed or kept., returned: with V(store), type: list, elements: str}
 retention_problem: {description: Why retention failed. Empty if it did not., returned: with V(store), type: str}
 is_retention_postponed: {description: Whether it failed only because the repository was locked., returned: with V(store), type: bool}
 """

@@ -57,20 +57,36 @@ def app(name, *mounts, on=("w1",), backup=None, is_global=False, constraints=(),
     return App(service, tasks)
 
 
-def data_play(*apps, volumes=None, images=None, down=(), drained=(), keeps_digests=False, said=None, **options):
-    """A play on a swarm. C(volumes) and C(images) are by host. The hosts of C(down) do not answer."""
+def data_play(
+    *apps,
+    volumes=None,
+    images=None,
+    down=(),
+    drained=(),
+    keeps_digests=False,
+    said=None,
+    facts=None,
+    removed=(),
+    **options,
+):
+    """A play on a swarm. C(volumes), C(images) and further C(facts) are by host. The hosts of C(down) do not answer."""
     states = {name: "down" if name in down else "ready" for name in NODES}
     nodes = [
-        api_node(name, state=states[name], availability="drain" if name in drained else "active") for name in NODES
+        api_node(name, state=states[name], availability="drain" if name in drained else "active")
+        for name in NODES
+        if name not in removed
     ]
     nodes[0]["Spec"]["Role"] = "manager"
     found = workloads([each.service for each in apps], [task for each in apps for task in each.tasks], nodes)
     services = [service_data(each.service, map(Task.from_api, each.tasks)) for each in apps]
-    listed = [hosts.node("m1"), *(hosts.node(name, role="worker", state=states[name]) for name in NODES[1:])]
-    infos = {"m1": hosts.info("m1", nodes=listed), **{name: hosts.info(name, "worker") for name in NODES[1:]}}
+    workers = [name for name in NODES[1:] if name not in removed]
+    listed = [hosts.node("m1"), *(hosts.node(name, role="worker", state=states[name]) for name in workers)]
+    infos = {"m1": hosts.info("m1", nodes=listed), **{name: hosts.info(name, "worker") for name in workers}}
     for name, info in infos.items():
         own = [VolumeInfo(each) if isinstance(each, str) else each for each in (volumes or {}).get(name, ())]
-        info["data"] = encode(DataInfo(own, (images or {}).get(name, []), keeps_digests, services))
+        info["data"] = encode(
+            DataInfo(own, (images or {}).get(name, []), keeps_digests, services, **(facts or {}).get(name, {}))
+        )
         info["workloads"] = encode(WorkloadInfo.of(found))
     return hosts.play({**infos, **dict.fromkeys(down, hosts.UNREACHABLE)}, said=said, **options)
 

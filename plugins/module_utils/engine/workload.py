@@ -145,7 +145,8 @@ def _mount_without_secrets(mount: Json) -> dict[str, t.Any]:
     driver, options = driver_of(mount)
     path = bound_path(options)
     config = {"Name": driver, "Options": {"o": "bind", "device": path} if path else _only(options, "type")}
-    return {**_only(mount, "Type", "Source", "Target", "ReadOnly"), "VolumeOptions": {"DriverConfig": config}}
+    volume_options = {"DriverConfig": config, **_only(mount.get("VolumeOptions") or {}, "Subpath")}
+    return {**_only(mount, "Type", "Source", "Target", "ReadOnly"), "VolumeOptions": volume_options}
 
 
 def _only(message: Json, *names: str) -> dict[str, t.Any]:

@@ -7,6 +7,8 @@ from __future__ import annotations
 
 import dataclasses
 
+from ..data.lineage import Lineage
+
 
 @dataclasses.dataclass(frozen=True)
 class VolumeInfo:
@@ -15,6 +17,16 @@ class VolumeInfo:
     name: str
     obstacle: str = ""  #: why it cannot be backed up, such as C(network volume); empty if it can
     containers: list[str] = dataclasses.field(default_factory=list)  #: names of the running containers that mount it
+    path: str = ""  #: of its content, without symbolic links; empty with an obstacle
+
+
+@dataclasses.dataclass(frozen=True)
+class StandaloneWriter:
+    """A writable mount of a container that belongs to no service."""
+
+    container: str
+    volume: str  #: empty for a bind mount
+    path: str  #: without symbolic links
 
 
 @dataclasses.dataclass(frozen=True)
@@ -50,3 +62,7 @@ class DataInfo:
     images: list[ImageInfo]
     keeps_digests: bool  #: whether the engine uses the containerd image store
     services: list[ServiceDataInfo]  #: on a manager only
+    lineages: list[Lineage] = dataclasses.field(default_factory=list)  #: of the volumes and paths that exist
+    #: The real path of each source of a bind mount that has a symbolic link in it.
+    links: dict[str, str] = dataclasses.field(default_factory=dict)
+    writers: list[StandaloneWriter] = dataclasses.field(default_factory=list)

@@ -1,11 +1,13 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Store, list, read and remove recovery points. It runs restic on the controller."""
+"""Write, list, read and forget the snapshots of recovery points. It runs restic on the controller."""
 
 from __future__ import annotations
 
+import collections
 import concurrent.futures
+import contextlib
 import dataclasses
 import functools
 import itertools
@@ -17,14 +19,17 @@ from pathlib import Path
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import (
     READ_CONFIG,
-    RepositoryInUse,
+    Listing,
     ResticProgram,
 )
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.retention import series_of
 from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import OPEN_TIMEOUT
+from ansible_collections.quorate.swarm.plugins.module_utils.data.restic_version import require_restic
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, CopyFailed, Refused, SwarmError
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, CopyFailed, Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.host.disk import sync_tree
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data import points
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data import directory, points
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.data_snapshots import SEAL_TAG, DataSnapshots
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import (
     Point,
     PointArchive,
@@ -34,26 +39,46 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import Listed
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import POINTS, VOLUMES, Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import StoredPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.retention import contents_of, digest_of
 
 #: Tags of the snapshot of a recovery point.
 POINT_TAG, COMPLETE_TAG = "quorate-swarm-point", "complete"
-#: Tag of the snapshots of volumes, dumps and images.
-DATA_TAG = "quorate-swarm-data"
 MANIFEST = "manifest.json"
+_SEAL = "seal"
+#: Characters of the ID of a snapshot that every version of restic reports.
+_SHORTEST_ID = 4
 
 T = t.TypeVar("T")
 U = t.TypeVar("U")
-Snapshots = t.List[t.Dict[str, t.Any]]
+
+
+@dataclasses.dataclass(frozen=True)
+class Inventory:
+    """What the two repositories list of one swarm."""
+
+    points: list[Listed]  #: newest first
+    snapshots: DataSnapshots
+    unreadable: list[str]  #: the snapshot files, of any swarm, that restic has skipped
+
+    def require_whole(self) -> None:
+        """Raises Refused unless nothing was skipped. What looks unused might belong to a point that was."""
+        if self.unreadable:
+            raise Refused(
+                "apply retention",
+                f"restic cannot read {', '.join(self.unreadable)}",
+                "Nothing was removed. Copy these files back from another copy of the repository, or delete them",
+            )
 
 
 class Catalog:
     """The recovery points of a repository. Every method raises SwarmError."""
 
     def __init__(self, repository: Repository) -> None:
-        if shutil.which("restic") is None:
-            raise Refused("open swarm_data_repository", "the controller has no restic", "Install restic there")
+        require_restic(where="the controller")
         self.repository = repository
+        self._directory = Path(repository.location) if repository.is_directory else None
+        self._manifests: dict[str, Point] = {}  #: by snapshot
+        self._alike: dict[str, Point] = {}  #: one for each digest of contents
 
     @functools.cached_property
     def _points(self) -> ResticProgram:
@@ -63,6 +88,10 @@ class Catalog:
     def _volumes(self) -> ResticProgram:
         return self.repository.restic(VOLUMES)
 
+    def tidy(self) -> list[str]:
+        """Remove what failed uploads have left in a directory. Returns warnings."""
+        return directory.tidy(self._directory, lambda: self._volumes) if self._directory else []
+
     def prepare(self, *, check_mode: bool) -> bool:
         """See that both repositories open, or create them if that is allowed. Returns whether one was or would be created."""
         repository = self.repository
@@ -71,6 +100,8 @@ class Catalog:
                 return True
             if not check_mode:
                 repository.create_directory()
+        if self._directory:
+            directory.require_room(self._directory, check_mode=check_mode)
         # restic unlock opens a repository, and removes only the locks of processes that have died.
         probe = READ_CONFIG if check_mode else ("unlock",)
 
@@ -85,19 +116,34 @@ class Catalog:
 
     def listed(self) -> list[Listed]:
         """All recovery points, newest first."""
-        snapshots = self._points.with_timeout(OPEN_TIMEOUT).snapshots("--no-lock", "--tag", POINT_TAG)
-        found = (
-            Listed(tag_value(each, "point"), tag_value(each, "swarm"), COMPLETE_TAG in each["tags"], each["id"])
-            for each in snapshots
+        return _listed(self._points.with_timeout(OPEN_TIMEOUT).snapshots("--no-lock", "--tag", POINT_TAG))
+
+    def inventory(self, cluster_id: str) -> Inventory:
+        tag = f"swarm={cluster_id}"
+        of_points, of_data = _at_once(
+            lambda: self._points.listing("--no-lock", "--tag", f"{POINT_TAG},{tag}"),
+            lambda: self._volumes.listing("--no-lock", "--tag", tag),
         )
-        return points.newest_first(point for point in found if created_of(point.id))
+        unreadable = [*_skipped_files(POINTS, of_points), *_skipped_files(VOLUMES, of_data)]
+        return Inventory(_listed(of_points.snapshots), DataSnapshots(of_data.snapshots), unreadable)
 
     def read(self, listed: Listed) -> Point:
-        return Point.parse(self._points.read(["dump", "--no-lock", listed.snapshot, f"/{MANIFEST}"]), listed.id)
+        if listed.snapshot not in self._manifests:
+            text = self._points.read(["dump", "--no-lock", listed.snapshot, f"/{MANIFEST}"])
+            self._manifests[listed.snapshot] = Point.parse(text, listed.id)
+        return self._manifests[listed.snapshot]
 
-    def extract_archive(self, listed: Listed, archive: PointArchive, directory: Path) -> Path:
+    def read_alike(self, listed: Listed) -> Point:
+        """The manifest of a point, or of one with copies of the same data. Each read costs a start of restic."""
+        if not listed.contents:
+            return self.read(listed)
+        if listed.contents not in self._alike:
+            self._alike[listed.contents] = self.read(listed)
+        return self._alike[listed.contents]
+
+    def extract_archive(self, listed: Listed, archive: PointArchive, target: Path) -> Path:
         """Write the raft archive of a point into a directory, and return its path."""
-        path = directory / os.path.basename(archive.name)
+        path = target / os.path.basename(archive.name)
         with path.open("wb") as file:
             checksum = self._points.run(["dump", "--no-lock", listed.snapshot, f"/{archive.name}"], output=file)
         if checksum != archive.sha256:
@@ -105,52 +151,91 @@ class Catalog:
             raise BadArchive(f"read the archive of recovery point {listed.id}", cause, "Choose another recovery point")
         return path
 
-    def store(self, point: Point, archive: Path | None, directory: Path) -> StoredPoint:
-        """Write a point, last of all that belongs to it, and apply retention. C(directory) is empty and temporary.
-
-        The stored point has full snapshot IDs, and a failure for each snapshot that is missing.
-        """
-        tags = f"{DATA_TAG},swarm={point.cluster_id}"
-        older, snapshots = _at_once(self.listed, lambda: self._volumes.snapshots("--no-lock", "--tag", tags))
-        point = with_full_ids(point, [each["id"] for each in snapshots if tag_value(each, "point") == point.id])
-        self._write(point, archive, directory)
-        try:
-            return StoredPoint(point, self._apply_retention(point, older, snapshots))
-        except SwarmError as error:
-            return StoredPoint(point, [], str(error), isinstance(error, RepositoryInUse))
-
-    def _write(self, point: Point, archive: Path | None, directory: Path) -> None:
-        if self.repository.is_directory:
-            sync_tree(Path(self.repository.address(VOLUMES)))  # the server does not
-        (directory / MANIFEST).write_text(json.dumps(encode(point), indent=1), encoding="utf-8")
+    def write(self, point: Point, archive: Path | None, staging: Path) -> Listed:
+        """Seal the data of a point, and then write its manifest. C(staging) is an empty, temporary directory."""
+        contents, tags = digest_of(contents_of(point)), tags_of(point.cluster_id, point.id)
+        series, count = series_of(self.repository.keep), len(point.snapshots)
+        point_tags = [POINT_TAG, *tags, f"series={series}", f"contents={contents}", f"snapshots={count}"]
+        (staging / MANIFEST).write_text(json.dumps(encode(point), indent=1), encoding="utf-8")
+        names = [MANIFEST]
         if point.archive and archive:
-            shutil.copyfile(archive, directory / point.archive.name)
-        tags = [POINT_TAG, *tags_of(point.cluster_id, point.id), *([COMPLETE_TAG] if point.is_complete else [])]
-        created = point.created.replace("T", " ").rstrip("Z")
-        command = ["backup", "--quiet", "--force", "--time", created, "--tag", ",".join(tags)]
-        self._points.run([*command, "--", *sorted(os.listdir(directory))], directory=directory)
+            shutil.copyfile(archive, staging / point.archive.name)
+            names.append(point.archive.name)
+        (staging / _SEAL).write_text(f"{point.id}\n", encoding="utf-8")
+        with self._room():
+            _back_up(self._volumes, point, [SEAL_TAG, *tags], staging, [_SEAL])
+            if self._directory:
+                sync_tree(self._directory / VOLUMES)  # the server does not
+            _back_up(self._points, point, [*point_tags, *([COMPLETE_TAG] if point.is_complete else [])], staging, names)
+        self._alike[contents] = point
+        return Listed(point.id, point.cluster_id, point.is_complete, "", series, contents, count)
 
-    def _apply_retention(self, point: Point, older: t.Sequence[Listed], snapshots: Snapshots) -> list[str]:
-        """Remove the points that a new one supersedes, and then their data. Returns their IDs.
+    def forget(self, inventory: Inventory, ids: t.Collection[str], *, wait: bool) -> None:
+        """Remove the points with these IDs, and their data. Without C(wait), a lock raises RepositoryInUse.
 
-        Raises RepositoryInUse without waiting. A later backup then removes them.
+        The seals go first and the data last: after an interruption a point is whole, or its data is known to be unused.
         """
-        if not self.repository.keep:
-            return []
-        new = Listed(point.id, point.cluster_id, point.is_complete, "")
-        doomed = points.superseded([new, *older], new, self.repository.keep)
-        removed = [each.id for each in doomed]
-        kept = {each.id for each in (new, *older) if each.cluster_id == point.cluster_id} - set(removed)
-        unused = [each["id"] for each in snapshots if points.is_unused(tag_value(each, "point"), kept, removed, new)]
-        _forget(self._points, [each.snapshot for each in doomed])
-        _forget(self._volumes, unused)
-        return removed
+        wanted = set(ids)
+        seals = [each for identifier in ids for each in inventory.snapshots.seals.get(identifier, ())]
+        data = [each for identifier in ids for each in inventory.snapshots.data.get(identifier, ())]
+        manifests = [each.snapshot for each in inventory.points if each.id in wanted]
+        with self._room():
+            self._volumes.forget(seals, prune=False, wait=wait)
+            _forget(self._points, manifests, wait=wait)
+            _forget(self._volumes, data, wait=wait)
+            if ids:  # also without data: the packs of an upload that has failed belong to no snapshot
+                self._prune(self._volumes, wait=wait)
+            if manifests:
+                self._prune(self._points, wait=wait)
+
+    def _prune(self, restic: ResticProgram, *, wait: bool) -> None:
+        if self._directory:
+            directory.prune(self._directory, restic, wait=wait)
+        else:
+            (restic.run if wait else restic.run_once)(["prune", "--quiet"])
+
+    def _room(self) -> t.ContextManager[object]:
+        return directory.room_for_removal(self._directory) if self._directory else contextlib.nullcontext()
+
+
+def _listed(snapshots: t.Iterable[t.Mapping[str, t.Any]]) -> list[Listed]:
+    found = []
+    for each in snapshots:
+        count = tag_value(each, "snapshots")
+        point = Listed(
+            id=tag_value(each, "point"),
+            cluster_id=tag_value(each, "swarm"),
+            is_complete=COMPLETE_TAG in each["tags"],
+            snapshot=each["id"],
+            series=tag_value(each, "series"),
+            contents=tag_value(each, "contents"),
+            data_snapshots=int(count) if count.isdecimal() else 0,
+        )
+        if created_of(point.id):
+            found.append(point)
+    return points.newest_first(found)
+
+
+def _skipped_files(part: str, listing: Listing) -> list[str]:
+    return [f"{part}/snapshots/{each}" for each in listing.unreadable]
+
+
+def _back_up(restic: ResticProgram, point: Point, tags: t.Iterable[str], staging: Path, names: t.Iterable[str]) -> None:
+    created = point.created.replace("T", " ").rstrip("Z")
+    command = ["backup", "--quiet", "--force", "--time", created, "--tag", ",".join(tags)]
+    restic.run([*command, "--", *sorted(names)], directory=staging)
 
 
 def with_full_ids(point: Point, listed: t.Sequence[str]) -> Point:
     """Replace the IDs that the nodes reported by those that the repository lists. What it lacks becomes a failure. Pure."""
-    matches = {given: [each for each in listed if given and each.startswith(given)] for given in point.snapshots}
-    full = {given: found[0] for given, found in matches.items() if len(found) == 1}
+    by_start = collections.defaultdict(list)
+    for each in listed:
+        by_start[each[:_SHORTEST_ID]].append(each)
+    full = {}
+    for given in filter(None, point.snapshots):
+        found = [each for each in by_start[given[:_SHORTEST_ID]] if each.startswith(given)]
+        if len(found) == 1:
+            full[given] = found[0]
     missing = [point.describe(copy) for copy in point.copies if copy.snapshot not in full]
     missing += [f"the image of {', '.join(image.services)}" for image in point.images if image.snapshot not in full]
     return dataclasses.replace(
@@ -165,11 +250,11 @@ def with_full_ids(point: Point, listed: t.Sequence[str]) -> Point:
     )
 
 
-def _forget(restic: ResticProgram, snapshots: t.Sequence[str]) -> None:
-    """Remove snapshots and free their space. Some versions of restic exit with 0 when a backend refuses that."""
+def _forget(restic: ResticProgram, snapshots: t.Sequence[str], *, wait: bool) -> None:
+    """Some versions of restic exit with 0 when a backend refuses to delete."""
     if not snapshots:
         return
-    restic.run_once(["forget", "--quiet", "--prune", *snapshots])
+    restic.forget(snapshots, prune=False, wait=wait)
     left = {each["id"] for each in restic.snapshots("--no-lock")}.intersection(snapshots)
     if left:
         remedy = "Remove the keep rules if the storage is append-only"

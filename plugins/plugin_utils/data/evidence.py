@@ -12,6 +12,7 @@ from pathlib import Path
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import points
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import Catalog
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.history import read_newest_copies, read_wanted
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import Listed
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import POINTS
@@ -54,7 +55,7 @@ def read_each(catalog: Catalog, wanted: t.Any, cluster_ids: t.Sequence[str]) -> 
     for each in chosen:
         point, archive = None, ""
         try:
-            point = catalog.read(each)
+            point = read_wanted(catalog, each, listed, wanted)
             if point.archive:
                 archive = str(catalog.extract_archive(each, point.archive, Path(stage())))
         except SwarmError as error:
@@ -107,7 +108,9 @@ def _is_missing(path: Path) -> bool:
 def _newest(catalog: Catalog, listed: t.Sequence[Listed]) -> tuple[list[Point], str]:
     wanted = dict.fromkeys([*listed[:1], *[each for each in listed if each.is_complete][:1]])
     try:
-        return [catalog.read(each) for each in wanted], ""
+        return [
+            read_newest_copies(catalog, each, listed) if each.is_complete else catalog.read(each) for each in wanted
+        ], ""
     except SwarmError as error:
         return [], str(error)
 

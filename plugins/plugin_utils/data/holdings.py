@@ -5,86 +5,31 @@
 
 from __future__ import annotations
 
+import collections
 import dataclasses
 import functools
-import posixpath
-import re
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.data.lineage import Lineage
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import storage
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Json, Node
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.parsing.object_names import ObjectName, names_of
-from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import DataInfo, ServiceDataInfo
+from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import DataInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Use
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.services import MountIndex, Service
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_settings import reported_settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import Swarm, hosts_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import workloads_of
 
-_KINDS = {"volume": "volume", "bind": "bind mount"}
-_ID = "[0-9a-z]{25}"
 ANONYMOUS = "anonymous volume"
+PRIVATE = "it has the swarm's state or archives, which the workers must not be able to read"
 
 
-def point_directory(play: Play) -> str:
+def point_directory(backup_directory: str) -> str:
     """Where a manager keeps the raft archive of its last recovery point, apart from the archives of backup."""
-    return f"{play.site.swarm_backup_directory.rstrip('/')}.recovery-point"
-
-
-@dataclasses.dataclass(frozen=True)
-class Service:
-    """A service, without what may be secret."""
-
-    spec: Json
-    facts: ServiceDataInfo
-
-    @property
-    def name(self) -> str:
-        return str(self.spec["Name"])
-
-    @property
-    def names(self) -> list[ObjectName]:
-        """The names that select it."""
-        return names_of("services", self.name, self.facts.stack)
-
-    @property
-    def is_global(self) -> bool:
-        return any(mode.startswith("Global") for mode in self.spec["Mode"])
-
-    @property
-    def mounts(self) -> list[Json]:
-        """Its named volumes and bind mounts."""
-        return [each for each in storage.mounts_of(self.spec) if each.get("Type") in _KINDS and each.get("Source")]
-
-    def values(self, node: Node, slot: int | None) -> dict[str, str]:
-        """What the templates in its mounts stand for on a node. The slot of a global task is its node's ID."""
-        known = {"Service.Name": self.name, "Service.ID": self.facts.id, "Node.ID": node.id}
-        known["Node.Hostname"] = node.hostname
-        if self.is_global or slot is not None:
-            known["Task.Slot"] = node.id if self.is_global else str(slot)
-        return known
-
-    def data_of(self, mount: Json, node: Node, slot: int | None) -> LocalData:
-        """What a mount names on a node. Templates that cannot be resolved stay."""
-        source = storage.rendered(mount["Source"], self.values(node, slot))
-        return LocalData(_KINDS[mount["Type"]], posixpath.normpath(source))
-
-    def mount_names(self, mount: Json, data: LocalData, node: Node, slot: int | None) -> bool:
-        """Whether a mount of a slot, or of any slot, names this data."""
-        named = self.data_of(mount, node, slot)
-        parts = re.split(r"(\{\{.*?\}\})", named.source)
-        return named.kind == data.kind and re.fullmatch("".join(map(self._pattern, parts)), data.source) is not None
-
-    def _pattern(self, part: str) -> str:
-        """The regular expression for a part of a name, which may be a template."""
-        if not part.startswith("{{"):
-            return re.escape(part)
-        known = {"Task.Slot": r"\d+", "Task.ID": _ID, "Task.Name": rf"{re.escape(self.name)}\.\w+\.{_ID}"}
-        return next((pattern for name, pattern in known.items() if name in part), ".+")
-
-    def slots_on(self, node_id: str) -> list[int]:
-        return [replica.slot for replica in self.facts.replicas if replica.node_id == node_id]
+    return f"{backup_directory.rstrip('/')}.recovery-point"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -97,9 +42,19 @@ class Holding:
     obstacle: str  #: why it cannot be backed up; empty if it can
     is_expendable: bool  #: whether it is declared disposable or shared, or is a path that services only read
     containers: list[str]  #: the running containers that mount a volume
+    path: str = ""  #: of its content on the node, without symbolic links; empty if that is not known
+    lineage: Lineage | None = None  #: its record on the node, once it has been backed up or restored
 
     def __str__(self) -> str:
         return f"{self.data} on {self.node.hostname}"
+
+    @property
+    def key(self) -> tuple[str, LocalData]:
+        return self.node.id, self.data
+
+    @property
+    def writers(self) -> list[Use]:
+        return [use for use in self.uses if not use.read_only]
 
 
 class SwarmData:
@@ -116,7 +71,8 @@ class SwarmData:
             raise Refused(f"read the services of swarm {swarm.cluster_id}", "its manager did not answer", "Run again")
         self.swarm, self.workloads = swarm, workloads_of(play, swarm.view, swarm.infos.values())
         self.nodes = self.workloads.nodes
-        self._archive_directories = (play.site.swarm_backup_directory, point_directory(play))
+        self._backup_directory = play.site.swarm_backup_directory
+        self._host_settings = reported_settings(play, swarm.infos)
         self.hosts = {
             key: host for key, host in hosts_of(swarm.infos, self.nodes.values()).items() if key in self.nodes
         }
@@ -126,6 +82,7 @@ class SwarmData:
         specs = {service["ID"]: service["Spec"] for service in self.workloads.services}
         found = (Service(specs[facts.id], facts) for facts in view.data.services if facts.id in specs)
         self.services = {service.name: service for service in sorted(found, key=lambda service: service.name)}
+        self.mounts = MountIndex(self.services.values())
 
     def why_unseen(self, node_id: str) -> str:
         """Why nothing is known of the volumes of a node."""
@@ -136,51 +93,90 @@ class SwarmData:
 
     @functools.cached_property
     def holdings(self) -> list[Holding]:
-        """All volumes, and the bind mounts of tasks. For a node that has not answered, the mounts of its tasks."""
+        """All volumes, the bind mounts of tasks, and those that services mount and that were backed up there before.
+
+        For a node that has not answered, the mounts of its tasks.
+        """
         nodes = sorted(self.nodes.values(), key=lambda node: (node.hostname, node.id))
         return [holding for node in nodes for holding in self._holdings_of(node)]
 
+    @property
+    def any_node(self) -> Node:
+        """For questions on a mount whose answer does not depend on the node."""
+        return next(iter(self.nodes.values()))
+
+    @functools.cached_property
+    def recorded_lineages(self) -> set[str]:
+        """The lineages on all nodes that have answered, including those of paths that no service mounts."""
+        return {record.id for facts in self.facts.values() for record in facts.lineages}
+
+    @functools.cached_property
+    def mounted(self) -> dict[str, dict[LocalData, Json]]:
+        """What the tasks on each node mount, by node ID, each with one of its mounts."""
+        found: dict[str, dict[LocalData, Json]] = collections.defaultdict(dict)
+        for service in self.services.values():
+            for replica in service.facts.replicas:
+                if node := self.nodes.get(replica.node_id):
+                    found[node.id].update((service.data_of(each, node, replica.slot), each) for each in service.mounts)
+        return found
+
     def _holdings_of(self, node: Node) -> t.Iterator[Holding]:
-        volumes = self.facts[node.id].volumes if node.id in self.facts else []
-        for volume in volumes:
-            yield self._holding(node, LocalData("volume", volume.name), volume.obstacle, volume.containers)
-        implied = {
-            service.data_of(mount, node, slot): mount
-            for service in self.services.values()
-            for slot in service.slots_on(node.id)
-            for mount in service.mounts
-            if mount["Type"] == "bind" or node.id not in self.facts
-        }
-        for data, mount in sorted(implied.items()):
-            if data.kind == "volume":
-                is_shared = storage.is_shared_volume(*storage.driver_of(mount), ())
-                yield self._holding(node, data, "network volume" if is_shared else "", [])
-            elif not storage.is_system_path(data.source):
-                yield self._holding(node, data, self._obstacle_of_path(node, data.source), [])
+        if node.id not in self.facts:
+            for data, mount in sorted(self.mounted[node.id].items()):
+                if data.kind == "volume" or not storage.is_system_path(data.source):
+                    yield self.assumed_holding(node, data, mount)
+            return
+        facts = self.facts[node.id]
+        lineages = {each.data: each for each in facts.lineages}
+        for volume in facts.volumes:
+            data = LocalData("volume", volume.name)
+            holding = self._holding(node, data, volume.obstacle, volume.path)
+            yield dataclasses.replace(holding, containers=volume.containers, lineage=lineages.get(data))
+        former = (data for data in lineages if self.mounts.naming(data, node))
+        for data in sorted({*self.mounted[node.id], *former}):
+            if data.kind != "volume" and not storage.is_system_path(data.source):
+                holding = self._holding(node, data, "", facts.links.get(data.source, data.source))
+                yield dataclasses.replace(holding, lineage=lineages.get(data))
+
+    def assumed_holding(self, node: Node, data: LocalData, mount: Json) -> Holding:
+        """What a node would hold, going by the spec of a mount alone."""
+        if data.kind != "volume":
+            return self._holding(node, data, "", data.source)
+        driver, options = storage.driver_of(mount)
+        path = storage.bound_path(options)
+        if storage.is_shared_volume(driver, options, ()):
+            return self._holding(node, data, "network volume", "")
+        if driver not in ("", "local") or (options.get("type") and not path):
+            return self._holding(node, data, "volume of a plugin or a device", "")
+        return self._holding(node, data, "", path)
 
     def _obstacle_of_path(self, node: Node, path: str) -> str:
         if storage.is_named(path, self.workloads.shared.get(node.id, ())):
             return "network file system"
         if node.role == "manager" and any(storage.paths_overlap(path, each) for each in self._private_paths(node)):
-            return "it has the swarm's state or archives, which the workers must not be able to read"
+            return PRIVATE
         return ""
 
     def _private_paths(self, node: Node) -> list[str]:
-        host = self.hosts.get(node.id)
+        """The node checks again, and also finds what lies elsewhere."""
+        host = self.hosts.get(node.id, "")
         state = self.swarm.infos[host].state_directory.path if host else ""
-        return [state or "", *self._archive_directories]
+        return [state or "", *self.archive_directories(host)]
 
-    def _holding(self, node: Node, data: LocalData, obstacle: str, containers: list[str]) -> Holding:
+    def archive_directories(self, host: str) -> list[str]:
+        """Where backup and backup_data keep the raft archives of a host."""
+        own = self._host_settings[host].backup_directory if host in self._host_settings else self._backup_directory
+        return [own, point_directory(self._backup_directory)]
+
+    def _holding(self, node: Node, data: LocalData, obstacle: str, path: str) -> Holding:
         policy, uses, is_local = self.workloads.policy, [], False
-        for service, mount in self.mounts_naming(data, node):
+        if path and not obstacle:
+            obstacle = self._obstacle_of_path(node, path)
+        for service, mount in self.mounts.naming(data, node):
             slots = [slot for slot in service.slots_on(node.id) if service.mount_names(mount, data, node, slot)]
-            uses.append(Use(service.name, mount["Source"], mount["Target"], slots, bool(mount.get("ReadOnly"))))
+            uses.append(service.use_of(mount, slots))
             obstacle = obstacle or (ANONYMOUS if storage.is_anonymous(mount) else "")
             alone = {**service.spec, "TaskTemplate": {"ContainerSpec": {"Mounts": [mount]}}}
             is_local |= bool(storage.local_data(alone, policy, values=service.values(node, next(iter(slots), None))))
         is_declared = storage.is_named(data.source, (*policy.disposable, *policy.shared))
-        return Holding(node, data, uses, obstacle, is_declared or (bool(uses) and not is_local), containers)
-
-    def mounts_naming(self, data: LocalData, node: Node) -> t.Iterator[tuple[Service, Json]]:
-        for service in self.services.values():
-            yield from ((service, mount) for mount in service.mounts if service.mount_names(mount, data, node, None))
+        return Holding(node, data, uses, obstacle, is_declared or (bool(uses) and not is_local), [], path)

@@ -5,15 +5,16 @@
 
 from __future__ import annotations
 
+import collections
 import dataclasses
 import re
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import ImageInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import SavedImage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.selection import Selection
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.services import Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import Selector
 
 _IMAGE_ID = re.compile(r"(sha256:)?[0-9a-f]{12,64}")
@@ -31,22 +32,29 @@ class WantedImages:
 
 
 def wanted_images(selection: Selection, selectors: t.Sequence[Selector]) -> WantedImages:
-    """The images of the services that are selected for it, in every version that a node has."""
-    swarm, wanted = selection.swarm, WantedImages()
+    """The images of the services that are selected for it, in every version that a node has.
+
+    A dump cannot be restored without the image that made it, so that one is saved too unless the service declines.
+    """
+    swarm, wanted, dumping = selection.swarm, WantedImages(), _dumping_nodes(selection)
+    images = {node_id: _NodeImages(facts.images) for node_id, facts in swarm.facts.items()}
     for name, service in swarm.services.items():
-        is_selected = selection.settings[name].image or any(each.selects_service(service.names) for each in selectors)
+        setting = selection.settings[name].image
+        is_selected = setting or any(each.selects_service(service.names) for each in selectors)
         if not service.facts.image:
             continue
-        found = {node_id: image for node_id, facts in swarm.facts.items() if (image := _own(service, facts.images))}
-        if not is_selected:
+        found = {node_id: image for node_id, own in images.items() if (image := own.of(service))}
+        if not is_selected and setting is None and dumping[name]:
+            found = {node_id: image for node_id, image in found.items() if node_id in dumping[name]}
+        elif not is_selected:
             if risk := _risk(service, found.values(), swarm.nodes.values()):
                 wanted.skipped.append(f"image {service.facts.image.partition('@')[0]} ({name}): {risk}")
             continue
-        if not found:
+        if not found and is_selected:
             wanted.failures.append(f"Could not save image {service.facts.image} of service {name}: no node has it.")
         for node_id, image in found.items():
             known = wanted.images.get(image.id) or SavedImage(image.id, "", 0, [], [], [])
-            is_lossy = "@" in service.facts.image and not swarm.facts[node_id].keeps_digests
+            is_lossy = is_selected and "@" in service.facts.image and not swarm.facts[node_id].keeps_digests
             wanted.images[image.id] = dataclasses.replace(
                 known,
                 tags=sorted({*known.tags, *_tags(service.facts.image)}),
@@ -55,6 +63,18 @@ def wanted_images(selection: Selection, selectors: t.Sequence[Selector]) -> Want
                 limitation=known.limitation or (_digest_is_lost(service) if is_lossy else ""),
             )
     return wanted
+
+
+def _dumping_nodes(selection: Selection) -> dict[str, set[str]]:
+    """The IDs of the nodes on which each service is dumped, by its name."""
+    services = {
+        each.task: name for name, service in selection.swarm.services.items() for each in service.facts.replicas
+    }
+    found = collections.defaultdict(set)
+    for node_id, groups in selection.groups.items():
+        for group in (each for each in groups if each.method == "dump"):
+            found[services[group.task]].add(node_id)
+    return found
 
 
 def _risk(service: Service, copies: t.Collection[ImageInfo], nodes: t.Iterable[Node]) -> str:
@@ -70,20 +90,26 @@ def _risk(service: Service, copies: t.Collection[ImageInfo], nodes: t.Iterable[N
     return ""
 
 
-def _own(service: Service, images: t.Sequence[ImageInfo]) -> ImageInfo | None:
-    """The image with which a node runs a service, or would run it."""
-    reference = service.facts.image.removeprefix("docker.io/").removeprefix("library/")
-    name, dummy, digest = reference.partition("@")
+class _NodeImages:
+    """The images of one node."""
 
-    def is_meant(image: ImageInfo) -> bool:
+    def __init__(self, images: t.Sequence[ImageInfo]) -> None:
+        self._images = images
+        self._by_service = {service: image for image in reversed(images) for service in image.services}
+        self._by_name = {name[max(name.find("@"), 0) :]: image for image in reversed(images) for name in image.names}
+
+    def of(self, service: Service) -> ImageInfo | None:
+        """The image with which the node runs a service, or would run it."""
+        if service.facts.id in self._by_service:
+            return self._by_service[service.facts.id]
+        reference = service.facts.image.removeprefix("docker.io/").removeprefix("library/")
+        name, dummy, digest = reference.partition("@")
         if digest:
-            return any(each.endswith(f"@{digest}") for each in image.names)
+            return self._by_name.get(f"@{digest}")
         if _IMAGE_ID.fullmatch(name):
-            return image.id.removeprefix("sha256:").startswith(name.removeprefix("sha256:"))
-        return _tags(name)[0] in image.names
-
-    running = (image for image in images if service.facts.id in image.services)
-    return next(running, None) or next(filter(is_meant, images), None)
+            start = f"sha256:{name.removeprefix('sha256:')}"
+            return next((image for image in self._images if image.id.startswith(start)), None)
+        return self._by_name.get(_tags(name)[0])
 
 
 def _tags(reference: str) -> list[str]:

@@ -5,17 +5,20 @@
 
 from __future__ import annotations
 
+import collections
 import dataclasses
+import functools
+import hashlib
 import json
 import re
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData, bound_path
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_backup import StoredData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import BadResult, decode
 
-VERSION = 1
+VERSION = 2
 
 
 @dataclasses.dataclass(frozen=True)
@@ -40,6 +43,7 @@ class Copy(StoredData):
     path: str = ""  #: where a bind mount or a bound volume was on its node, without symbolic links
     is_proven: bool = False  #: whether the producer of a dump has confirmed its length
     point: str = ""  #: the ID of its recovery point, if it was taken over from an older one
+    is_retired: bool = False  #: whether it was taken over although the swarm no longer has or needs that data
 
     @property
     def data(self) -> LocalData:
@@ -85,6 +89,42 @@ class PointArchive:
 
 
 @dataclasses.dataclass(frozen=True)
+class BindSource:
+    """A path that must exist on a node for a task to start there."""
+
+    node_id: str
+    source: str  #: with the templates that depend on the node
+    service: str
+
+
+@dataclasses.dataclass(frozen=True)
+class KnownData:
+    """A volume or a bind mount that some recovery point has, and where it was seen last."""
+
+    lineage: str
+    kind: str
+    source: str
+    node_id: str
+    hostname: str
+    claims: list[Use]  #: the tasks that are expected to run on it
+    is_marked: bool = True  #: whether its node has a record of the lineage
+    is_retired: bool = False  #: whether it is on no node, and no task is expected to run on it
+
+    @property
+    def data(self) -> LocalData:
+        return LocalData(self.kind, self.source)
+
+
+@dataclasses.dataclass(frozen=True)
+class Ledger:
+    """What the points of a swarm have together. Each backup compares the swarm with it, and passes it on."""
+
+    data: list[KnownData] = dataclasses.field(default_factory=list)
+    images: list[str] = dataclasses.field(default_factory=list)  #: the existing services of which an image is saved
+    given_up: list[str] = dataclasses.field(default_factory=list)  #: C(SERVICE:SOURCE) of mounts that may lack data
+
+
+@dataclasses.dataclass(frozen=True)
 class Point:
     """A recovery point. Only the snapshots that it names belong to it."""
 
@@ -99,6 +139,8 @@ class Point:
     skipped: list[str]  #: what was left out on purpose, and why
     failures: list[str]  #: what should be in it and is not
     version: int = VERSION
+    ledger: Ledger | None = None  #: None in version 1
+    bind_sources: list[BindSource] = dataclasses.field(default_factory=list)
 
     @classmethod
     def parse(cls, text: bytes, name: str) -> Point:
@@ -107,10 +149,11 @@ class Point:
         try:
             document = json.loads(text)
             version = document["version"]
-            if version != VERSION:
-                cause = f"it has version {version}, and this release reads version {VERSION}"
+            if version not in (1, VERSION):
+                cause = f"it has version {version}, and this release reads versions 1 and {VERSION}"
                 raise BadArchive(attempted, cause, "Use the release of quorate.swarm that wrote it")
-            return decode(cls, document, "manifest")
+            point = decode(cls, document, "manifest")
+            return _completed(point) if version == 1 else point
         except (ValueError, TypeError, KeyError, BadResult) as error:
             raise BadArchive(attempted, f"it is damaged ({error})", "Choose another recovery point") from None
 
@@ -132,11 +175,37 @@ class Point:
             if copy.method == "dump" and not copy.is_proven
         ]
 
+    @functools.cached_property
+    def images_of(self) -> dict[str, list[SavedImage]]:
+        """The saved images of each service that has any, by its name."""
+        found = collections.defaultdict(list)
+        for image in self.images:
+            for name in image.services:
+                found[name].append(image)
+        return dict(found)
+
     def hostname(self, node_id: str) -> str:
         return next((node.hostname for node in self.nodes if node.id == node_id), node_id)
 
     def describe(self, copy: Copy) -> str:
         return f"{copy.data} of {self.hostname(copy.node_id)}"
+
+
+def lineage_id(*origin: object) -> str:
+    """The lineage that data with this origin starts."""
+    return hashlib.sha256("\0".join(map(str, origin)).encode(errors="replace")).hexdigest()[:24]
+
+
+def _completed(point: Point) -> Point:
+    """Derive what version 1 does not record. Its data is identified by its name and the host name of its node."""
+    namesakes = collections.Counter(node.hostname for node in point.nodes)
+    copies = []
+    for copy in point.copies:
+        hostname = point.hostname(copy.node_id)
+        lineage = lineage_id(copy.node_id if namesakes[hostname] > 1 else hostname, copy.data)
+        path = bound_path(copy.options) if copy.kind == "volume" else copy.source
+        copies.append(dataclasses.replace(copy, lineage=lineage, path=path))
+    return dataclasses.replace(point, copies=copies)
 
 
 def point_id(created: str) -> str:

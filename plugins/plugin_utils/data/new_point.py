@@ -10,14 +10,18 @@ import functools
 import posixpath
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import rendered
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import FetchedArchive
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup import BackupResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_backup import DataBackupResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.commands import recorded_service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.images import wanted_images
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.ledger import Comparison
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import (
+    BindSource,
     Copy,
+    Ledger,
     Point,
     PointArchive,
     PointNode,
@@ -25,9 +29,13 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import
     SavedImage,
     point_id,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import OpenedRepository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.selection import Selection
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import Selector
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_settings import play_for
+from ansible_collections.quorate.swarm.plugins.plugin_utils.options.backup_data import BackupDataOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import Swarm
 
 #: How Ansible reports a module that ended without a result, before and since ansible-core 2.19.
 _NO_RESULT = ("MODULE FAILURE", "Module result deserialization failed")
@@ -39,15 +47,27 @@ class NewPoint:
     A node's result counts only for what that node was asked to store.
     """
 
-    def __init__(self, play: Play, swarm: SwarmData) -> None:
-        self._play, self._swarm = play, swarm
-        self.manager, self.cluster_id = str(swarm.swarm.host), swarm.swarm.cluster_id
-        self.selection = Selection(swarm, play.site)
-        self.images = wanted_images(self.selection, Selector.parse(play.site.swarm_data_images, "swarm_data_images"))
+    def __init__(self, play: Play, swarm: Swarm, created: str) -> None:
+        self._play, self._created, self.id = play, created, point_id(created)
+        self.manager, self.cluster_id = str(swarm.host), swarm.cluster_id
+        own, self._conflicts = play_for(play, swarm)
+        self.site, self._swarm = own.site, SwarmData(own, swarm)
+        self.selection = Selection(self._swarm, self.site)
+        self.images = wanted_images(self.selection, Selector.parse(self.site.swarm_data_images, "swarm_data_images"))
+
+    @functools.cached_property
+    def comparison(self) -> Comparison:
+        """With the swarm's ledger, once the repository is open."""
+        opened = self._play.outcome("opened", OpenedRepository, self.manager).value
+        ledger = opened.ledgers[self.cluster_id] if opened else Ledger()
+        give_up = Selector.parse(self._play.options_for(BackupDataOptions).give_up, "backup_data_give_up")
+        return Comparison(self.selection, ledger, give_up, self.id)
 
     @property
     def is_empty(self) -> bool:
-        return not (self.busy_nodes or self.selection.failures or self.images.failures)
+        """Whether nothing is selected, not even data that is missing."""
+        failures = self.selection.failures or self.images.failures or self._conflicts
+        return not (self.busy_nodes or failures or self.selection.has_selected_mounts)
 
     @property
     def busy_nodes(self) -> list[str]:
@@ -63,14 +83,14 @@ class NewPoint:
         outcomes = {each: self._play.outcome("saved", object, self._swarm.hosts[each]) for each in self.busy_nodes}
         return {node_id: outcome.read_as(DataBackupResult) for node_id, outcome in outcomes.items()}
 
-    def manifest(self, created: str) -> Point:
+    def manifest(self) -> Point:
         archive, archive_failures = self._archive()
         copies, images = list(self._copies()), list(self._saved_images())
         used = {use.service for copy in copies for use in copy.uses}.union(*(image.services for image in images))
         nodes = (node for node in self._swarm.nodes.values() if node.id in self._swarm.hosts or node.state == "ready")
         return Point(
-            id=point_id(created),
-            created=created,
+            id=self.id,
+            created=self._created,
             cluster_id=self.cluster_id,
             archive=archive,
             nodes=[PointNode(node.id, node.hostname, self._swarm.hosts.get(node.id, "")) for node in nodes],
@@ -80,10 +100,16 @@ class NewPoint:
             skipped=[*self.selection.skipped, *self.images.skipped],
             failures=[
                 *archive_failures,
+                *self._conflicts,
                 *self.selection.failures,
+                *self.comparison.failures,
                 *self.images.failures,
                 *self._node_failures(copies, images),
             ],
+            ledger=self.comparison.next_ledger(
+                {(copy.node_id, copy.data) for copy in copies}, (name for image in images for name in image.services)
+            ),
+            bind_sources=list(dict.fromkeys(self._bind_sources())),
         )
 
     def _archive(self) -> tuple[PointArchive | None, list[str]]:
@@ -97,11 +123,25 @@ class NewPoint:
         return PointArchive(name, fetched.value.checksum, self._swarm.swarm.view.node_id), []
 
     def _copies(self) -> t.Iterator[Copy]:
+        stored = {(key, each.kind, each.source): each for key, result in self.results.items() for each in result.stored}
         for holding in self.selection.wanted:
-            stored = self.results[holding.node.id].stored if holding.node.id in self.results else []
-            own = (each for each in stored if (each.kind, each.source) == (holding.data.kind, holding.data.source))
-            if found := next(own, None):
-                yield Copy(**vars(found), node_id=holding.node.id, uses=holding.uses)
+            if found := stored.get((holding.node.id, holding.data.kind, holding.data.source)):
+                lineage = self.comparison.lineages[holding.key]
+                yield Copy(
+                    **vars(found),
+                    node_id=holding.node.id,
+                    uses=holding.uses,
+                    lineage=lineage,
+                    path=holding.path,
+                    is_proven=True,
+                )
+
+    def _bind_sources(self) -> t.Iterator[BindSource]:
+        for name, service in self._swarm.services.items():
+            for mount in (each for each in service.mounts if each["Type"] == "bind"):
+                for replica in (each for each in service.facts.replicas if each.node_id):
+                    values = {} if service.is_global else {"Task.Slot": str(replica.slot)}
+                    yield BindSource(replica.node_id, rendered(service.source_of(mount), values), name)
 
     def _saved_images(self) -> t.Iterator[SavedImage]:
         for image in self.images.images.values():

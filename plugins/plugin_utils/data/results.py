@@ -7,9 +7,32 @@ from __future__ import annotations
 
 import dataclasses
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Ledger, Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import Listed
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import Verified
+
+
+@dataclasses.dataclass(frozen=True)
+class OpenedRepository:
+    changed: bool  #: whether it was created
+    ledgers: dict[str, Ledger] = dataclasses.field(default_factory=dict)  #: by cluster ID
+    notes: list[str] = dataclasses.field(default_factory=list)
+
+
+@dataclasses.dataclass
+class Pruned:
+    """What retention has done."""
+
+    removed: list[str] = dataclasses.field(default_factory=list)  #: IDs of points
+    lines: list[str] = dataclasses.field(default_factory=list)
+
+
+@dataclasses.dataclass(frozen=True)
+class RemovedPoints:
+    removed: list[str]  #: IDs
+    last_copies: list[str]  #: sentences on the data that no other point has
+    points: list[Listed]  #: all points before the removal, newest first
+    changed: bool = True
 
 
 @dataclasses.dataclass(frozen=True)
@@ -18,6 +41,7 @@ class StoredPoint:
     removed: list[str]  #: IDs of the points that retention has removed
     retention_problem: str = ""  #: why retention failed
     is_retention_postponed: bool = False  #: whether that is only because another restic was at work
+    retention_lines: list[str] = dataclasses.field(default_factory=list)  #: what else it has removed, or has kept
     changed: bool = True
 
 

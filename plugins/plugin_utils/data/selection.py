@@ -1,39 +1,33 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Decide which data of a swarm is backed up, and how. Pure."""
+"""Decide which data of a swarm is backed up. Pure."""
 
 from __future__ import annotations
 
+import collections
 import dataclasses
 import functools
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.restoring_label import RESTORING
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import (
     BACKUP,
     LocalData,
     is_named,
-    local_data,
+    is_system_path,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import ANONYMOUS, Holding, SwarmData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.groups import Group, NodeGroups
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import ANONYMOUS, PRIVATE, Holding, SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Use
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.services import Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import (
     Selector,
     ServiceSettings,
     overrides_of,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.swarm import SwarmOptions
-
-
-@dataclasses.dataclass
-class Group:
-    """Data of one node that is copied at one moment, as swarm_data_backup takes it."""
-
-    method: str
-    data: list[LocalData]
-    task: str = ""
-    dump: str = ""
 
 
 class Selection:
@@ -56,11 +50,9 @@ class Selection:
             )
             for name, service in swarm.services.items()
         }
-        self.notes: list[str] = []
-        self.failures = [*self._service_problems(), *self._unseen_nodes()]
-        self.groups = {node_id: groups for node_id in swarm.facts if (groups := self._groups_on(node_id))}
-
-    # -- what ----------------------------------------------------------------------------------------------------
+        self.notes = [each.note for name, each in self.settings.items() if each.note and self.is_service_selected(name)]
+        self.failures = [*self._service_problems(), *self._unseen_nodes(), *self._private_data()]
+        self.groups = self._groups()
 
     def is_service_selected(self, name: str) -> bool:
         """Whether all volumes of a service are selected."""
@@ -84,8 +76,9 @@ class Selection:
     def _is_in_scope(self, holding: Holding) -> bool:
         """Whether it belongs to something that is selected as a whole."""
         owners = {use.service for use in holding.uses} or {name.partition(".")[0] for name in holding.containers}
-        if holding.uses or (holding.obstacle == ANONYMOUS and owners & self.settings.keys()):
-            return any(map(self.is_service_selected, owners & self.settings.keys()))
+        services = [name for name in owners if name in self.settings]
+        if holding.uses or (holding.obstacle == ANONYMOUS and services):
+            return any(map(self.is_service_selected, services))
         is_garbage = holding.obstacle == ANONYMOUS and not holding.containers
         return not is_garbage and any(each.is_all for each in self.selectors)
 
@@ -96,12 +89,23 @@ class Selection:
         if self._is_named(holding):
             return ""
         if holding.is_expendable:
-            return "disposable, shared or read-only"
+            return "disposable, shared or read-only. Name it in swarm_data_select to back it up"
         if not self._is_in_scope(holding):
             return "not selected"
         if holding.data.kind != "volume" and not self._site.swarm_data_bind_mounts:
             return "bind mounts need swarm_data_bind_mounts=true, or their path in swarm_data_select"
         return ""
+
+    def selects_mount(self, service: Service, mount: Json, data: LocalData | None = None) -> bool:
+        """Whether the data of a mount would be backed up if a node had it. C(data) is its name there, if that is known."""
+        node = self.swarm.any_node
+        assumed = self.swarm.assumed_holding(node, service.data_of(mount, node, 1), mount)
+        is_system = mount["Type"] == "bind" and is_system_path(mount["Source"])
+        return not is_system and not self.why_skipped(dataclasses.replace(assumed, data=data or assumed.data))
+
+    @property
+    def has_selected_mounts(self) -> bool:
+        return any(self.selects_mount(each, mount) for each in self.swarm.services.values() for mount in each.mounts)
 
     @functools.cached_property
     def wanted(self) -> list[Holding]:
@@ -117,19 +121,13 @@ class Selection:
             if reason and (is_in_use or self._is_in_scope(holding) or self._is_named(holding)):
                 users = sorted({use.service for use in holding.uses}) or holding.containers
                 lines.append(f"{holding}{' (' + ', '.join(users) + ')' if users else ''}: {reason}")
-        return [*lines, *self._unlocated_paths()]
+        return lines
 
-    def _unlocated_paths(self) -> t.Iterator[str]:
-        """Only a task shows on which node a bind mount is."""
-        for name, service in self.swarm.services.items():
-            if any(replica.node_id for replica in service.facts.replicas):
-                continue
-            is_selected = self._site.swarm_data_bind_mounts and self.is_service_selected(name)
-            for data in local_data(service.spec, self.swarm.workloads.policy):
-                is_labelled = is_named(data.source, self.settings[name].patterns)
-                is_wanted = is_selected or is_labelled or any(each.names_data(data) for each in self.selectors)
-                if data.kind != "volume" and is_wanted:
-                    yield f"{data} ({name}): the service has no task, so its node is unknown"
+    def _private_data(self) -> t.Iterator[str]:
+        """What the user has named is not skipped quietly: it may have more than the archives."""
+        for holding in self.swarm.holdings:
+            if holding.obstacle == PRIVATE and self._is_named(holding):
+                yield f"Could not back up {holding}: {PRIVATE}. Select only other paths, or move swarm_backup_directory."
 
     def matches(self, selector: Selector) -> bool:
         """Whether an entry of swarm_data_select names anything in this swarm."""
@@ -138,15 +136,17 @@ class Selection:
 
     def _service_problems(self) -> t.Iterator[str]:
         owners = {use.service for holding in self.wanted for use in holding.uses}
+        matched = collections.defaultdict(set)
+        for holding in self.swarm.holdings:
+            for use in holding.uses:
+                matched[use.service].update(self._matching_patterns(holding, use))
         for name, settings in self.settings.items():
             service = self.swarm.services[name]
             if settings.problem and (name in owners or self.is_service_selected(name)):
                 yield settings.problem
             if name in owners and RESTORING in service.spec["Labels"]:
                 yield f"The data of service {name} may be half restored. Run quorate.swarm.restore_data again."
-            uses = ((holding, use) for holding in self.swarm.holdings for use in holding.uses if use.service == name)
-            matched = {word for holding, use in uses for word in self._matching_patterns(holding, use)}
-            unmatched = [word for word in settings.patterns if word not in matched]
+            unmatched = [word for word in settings.patterns if word not in matched[name]]
             if unmatched and any(replica.node_id for replica in service.facts.replicas):
                 yield f"The label {BACKUP} of service {name} names {', '.join(unmatched)}, which it does not mount."
 
@@ -157,10 +157,11 @@ class Selection:
             for name, service in self.swarm.services.items()
             if not service.facts.replicas or not all(replica.node_id for replica in service.facts.replicas)
         )
+        wanted = _by_node(self.wanted)
         for node_id, node in self.swarm.nodes.items():
             if node_id in self.swarm.facts:
                 continue
-            own = ", ".join(str(holding.data) for holding in self.wanted if holding.node.id == node_id)
+            own = ", ".join(str(holding.data) for holding in wanted[node_id])
             is_present = node_id in self.swarm.hosts or node.state == "ready"
             if own or (is_open_ended and is_present):
                 yield f"Could not back up {own or 'the volumes'} of node {node.hostname}: {self.swarm.why_unseen(node_id)}."
@@ -175,58 +176,20 @@ class Selection:
         is_service = any(selector.selects_service(service.names) for service in self.swarm.services.values())
         return selector.name.kind == "volume" or not (selector.name.kind or is_service)
 
-    # -- how -----------------------------------------------------------------------------------------------------
-
-    def _groups_on(self, node_id: str) -> list[Group]:
-        holdings = [holding for holding in self.wanted if holding.node.id == node_id]
-        groups = []
-        for name, settings in self.settings.items():
-            if settings.method == "dump":
-                groups += self._dumps(name, node_id, holdings)
-                dumped = {data for group in groups for data in group.data}
-                holdings = [holding for holding in holdings if holding.data not in dumped]
-        live = [holding for holding in holdings if self._is_live(holding)]
-        if live:
-            groups.append(Group("live", [holding.data for holding in live]))
-        return groups + _pause_groups([holding for holding in holdings if holding not in live])
-
-    def _is_live(self, holding: Holding) -> bool:
-        writers = [use for use in holding.uses if not use.read_only]
-        return bool(writers) and all(self.settings[use.service].method == "live" for use in writers)
-
-    def _dumps(self, name: str, node_id: str, holdings: t.Sequence[Holding]) -> list[Group]:
-        """One dump for each running task of a service on a node, unless it shares its volumes with an earlier one."""
-        settings, groups = self.settings[name], t.cast("list[Group]", [])
-        for replica in (each for each in self.swarm.services[name].facts.replicas if each.node_id == node_id):
-            own = {
-                use.target: holding
-                for holding in holdings
-                for use in holding.uses
-                if use.service == name and replica.slot in use.slots and not use.read_only
-                if not any(holding.data in group.data for group in groups)
-            }
-            if not own:
-                continue
-            if not replica.task:
-                self.notes.append(f"{name} is not running, so its files are copied instead of a dump")
-            elif (len(own) > 1 and not settings.dumped) or not set(settings.dumped) <= own.keys():
-                self.failures.append(
-                    f"Service {name} has selected data at {', '.join(sorted(own))}, which was copied instead of a dump. "
-                    f"List the mount targets that its dump contains in the label {BACKUP}.dumped."
-                )
-            else:
-                data = list(dict.fromkeys(own[target].data for target in settings.dumped or own))
-                groups.append(Group("dump", data, replica.task, settings.dump))
+    def _groups(self) -> dict[str, list[Group]]:
+        holdings, wanted = _by_node(self.swarm.holdings), _by_node(self.wanted)
+        groups = {}
+        for node_id in self.swarm.facts:
+            if wanted[node_id]:
+                found = NodeGroups(self.swarm, self.settings, holdings[node_id], wanted[node_id])
+                groups[node_id] = found.groups
+                self.notes += found.notes
+                self.failures += found.failures
         return groups
 
 
-def _pause_groups(holdings: t.Iterable[Holding]) -> list[Group]:
-    """Put together what one task or container writes, and what shares a writer with that."""
-    found: list[tuple[set[str], list[LocalData]]] = []
+def _by_node(holdings: t.Iterable[Holding]) -> dict[str, list[Holding]]:
+    found = collections.defaultdict(list)
     for holding in holdings:
-        writers = {f"{use.service}/{slot}" for use in holding.uses if not use.read_only for slot in use.slots}
-        writers = writers or set(holding.containers)
-        related = [group for group in found if group[0] & writers]
-        merged = (writers.union(*(each for each, dummy in related)), [one for dummy, data in related for one in data])
-        found = [*(group for group in found if group not in related), (merged[0], [*merged[1], holding.data])]
-    return [Group("pause", data) for dummy, data in found]
+        found[holding.node.id].append(holding)
+    return found

@@ -11,6 +11,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import BackupStatus, SwarmBackups
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.selection import Selection
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_settings import play_for
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.assessment import with_findings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks import data_backups
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding
@@ -30,9 +31,10 @@ def assess_data(play: Play, health: SwarmHealth, swarm: Swarm | None) -> SwarmHe
     try:
         if swarm is None or not swarm.host:
             raise Refused("list the volumes", "no manager with a leader has answered")
-        held = SwarmData(play, swarm)
+        own = play_for(play, swarm)[0]
+        held = SwarmData(own, swarm)
         findings += data_backups.check_restores(held)
-        data = dataclasses.replace(data, volumes=volumes_of(Selection(held, play.site), backups))
+        data = dataclasses.replace(data, volumes=volumes_of(Selection(held, own.site), backups))
     except Refused as error:
         if health.host:  # otherwise quorum_lost has said it
             what = f"could not {error.attempted}: {error.cause}"

@@ -57,7 +57,7 @@ def _is_origin(selection: Selection, holding: Holding, node_id: str, hostname: s
 
 def _last_backup(selection: Selection, holding: Holding, backups: SwarmBackups) -> LastBackup | None:
     found = (
-        LastBackup(copy.created, copy.method, copy.size, point.id, point.is_complete)
+        LastBackup(copy.created, copy.method, copy.size, copy.point or point.id, point.is_complete)
         for point in backups.points
         for copy in point.copies
         if _is_origin(selection, holding, copy.node_id, point.hostname(copy.node_id), copy.source)

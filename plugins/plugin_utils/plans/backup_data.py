@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import collections
 import dataclasses
 import typing as t
 
@@ -12,19 +13,18 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage impor
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_backup import DataBackupResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import DATA_TAG
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import SwarmData, point_directory
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.data_snapshots import DATA_TAG, SEALING_TAG
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import point_directory
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import (
     Copy,
     Point,
-    point_id,
     size_text,
     tags_of,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.new_point import NewPoint
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import StoredPoint
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.selection import Group
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import OpenedRepository, StoredPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import Selector
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_settings import HostSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.metrics import MetricsFile, data_run_metrics, point_metrics
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import describe_states, strays, swarms_of
@@ -34,18 +34,38 @@ _METHODS = {"pause": "paused copy", "dump": "dump", "live": "LIVE copy, which ma
 
 
 @dataclasses.dataclass(frozen=True)
+class DataStep:
+    kind: str
+    source: str
+    lineage: str
+
+
+@dataclasses.dataclass(frozen=True)
+class GroupStep:
+    method: str
+    data: list[DataStep]
+    task: str
+    dump: str
+    targets: list[str]
+
+
+@dataclasses.dataclass(frozen=True)
 class NodeStep:
     """The options of swarm_data_backup on one host."""
 
-    manager: str  #: the host that stands for its swarm
     tags: list[str]
-    groups: list[Group]
+    groups: list[GroupStep]
     images: list[str]
+    private_paths: list[str]
+
+
+@dataclasses.dataclass(kw_only=True)
+class TransfersPlan(Plan):
+    steps: dict[str, NodeStep] = dataclasses.field(default_factory=dict)
 
 
 @dataclasses.dataclass(kw_only=True)
 class BackupDataPlan(Plan):
-    steps: dict[str, NodeStep] = dataclasses.field(default_factory=dict)
     managers: dict[str, str]  #: the cluster ID of each manager that is archived
     directory: str  #: where it keeps that archive
 
@@ -79,30 +99,40 @@ class BackupDataStats:
     swarms: list[PointStats]
 
 
-def _new_points(play: Play) -> list[NewPoint]:
+def _new_points(play: Play, began: float) -> list[NewPoint]:
     swarms = (swarm for swarm in swarms_of(play.infos) if swarm.host and not swarm.problem)
-    return [NewPoint(play, SwarmData(play, swarm)) for swarm in swarms]
+    return [NewPoint(play, swarm, moment_text(began)) for swarm in swarms]
+
+
+def _opened_points(play: Play) -> list[NewPoint]:
+    """Those of the planned points whose repository is open."""
+    planned, opened = play.required("plan", BackupDataPlan), play.outcomes("opened", object)
+    points = _new_points(play, planned.decided_at)
+    return [each for each in points if each.manager in planned.managers and opened[each.manager].succeeded]
+
+
+def host_settings(play: Play) -> HostSettings:
+    """Report the variables of one host."""
+    return HostSettings.of(play)
 
 
 def plan(play: Play) -> BackupDataPlan:
     """Decide what each node stores."""
-    points = _new_points(play)
+    points = _new_points(play, play.now)
     if not points:
         problems = "; ".join(swarm.problem for swarm in swarms_of(play.infos)) or describe_states(play.infos)
         raise Refused("back up data", f"no swarm can be used ({problems})", "Run quorate.swarm.health")
     if all(point.is_empty for point in points):
         remedy = f"Add the label {BACKUP}=true to services, or set swarm_data_select, as in -e swarm_data_select=all"
         skipped = [f"skipped {line}" for point in points for line in point.selection.skipped]
-        reasons = "; ".join([*_unmatched(play, points), *skipped])
+        reasons = "; ".join([*_unmatched(points), *skipped])
         raise Refused("back up data", f"no data is selected{f' ({reasons})' if reasons else ''}", remedy)
-    decided = BackupDataPlan(managers={}, directory=point_directory(play))
+    decided = BackupDataPlan(managers={}, directory=point_directory(play.site.swarm_backup_directory))
     for point in (each for each in points if not each.is_empty):
         swarm = point.selection.swarm
         decided.managers[point.manager] = point.cluster_id
-        tags = [DATA_TAG, *tags_of(point.cluster_id, point_id(moment_text(play.now)))]
         for node_id in point.busy_nodes:
             groups = point.selection.groups.get(node_id, [])
-            decided.steps[swarm.hosts[node_id]] = NodeStep(point.manager, tags, groups, point.images_from(node_id))
             decided.lines += [
                 f"{swarm.hosts[node_id]}: will back up {', '.join(map(str, group.data))} ({_METHODS[group.method]})"
                 for group in groups
@@ -115,32 +145,49 @@ def plan(play: Play) -> BackupDataPlan:
     return decided
 
 
-def _unmatched(play: Play, points: t.Sequence[NewPoint]) -> t.Iterator[str]:
-    """The entries of the inventory that name nothing in any swarm."""
-    site = play.site
-    for variable, values in (
-        ("swarm_data_select", site.swarm_data_select),
-        ("swarm_data_images", site.swarm_data_images),
-    ):
-        for selector in Selector.parse(values, variable):
-            if not any(point.selection.matches(selector) for point in points):
-                yield f"{selector.text} in {variable} matches nothing"
-    for name in site.swarm_data_services:
-        if not any(name in point.selection.swarm.services for point in points):
-            yield f"{name} in swarm_data_services is not a service"
+def _unmatched(points: t.Sequence[NewPoint]) -> list[str]:
+    """The entries of the inventory that name nothing in any of the swarms that have them."""
+    matches: dict[str, bool] = collections.defaultdict(bool)
+    for point in points:
+        site = point.site
+        for variable, values in (
+            ("swarm_data_select", site.swarm_data_select),
+            ("swarm_data_images", site.swarm_data_images),
+        ):
+            for selector in Selector.parse(values, variable):
+                matches[f"{selector.text} in {variable} matches nothing"] |= point.selection.matches(selector)
+        for name in site.swarm_data_services:
+            matches[f"{name} in swarm_data_services is not a service"] |= name in point.selection.swarm.services
+    return [problem for problem, is_matched in matches.items() if not is_matched]
+
+
+def transfers(play: Play) -> TransfersPlan:
+    """Give each node its work, now that the repository tells which data continues which."""
+    decided = TransfersPlan()
+    for point in _opened_points(play):
+        swarm = point.selection.swarm
+        tags = [DATA_TAG, SEALING_TAG, *tags_of(point.cluster_id, point.id)]
+        for node_id in point.busy_nodes:
+            host, groups = swarm.hosts[node_id], list(_group_steps(point, node_id))
+            decided.steps[host] = NodeStep(tags, groups, point.images_from(node_id), swarm.archive_directories(host))
+    return decided
+
+
+def _group_steps(point: NewPoint, node_id: str) -> t.Iterator[GroupStep]:
+    for group in point.selection.groups.get(node_id, ()):
+        data = [DataStep(each.kind, each.source, point.comparison.lineages[node_id, each]) for each in group.data]
+        yield GroupStep(group.method, data, group.task, group.dump, group.targets)
 
 
 def manifests(play: Play) -> ManifestsPlan:
     """Tie what the nodes have stored to the archive of their swarm."""
-    planned = play.required("plan", BackupDataPlan)
-    opened = play.outcomes("opened", object)
-    points = (each for each in _new_points(play) if each.manager in planned.managers and opened[each.manager].succeeded)
-    return ManifestsPlan(steps={point.manager: point.manifest(moment_text(planned.decided_at)) for point in points})
+    return ManifestsPlan(steps={point.manager: point.manifest() for point in _opened_points(play)})
 
 
 def report(play: Play) -> BackupDataReport:
     """Report the recovery point of each swarm. Anything that is selected and not in it fails the run."""
-    points, summary, stats = _new_points(play), BackupDataReport(), []
+    points = _new_points(play, play.required("plan", BackupDataPlan).decided_at)
+    summary, stats = BackupDataReport(), []
     for point in points:
         if point.is_empty:
             summary.lines.append(f"swarm {point.cluster_id}: no data is selected")
@@ -154,7 +201,7 @@ def report(play: Play) -> BackupDataReport:
     for host, problem in strays(play.infos, swarms).items():
         if problem:  # a manager may stand for a whole swarm that nobody else knows
             (summary.failures if host in managers else summary.lines).append(f"host {host}: {problem}")
-    summary.failures += [f"{problem}. Correct or remove it." for problem in _unmatched(play, points)]
+    summary.failures += [f"{problem}. Correct or remove it." for problem in _unmatched(points)]
     summary.stats = BackupDataStats(not summary.failures, stats)
     if play.site.swarm_metrics_directory and not play.check:
         summary.metrics = list(_metrics(play, stats))
@@ -187,10 +234,19 @@ def _report_point(play: Play, new: NewPoint, summary: Plan) -> PointStats:
             for each in point.images
         ]
     summary.lines += [f"Skipped {line}" for line in point.skipped]
-    notes = [*new.selection.notes, *(note for result in results for note in result.notes)]
+    opened = play.outcome("opened", OpenedRepository, new.manager).read_as(OpenedRepository)
+    if opened.changed and not play.check:
+        summary.lines.append("Created a new repository. If you expected earlier points, check swarm_data_repository")
+    notes = [
+        *opened.notes,
+        *new.selection.notes,
+        *new.comparison.notes,
+        *(note for result in results for note in result.notes),
+    ]
     summary.lines += [f"WARNING: {note}" for note in notes]
     if stored.removed:
         summary.lines.append(f"Removed older recovery points: {', '.join(stored.removed)}")
+    summary.lines += stored.retention_lines
     if stored.is_retention_postponed:
         summary.lines.append(f"WARNING: retention is left to the next backup. {stored.retention_problem}")
     elif stored.retention_problem:

@@ -12,20 +12,35 @@
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- a node that cannot answer is named at the end
 
+- name: Read what each host's variables select
+  quorate.swarm.swarm_plan:
+    operation: backup_data
+    phase: host_settings
+  register: __backup_data_settings
+
 - name: Select the data
   quorate.swarm.swarm_plan:
     operation: backup_data
-    seen: [__backup_data_info]
+    seen: [__backup_data_info, __backup_data_settings]
   register: __backup_data_plan
   run_once: true
 
 - name: Open the repository
   quorate.swarm.swarm_recovery_point:
     step: prepare
+    cluster_ids: ["{{ __backup_data_plan.managers[inventory_hostname] }}"]
   register: __backup_data_opened
   throttle: 1 # several swarms may share it
   ignore_errors: true # noqa ignore-errors -- reported at the end, with the other swarms
   when: inventory_hostname in __backup_data_plan.managers
+
+- name: Compare the data with that of the earlier points
+  quorate.swarm.swarm_plan:
+    operation: backup_data
+    phase: transfers
+    seen: [__backup_data_info, __backup_data_settings, __backup_data_plan, __backup_data_opened]
+  register: __backup_data_transfers
+  run_once: true
 
 - name: Archive the swarm state
   quorate.swarm.swarm_backup:
@@ -51,23 +66,23 @@
 
 - name: Copy and upload the data of each node
   quorate.swarm.swarm_data_backup:
-    groups: "{{ __backup_data_plan.steps[inventory_hostname].groups }}"
-    images: "{{ __backup_data_plan.steps[inventory_hostname].images }}"
-    tags: "{{ __backup_data_plan.steps[inventory_hostname].tags }}"
+    groups: "{{ __backup_data_transfers.steps[inventory_hostname].groups }}"
+    images: "{{ __backup_data_transfers.steps[inventory_hostname].images }}"
+    tags: "{{ __backup_data_transfers.steps[inventory_hostname].tags }}"
+    private_paths: "{{ __backup_data_transfers.steps[inventory_hostname].private_paths }}"
+    time_limit: "{{ backup_data_time_limit }}"
     pause_limit: "{{ backup_data_pause_limit }}"
   register: __backup_data_saved
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- likewise
-  when:
-    - inventory_hostname in __backup_data_plan.steps
-    - hostvars[__backup_data_plan.steps[inventory_hostname].manager].__backup_data_opened is success
+  when: inventory_hostname in __backup_data_transfers.steps
 
 - name: Assemble the manifests
   quorate.swarm.swarm_plan:
     operation: backup_data
     phase: manifests
-    seen: [__backup_data_info, __backup_data_plan, __backup_data_opened, __backup_data_archived, __backup_data_fetched,
-           __backup_data_saved]
+    seen: [__backup_data_info, __backup_data_settings, __backup_data_plan, __backup_data_opened, __backup_data_archived,
+           __backup_data_fetched, __backup_data_saved]
   register: __backup_data_manifests
   run_once: true
 
@@ -85,7 +100,8 @@
   quorate.swarm.swarm_plan:
     operation: backup_data
     phase: report
-    seen: [__backup_data_info, __backup_data_opened, __backup_data_saved, __backup_data_stored]
+    seen: [__backup_data_info, __backup_data_settings, __backup_data_plan, __backup_data_opened, __backup_data_saved,
+           __backup_data_stored]
   register: __backup_data_report
   run_once: true
 

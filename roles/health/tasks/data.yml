@@ -11,6 +11,12 @@
   ignore_errors: true # noqa ignore-errors -- the other checks report a host that cannot answer
   when: __health_info is reachable
 
+- name: Read what each host's variables select
+  quorate.swarm.swarm_plan:
+    operation: backup_data
+    phase: host_settings
+  register: __health_settings
+
 - name: Read the recovery points and their verifications
   quorate.swarm.swarm_recovery_point:
     step: status
@@ -23,6 +29,6 @@
   quorate.swarm.swarm_plan:
     operation: health
     phase: judge_data
-    seen: [health_result, __health_info, __health_holdings, __health_backups]
+    seen: [health_result, __health_info, __health_holdings, __health_settings, __health_backups]
   register: health_result
   run_once: true

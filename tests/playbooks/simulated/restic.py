@@ -9,6 +9,7 @@ import hashlib
 import json
 from pathlib import Path
 
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import Listing
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import repository
 
@@ -38,6 +39,9 @@ class Restic:
         found = (json.loads(file.read_text()) for file in sorted(self.folder.glob("*.json")))
         return [snapshot for snapshot in found if tags <= set(snapshot["tags"])]
 
+    def listing(self, *options):
+        return Listing(self.snapshots(*options), is_whole=True, unreadable=())
+
     def add(self, tags, files):
         """Store a snapshot, and return its ID."""
         identifier = hashlib.sha256(repr([tags, files, self.snapshots()]).encode()).hexdigest()
@@ -58,6 +62,8 @@ class Restic:
             self.folder.mkdir(parents=True, exist_ok=True)
             (self.folder / "key").write_text(self.key)
             return ""
+        if words[0] == "prune":
+            return ""
         if words[0] == "dump":
             content = self.read(words)
             output.write(content)
@@ -65,9 +71,10 @@ class Restic:
         files = {name: (directory / name).read_text() for name in words[words.index("--") + 1 :]}
         return self.add(words[words.index("--tag") + 1].split(","), files)
 
-    def run_once(self, words):
-        assert words[0] == "forget"
-        for identifier in (word for word in words[1:] if not word.startswith("--")):
+    run_once = run
+
+    def forget(self, snapshots, *, prune=True, wait=True):
+        for identifier in snapshots:
             (self.folder / f"{identifier}.json").unlink()
 
 

@@ -6,29 +6,47 @@
 from __future__ import annotations
 
 import collections
+import os
 import typing as t
+from pathlib import Path
 
+from ...data.lineage import read_lineages
 from ...data.locations import OWN_VOLUME, is_started, name_of, obstacle_of, service_of
 from ...engine.client import Engine
 from ...engine.data_environment import data_environment
 from ...engine.model import Json, Task
 from ...engine.placement import REPLACED
-from ...engine.storage import BACKUP
+from ...engine.storage import BACKUP, bound_path, is_system_path
 from ...engine.workload import shared_storage, volumes_of
-from ...results.data_info import DataInfo, ImageInfo, Replica, ServiceDataInfo, VolumeInfo
+from ...results.data_info import DataInfo, ImageInfo, Replica, ServiceDataInfo, StandaloneWriter, VolumeInfo
 
 #: States of a task that has had a container with its volumes.
 _HAS_STARTED = ("starting", "running", "complete", "shutdown", "failed", "orphaned")
 
 
-def data_facts(engine: Engine, is_manager: bool) -> DataInfo:
+def data_facts(engine: Engine, is_manager: bool, root: Path) -> DataInfo:
+    """C(root) is the engine's data root."""
     containers = engine.containers()
     status = dict(engine.info().get("DriverStatus") or ())
+    volumes = _volumes(engine, containers)
+    names = {volume.name for volume in volumes}
+    lineages = [
+        each
+        for each in read_lineages(root)
+        if (each.source in names if each.kind == "volume" else os.path.exists(each.source))
+    ]
+    bound = {mount["Source"] for each in containers for mount in each.get("Mounts") or () if mount["Type"] == "bind"}
+    real_paths = {
+        path: os.path.realpath(path) for path in bound.union(each.source for each in lineages if each.kind != "volume")
+    }
     return DataInfo(
-        volumes=_volumes(engine, containers),
+        volumes=volumes,
         images=_images(engine, containers),
         keeps_digests="containerd" in status.get("driver-type", ""),
         services=_services(engine) if is_manager else [],
+        lineages=lineages,
+        links={os.path.normpath(path): real for path, real in sorted(real_paths.items()) if real != path},
+        writers=list(_standalone_writers(containers)),
     )
 
 
@@ -37,11 +55,26 @@ def _volumes(engine: Engine, containers: t.Iterable[Json]) -> list[VolumeInfo]:
     for container in filter(is_started, containers):
         for mount in container.get("Mounts") or ():
             users[mount.get("Name")].append(name_of(container))
-    return [
-        VolumeInfo(volume["Name"], obstacle_of(volume, shared), sorted(users[volume["Name"]]))
-        for volume in sorted(volumes_of(engine), key=lambda volume: volume["Name"])
-        if OWN_VOLUME not in (volume.get("Labels") or {})
-    ]
+    found = []
+    for volume in sorted(volumes_of(engine), key=lambda volume: volume["Name"]):
+        if OWN_VOLUME in (volume.get("Labels") or {}):
+            continue
+        obstacle = obstacle_of(volume, shared)
+        path = "" if obstacle else os.path.realpath(bound_path(volume.get("Options") or {}) or volume["Mountpoint"])
+        found.append(VolumeInfo(volume["Name"], obstacle, sorted(users[volume["Name"]]), path))
+    return found
+
+
+def _standalone_writers(containers: t.Iterable[Json]) -> t.Iterator[StandaloneWriter]:
+    """Stopped containers count too: their files are still there."""
+    for container in containers:
+        for mount in container.get("Mounts") or ():
+            if service_of(container) or not mount.get("RW"):
+                continue
+            if mount["Type"] == "volume":
+                yield StandaloneWriter(name_of(container), mount["Name"], "")
+            elif mount["Type"] == "bind" and not is_system_path(mount["Source"]):
+                yield StandaloneWriter(name_of(container), "", os.path.realpath(mount["Source"]))
 
 
 def _images(engine: Engine, containers: t.Iterable[Json]) -> list[ImageInfo]:

@@ -89,7 +89,7 @@ def report(host: Host) -> SwarmInfo:
         containers=from_engine("containers", engine.plain_containers),
         workloads=from_engine("workloads", lambda: workload_facts(engine, is_manager)),
         volumes=from_engine("volumes", lambda: sorted(volume["Name"] for volume in volumes_of(engine))),
-        data=from_engine("data", lambda: data_facts(engine, is_manager)),
+        data=from_engine("data", lambda: data_facts(engine, is_manager, host.state.path.parent)),
         start_problems=from_host("start", lambda: start_problems(host)),
         stopped_containers=from_engine("start", lambda: [container.name for container in stopped_containers(host)]),
         state_directory=state_directory_facts(host) if "disk" in gather or "identity" in gather else None,

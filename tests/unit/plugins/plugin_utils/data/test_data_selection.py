@@ -4,9 +4,12 @@
 
 from __future__ import annotations
 
+import posixpath
+import random
+
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import VolumeInfo
+from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import StandaloneWriter, VolumeInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.selection import Selection
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import app, data_play, mount, swarm_of
 
@@ -61,15 +64,6 @@ def test_what_is_left_out_is_listed():
         "bind mount /srv/files on w1 (db): bind mounts need swarm_data_bind_mounts=true, or their path in "
         "swarm_data_select",
     ]
-
-
-@pytest.mark.parametrize(
-    ("label", "options"),
-    [("/srv/files", {}), ("true", {"swarm_data_bind_mounts": True}), (None, {"swarm_data_select": ["/srv"]})],
-)
-def test_the_selected_bind_mount_of_a_stopped_service_is_not_left_out_silently(label, options):
-    found = select(app("web", "/srv/files", on=[], backup=label), app("other", "/opt", on=[]), **options)
-    assert found.skipped == ["bind mount /srv/files (web): the service has no task, so its node is unknown"]
 
 
 def test_a_label_that_names_no_mount_fails():
@@ -175,3 +169,87 @@ def test_the_archives_of_a_manager_never_go_where_workers_can_read_them(path):
     found = select(app("agent", path, on=["m1", "w1"], backup=path))
     assert [str(each) for each in found.wanted] == [f"bind mount {path} on w1"]
     assert "on m1 (agent): it has the swarm's state or archives" in found.skipped[0]
+
+
+def test_a_named_path_with_archives_makes_the_point_incomplete():
+    found = select(app("agent", "/var/backups", on=["m1"], backup="/var/backups"))
+    assert found.failures[0].startswith("Could not back up bind mount /var/backups on m1: it has the swarm's state")
+
+
+def test_archives_are_found_behind_a_bound_volume_and_a_link():
+    agent = app("agent", "archives", "/srv/link", "state", on=["m1"])
+    found = select(
+        agent,
+        volumes={"m1": [VolumeInfo("archives", path="/var/backups"), VolumeInfo("state", path="/srv/state")]},
+        facts={"m1": {"links": {"/srv/link": "/var/backups/quorate-swarm/old"}}},
+        swarm_data_select=["all"],
+        swarm_data_bind_mounts=True,
+    )
+    assert [str(each) for each in found.wanted] == ["volume state on m1"]
+
+
+DB = app("db", "site", backup="true", **COMMANDS)
+
+
+@pytest.mark.parametrize(
+    ("apps", "facts", "reason"),
+    [
+        ([app("db", mount("site", VolumeOptions={"Subpath": "db/"}), backup="true", **COMMANDS)], {}, "subpath db"),
+        ([DB, app("web", "site")], {}, "service web can write"),
+        ([DB, app("cron", "site", on=[])], {}, "service cron can write"),
+        ([DB, app("web", "/srv/site")], {}, "service web can write"),
+        ([DB, app("web", "/srv/site/uploads")], {}, "service web can write"),
+        ([DB, app("web", "/opt/link")], {"links": {"/opt/link": "/srv/site/uploads"}}, "service web can write"),
+        ([DB], {"writers": [StandaloneWriter("tool", "site", "")]}, "container tool can write"),
+        ([DB], {"writers": [StandaloneWriter("tool", "", "/srv/site/files")]}, "container tool can write"),
+    ],
+)
+def test_a_dump_does_not_stand_for_files_that_it_may_lack(apps, facts, reason):
+    found = select(*apps, volumes={"w1": [VolumeInfo("site", path="/srv/site")]}, facts={"w1": facts})
+    assert (groups(found), found.failures) == ([("pause", ["site"])], [])
+    assert reason in found.notes[0]
+
+
+@pytest.mark.parametrize(
+    ("other", "rest"),
+    [
+        (app("web", mount("site", ReadOnly=True)), []),
+        (app("web", "/srv/site2"), []),
+        (app("web", "/srv", backup="/srv", method="live"), [("live", ["/srv"])]),
+        (app("web", "/srv/site/uploads", backup="/srv/site/uploads"), [("pause", ["/srv/site/uploads"])]),
+    ],
+    ids=["reader", "beside", "around", "inside, with a copy"],
+)
+def test_a_dump_is_made_if_all_other_files_have_copies_of_their_own(other, rest):
+    found = select(DB, other, volumes={"w1": [VolumeInfo("site", path="/srv/site")]})
+    assert groups(found) == [("dump", ["site"]), *rest]
+
+
+@pytest.mark.parametrize("seed", range(40))
+def test_every_selected_file_has_one_authoritative_copy(seed):
+    """Each service writes one file. The innermost copy around it counts, and a dump has only its own service's file."""
+    chance = random.Random(seed)
+    paths = ["/srv/a", "/srv/a/b", "/srv/a/b/c", "/srv/a/d", "/srv/ab"]
+    bound = {"v1": "/var/lib/docker/volumes/v1/_data", "v2": chance.choice(paths), "v3": chance.choice(paths)}
+    apps, files, roots = [], {}, []
+    for number in range(chance.randint(2, 6)):
+        name, source = f"s{number}", chance.choice([*paths, *bound])
+        subpath = chance.choice(["", "", "b"]) if source in bound else ""
+        settings = chance.choice([{}, {"method": "live"}, COMMANDS, COMMANDS])
+        is_selected = chance.random() < 0.7
+        mounted = mount(source, VolumeOptions={"Subpath": subpath})
+        apps.append(app(name, mounted, backup=str(is_selected), **settings))
+        files[name] = posixpath.join(bound.get(source, source), subpath, name)
+        roots += [bound.get(source, source)] if is_selected else []
+    volumes = [VolumeInfo(name, path=path) for name, path in bound.items()]
+    found = select(*apps, volumes={"w1": volumes}, swarm_data_bind_mounts=True)
+    copies = [
+        (bound.get(data.source, data.source), group) for group in found.groups.get("id-w1", ()) for data in group.data
+    ]
+    listed = [data for group in found.groups.get("id-w1", ()) for data in group.data]
+    assert found.failures == [] and len(listed) == len(set(listed))
+    for name, file in files.items():
+        if any(file.startswith(f"{root}/") for root in roots):
+            around = [each for each in copies if file.startswith(f"{each[0]}/")]
+            dummy, group = max(around, key=lambda each: (len(each[0]), each[1].method == "dump"))
+            assert group.method != "dump" or group.task == f"id-{name}.1@w1", (file, group)

@@ -29,7 +29,7 @@ def manifest(archived=None, fetched="abc", settings=None, **saved):
         swarm_data_images=["all"],
         said=said,
     )
-    return NewPoint(play, swarm_of(play)).manifest(CREATED)
+    return NewPoint(play, swarm_of(play).swarm, CREATED).manifest()
 
 
 def test_a_complete_point():

@@ -12,6 +12,7 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import catalog, manifest
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.data_snapshots import DATA_TAG
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import host_steps
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.succession import Succession
@@ -39,7 +40,7 @@ def test_a_manifest_of_version_1_is_restored():
 @pytest.mark.parametrize(
     ("text", "cause"),
     [
-        (json.dumps({**json.loads(STORED), "version": 2}).encode(), "it has version 2"),
+        (json.dumps({**json.loads(STORED), "version": 3}).encode(), "it has version 3"),
         (STORED[:1000], "damaged"),
         (b"[]", "damaged"),
         (STORED.replace(b'"failures"', b'"other"'), "damaged"),
@@ -57,7 +58,7 @@ def test_the_tags_are_those_of_stored_snapshots():
         catalog.COMPLETE_TAG,
     ]
     assert tags == ["quorate-swarm-point", "swarm=b2ui", "point=20261226T020844Z", "complete"]
-    assert (catalog.DATA_TAG, catalog.MANIFEST) == ("quorate-swarm-data", "manifest.json")
+    assert (DATA_TAG, catalog.MANIFEST) == ("quorate-swarm-data", "manifest.json")
     assert manifest.created_of(manifest.tag_value({"tags": tags}, "point")) == "2026-12-26T02:08:44Z"
     assert manifest.tag_value({"tags": None}, "point") == ""
 

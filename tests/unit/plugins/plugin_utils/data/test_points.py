@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import datetime
-import random
 
 import pytest
 
@@ -15,7 +14,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import L
 
 START = datetime.datetime(2026, 1, 1, tzinfo=datetime.timezone.utc)
 NOW = (START + datetime.timedelta(days=4)).timestamp()
-RULES = ("keep_last", "keep_hourly", "keep_daily", "keep_weekly", "keep_monthly")
 
 
 def point(hours, cluster="blue", *, complete=True):
@@ -68,43 +66,3 @@ def test_the_swarm_is_never_guessed():
         points.choose([], "latest", [])
     assert choose("latest", red, clusters=["blue"]) == point(48)
     assert choose(red.id, red) == red
-
-
-def test_rules_add_up():
-    listed = [point(hours) for hours in (0, 12, 24, 36, 48, 50, 52)]
-    removed = points.superseded(listed, listed[-1], {"keep_last": 2, "keep_daily": 2})
-    assert removed == [point(48), point(24), point(12), point(0)]
-
-
-@pytest.mark.parametrize("seed", range(20))
-def test_retention_after_each_backup(seed):
-    """Compared with a repository to which only the complete points were written."""
-    chance = random.Random(seed)
-    rules = {name: chance.randint(1, 4) for name in chance.sample(RULES, chance.randint(1, 3))}
-    untouchable = [point(1, "red"), point(2, "red", complete=False), point(10**5)]
-    listed, flawless, hours, failure_rate = list(untouchable), [], 0, chance.choice([0.2, 0.8])
-    for dummy in range(40):
-        hours += chance.choice([0.25, 1, 7, 30, 400])
-        new = point(hours, complete=chance.random() > failure_rate)
-        listed.append(new)
-        chance.shuffle(listed)
-        assert points.superseded(listed, new, {}) == []
-        removed = points.superseded(listed, new, rules)
-        listed = [each for each in listed if each not in removed]
-        if new.is_complete:
-            gone = points.superseded([*flawless, new], new, rules)
-            flawless = [each for each in (*flawless, new) if each not in gone]
-        own = set(listed) - set(untouchable)
-        assert {new, *untouchable} <= set(listed)
-        assert {each for each in own if each.is_complete} == set(flawless)
-        assert len(own) <= 2 * sum(rules.values())
-        assert not new.is_complete or all(each.is_complete for each in own)
-
-
-@pytest.mark.parametrize(
-    ("identifier", "is_unused"),
-    [(point(0).id, False), (point(99).id, True), (point(98).id, False), (point(75).id, True), ("", False)],
-    ids=["kept", "removed", "still running", "abandoned", "foreign"],
-)
-def test_snapshots_go_with_their_point(identifier, is_unused):
-    assert points.is_unused(identifier, {point(0).id}, {point(99).id}, point(100)) is is_unused

@@ -1,0 +1,146 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide how the selected data of one node is copied: by a dump, paused or live. Pure.
+
+A restore replaces the whole of a volume or a path by what a dump builds. So a dump is used only for data that no other
+service or container writes to, or whose other parts have copies of their own.
+"""
+
+from __future__ import annotations
+
+import collections
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import BACKUP, LocalData
+from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import Replica
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.commands import dumped_targets
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import Holding, SwarmData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.path_index import PathIndex
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import ServiceSettings
+
+
+@dataclasses.dataclass
+class Group:
+    """Data of one node that is copied at one moment."""
+
+    method: str
+    data: list[LocalData]
+    task: str = ""
+    dump: str = ""
+    targets: list[str] = dataclasses.field(default_factory=list)  #: the mount targets that the dump stands for
+
+
+class NodeGroups:
+    """The groups of one node. Each wanted holding is in exactly one.
+
+    Attributes:
+        notes: Where they deviate from the settings.
+        failures: The settings that cannot be followed.
+    """
+
+    def __init__(
+        self,
+        swarm: SwarmData,
+        settings: t.Mapping[str, ServiceSettings],
+        holdings: t.Sequence[Holding],
+        wanted: t.Sequence[Holding],
+    ) -> None:
+        self._swarm, self._settings, self._node_id = swarm, settings, wanted[0].node.id
+        self._paths = PathIndex((each.path, each) for each in holdings)
+        self._wanted = {each.data for each in wanted}
+        self._dumped: set[LocalData] = set()
+        self.notes: list[str] = []
+        self.failures: list[str] = []
+        self.groups = self._dumps(wanted)
+        rest = [each for each in wanted if each.data not in self._dumped]
+        live = [each.data for each in rest if self._is_live(each)]
+        if live:
+            self.groups.append(Group("live", live))
+        self.groups += _pause_groups([each for each in rest if not self._is_live(each)])
+
+    def _is_live(self, holding: Holding) -> bool:
+        writers = [use for each in (holding, *self._paths.at(holding.path)) for use in each.writers]
+        return bool(writers) and all(self._settings[use.service].method == "live" for use in writers)
+
+    def _dumps(self, wanted: t.Sequence[Holding]) -> list[Group]:
+        """One dump for each running task, unless it shares its volumes with an earlier one."""
+        by_task: dict[tuple[str, int], dict[str, Holding]] = collections.defaultdict(dict)
+        for holding in wanted:
+            for use in holding.writers:
+                for slot in use.slots if self._settings[use.service].method == "dump" else ():
+                    by_task[use.service, slot][use.target] = holding
+        groups = []
+        for (name, slot), mounted in sorted(by_task.items()):
+            own = {target: each for target, each in mounted.items() if each.data not in self._dumped}
+            group = self._dump(name, self._replica(name, slot), own) if own else None
+            if group:
+                groups.append(group)
+                self._dumped.update(group.data)
+        return groups
+
+    def _replica(self, name: str, slot: int) -> Replica:
+        replicas = self._swarm.services[name].facts.replicas
+        return next(each for each in replicas if (each.slot, each.node_id) == (slot, self._node_id))
+
+    def _dump(self, name: str, replica: Replica, own: t.Mapping[str, Holding]) -> Group | None:
+        """The dump of a task with these holdings, by mount target; None if their files are copied instead."""
+        settings = self._settings[name]
+        if not replica.task:
+            self.notes.append(f"{name} is not running, so its files are copied instead of a dump")
+            return None
+        targets = dumped_targets(self._swarm.services[name].facts, settings, own.keys())
+        if not targets:
+            self.failures.append(
+                f"Service {name} has selected data at {', '.join(sorted(own))}, which was copied instead of a dump. "
+                f"List the mount targets that its dump contains in the label {BACKUP}.dumped."
+            )
+            return None
+        for target in targets:
+            if reason := self._why_not_covered(name, own[target]):
+                self.notes.append(f"{own[target]} is paused and copied instead of the dump of {name}, because {reason}")
+                return None
+        data = list(dict.fromkeys(own[target].data for target in targets))
+        return Group("dump", data, replica.task, settings.dump, targets)
+
+    def _why_not_covered(self, name: str, holding: Holding) -> str:
+        """Why a holding may have files that the dump of a service lacks; empty if it has none."""
+        subpaths = [use.subpath for use in holding.writers if use.service == name and use.subpath]
+        if subpaths:
+            return f"that service mounts only its subpath {subpaths[0]}"
+        uncopied = [each for each in self._paths.below(holding.path) if each.data not in self._wanted]
+        parts = [holding, *self._paths.at(holding.path), *uncopied]
+        others = {f"service {use.service}" for each in parts for use in each.writers if use.service != name}
+        volumes = {each.data.source for each in parts if each.data.kind == "volume"}
+        for writer in self._swarm.facts[self._node_id].writers:
+            is_inside = bool(holding.path) and f"{writer.path}/".startswith(f"{holding.path}/")
+            if writer.volume in volumes or is_inside:
+                others.add(f"container {writer.container}")
+        return (
+            f"{', '.join(sorted(others))} can write to it too. A read-only mount would allow the dump" if others else ""
+        )
+
+
+def _pause_groups(holdings: t.Sequence[Holding]) -> list[Group]:
+    """Put together what one task or container writes, and what shares a writer with that."""
+    by_writer = collections.defaultdict(list)
+    for position, holding in enumerate(holdings):
+        for writer in _writers_of(holding):
+            by_writer[writer].append(position)
+    groups, grouped = [], set()
+    for first in range(len(holdings)):
+        members, pending = [], [first]
+        while pending:
+            position = pending.pop()
+            if position not in grouped:
+                grouped.add(position)
+                members.append(position)
+                pending += [each for writer in _writers_of(holdings[position]) for each in by_writer.pop(writer, ())]
+        if members:
+            groups.append(Group("pause", [holdings[position].data for position in sorted(members)]))
+    return groups
+
+
+def _writers_of(holding: Holding) -> set[str]:
+    return {f"{use.service}/{slot}" for use in holding.writers for slot in use.slots} or set(holding.containers)

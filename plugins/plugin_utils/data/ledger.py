@@ -1,0 +1,238 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Compare the data that a swarm has with what it should have, by its services' specs and its earlier points. Pure.
+
+Data is identified by its lineage (module_utils/data/lineage.py). A task that has run on some data has a claim on it. The
+claim is broken if that data is on no node, or the task runs on other data. It then fails every backup that selects the
+data, until the task is back on it or the user gives it up.
+"""
+
+from __future__ import annotations
+
+import collections
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Json
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData, is_system_path
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import Holding
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import (
+    KnownData,
+    Ledger,
+    Point,
+    Use,
+    lineage_id,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.selection import Selection
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.services import Service
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import Selector
+
+Key = t.Tuple[str, LocalData]
+
+
+def ledger_of(points: t.Iterable[Point]) -> Ledger:
+    """The ledger after these points of one swarm, newest first. It reads no further than to one that has a ledger."""
+    without, ledger = [], Ledger()
+    for point in points:
+        if point.ledger:
+            ledger = point.ledger
+            break
+        without.append(point)
+    known, images = {each.lineage: each for each in ledger.data}, set(ledger.images)
+    for point in reversed(without):
+        images.update(name for image in point.images for name in image.services)
+        for copy in point.copies:
+            claims = [use for use in copy.uses if use.slots]
+            hostname = point.hostname(copy.node_id)
+            known[copy.lineage] = KnownData(
+                copy.lineage, copy.kind, copy.source, copy.node_id, hostname, claims, is_marked=False
+            )
+    return Ledger(list(known.values()), sorted(images), ledger.given_up)
+
+
+@dataclasses.dataclass(frozen=True)
+class Gap:
+    """Data that a service should have, and does not."""
+
+    service: Service
+    mount: Json
+    data: LocalData
+    what: str  #: a sentence without its end
+    lineage: str = ""  #: empty if no point has that data
+    slots: tuple[int, ...] = ()
+
+    @property
+    def key(self) -> str:
+        return f"{self.service.name}:{self.mount['Source']}"
+
+    def __str__(self) -> str:
+        name = f"service/{self.service.name}"
+        remedy = (
+            f"Restore it with quorate.swarm.restore_data -e restore_data={name}"
+            if self.lineage
+            else "Start it on its data"
+        )
+        return f"{self.what}. {remedy}, or give the data up with -e backup_data_give_up={name}."
+
+
+class Comparison:
+    """One swarm, compared with its ledger.
+
+    Attributes:
+        lineages: That of each holding. Data that is new starts one.
+        failures: The selected data that is missing.
+        notes: What has been given up, or has vanished, since the ledger was written.
+    """
+
+    def __init__(self, selection: Selection, ledger: Ledger, give_up: t.Sequence[Selector], point_id: str) -> None:
+        self._selection, self._swarm, self._ledger = selection, selection.swarm, ledger
+        self._known = {each.lineage: each for each in ledger.data}
+        self._holders = self._find_holders()
+        inherited = {holding.key: lineage for lineage, holding in self._holders.items()}
+        self.lineages = {
+            each.key: inherited.get(each.key) or lineage_id(point_id, *each.key) for each in self._swarm.holdings
+        }
+        records = (each.lineage for each in self._swarm.holdings if each.lineage)
+        self._replaced = {lineage for record in records for lineage in record.replaced} - self._holders.keys()
+        broken = [gap for known in ledger.data if known.lineage not in self._replaced for gap in self._broken(known)]
+        self._absent = list(self._absent_data())
+        reported = {gap.key for gap in broken}.union(ledger.given_up)
+        gaps = [*broken, *(gap for gap in self._absent if gap.key not in reported)]
+        self._open = [gap for gap in gaps if not _is_named(gap, give_up)]
+        self._given_up = [gap for gap in gaps if _is_named(gap, give_up)]
+        self._claimed = {gap.lineage for gap in self._open}
+        self.failures = list(dict.fromkeys(str(gap) for gap in self._open if self._is_selected(gap)))
+        self.notes = [f"Given up: {gap.what}" for gap in self._given_up] + list(self._vanished())
+
+    # -- which holding is which data -----------------------------------------------------------------------------
+
+    def _find_holders(self) -> dict[str, Holding]:
+        """The holding of each lineage. A restore to another node leaves two, and the one in use continues it."""
+        unmarked = collections.defaultdict(list)
+        for known in self._known.values():
+            if not known.is_marked or known.node_id not in self._swarm.facts:
+                unmarked[known.data].append(known)
+        candidates = collections.defaultdict(list)
+        for holding in self._swarm.holdings:
+            lineage = holding.lineage.id if holding.lineage else self._by_name(holding, unmarked[holding.data])
+            if lineage:
+                candidates[lineage].append(holding)
+        return {lineage: self._heir(lineage, own) for lineage, own in candidates.items()}
+
+    def _heir(self, lineage: str, holdings: t.Sequence[Holding]) -> Holding:
+        last_node = self._known[lineage].node_id if lineage in self._known else ""
+        return max(
+            holdings,
+            key=lambda each: (any(use.slots for use in each.uses), each.lineage is not None, each.node.id == last_node),
+        )
+
+    def _by_name(self, holding: Holding, namesakes: t.Iterable[KnownData]) -> str:
+        """The lineage of a holding whose record cannot exist yet, or cannot be read because its node is silent."""
+        for known in (each for each in namesakes if not each.is_retired):
+            has_rejoined = known.hostname == holding.node.hostname and known.node_id not in self._swarm.facts
+            if known.node_id == holding.node.id or (has_rejoined and not known.is_marked):
+                return known.lineage
+        return ""
+
+    def _may_exist(self, known: KnownData) -> bool:
+        is_unseen = known.node_id in self._swarm.nodes and known.node_id not in self._swarm.facts
+        return known.lineage in self._holders or known.lineage in self._swarm.recorded_lineages or is_unseen
+
+    # -- what is missing -----------------------------------------------------------------------------------------
+
+    def _broken(self, known: KnownData) -> t.Iterator[Gap]:
+        for claim in known.claims:
+            service = self._swarm.services.get(claim.service)
+            mounts = [each for each in service.mounts if each["Source"] == claim.template] if service else []
+            if service and mounts and (what := self._breach(known, claim, service)):
+                yield Gap(service, mounts[0], known.data, what, known.lineage, tuple(claim.slots))
+
+    def _breach(self, known: KnownData, claim: Use, service: Service) -> str:
+        """How a claim is broken; empty if it holds. A slot that was scaled away has none."""
+        replicas = [each for each in service.facts.replicas if each.slot in claim.slots]
+        if not self._may_exist(known):
+            if replicas or not service.facts.replicas:
+                return f"Service {service.name} has lost its {known.data}, which was on {known.hostname}"
+            return ""
+        holder = self._holders.get(known.lineage)
+        if service.is_global or (holder and any(use.slots for use in holder.uses if use.service == service.name)):
+            return ""
+        moved = [each for each in replicas if each.node_id and (holder or each.node_id != known.node_id)]
+        if not moved:
+            return ""
+        task, here = f"{service.name}.{moved[0].slot}", self._swarm.workloads.hostname(moved[0].node_id)
+        return f"Task {task} has left its {known.data} on {holder.node.hostname if holder else known.hostname}, and has other data on {here}"
+
+    def _absent_data(self) -> t.Iterator[Gap]:
+        """The mounts whose data is on no node. A volume of a service without tasks may just not have been created yet."""
+        holdings = collections.defaultdict(list)
+        for holding in self._swarm.holdings:
+            for use in holding.uses:
+                holdings[use.service, use.template].append(holding)
+        for service in self._swarm.services.values():
+            for mount in service.mounts:
+                is_path = mount["Type"] == "bind"
+                if is_path and is_system_path(mount["Source"]):
+                    continue
+                slots: set[int | None] = {each.slot for each in service.facts.replicas}
+                for slot in slots or ([None] if is_path else []):
+                    own = holdings[service.name, mount["Source"]]
+                    if not any(service.mount_names(mount, each.data, each.node, slot) for each in own):
+                        yield self._absence(service, mount, slot)
+
+    def _absence(self, service: Service, mount: Json, slot: int | None) -> Gap:
+        data = service.data_of(mount, self._swarm.any_node, slot)
+        if data.kind == "volume":
+            return Gap(service, mount, data, f"The {data} of service {service.name} is on no node")
+        return Gap(service, mount, data, f"Service {service.name} has no task, so the node with its {data} is unknown")
+
+    def _is_selected(self, gap: Gap) -> bool:
+        return self._selection.selects_mount(gap.service, gap.mount, gap.data)
+
+    def _is_retired(self, known: KnownData) -> bool:
+        return not self._may_exist(known) and known.lineage not in self._claimed
+
+    def _vanished(self) -> t.Iterator[str]:
+        for known in self._known.values():
+            if self._is_retired(known) and not known.is_retired and known.lineage not in self._replaced:
+                yield f"The {known.data} of {known.hostname} no longer exists. Its newest copy stays in the repository"
+
+    # -- the next ledger -----------------------------------------------------------------------------------------
+
+    def next_ledger(self, stored: t.Collection[Key], images: t.Iterable[str]) -> Ledger:
+        """The ledger of a point with copies of these holdings, and the images of these services."""
+        entries = {key: self._carried(known) for key, known in self._known.items()}
+        blocked = {(gap.key, slot) for gap in self._open if gap.lineage for slot in gap.slots}
+        for holding in self._swarm.holdings:
+            lineage, is_stored = self.lineages[holding.key], holding.key in stored
+            before = entries.get(lineage)
+            if before or is_stored:
+                claims = _claims(holding, before.claims if before else [], blocked)
+                is_marked = is_stored or holding.lineage is not None or bool(before and before.is_marked)
+                node, data = holding.node, holding.data
+                entries[lineage] = KnownData(lineage, data.kind, data.source, node.id, node.hostname, claims, is_marked)
+        given_up = {gap.key for gap in self._given_up}.union(self._ledger.given_up) & {gap.key for gap in self._absent}
+        saved = {*self._ledger.images, *images} & self._swarm.services.keys()
+        return Ledger(list(entries.values()), sorted(saved), sorted(given_up))
+
+    def _carried(self, known: KnownData) -> KnownData:
+        if self._is_retired(known):
+            return dataclasses.replace(known, claims=[], is_retired=True)
+        dropped = {gap.service.name for gap in self._given_up if gap.lineage == known.lineage}
+        claims = [claim for claim in known.claims if claim.service not in dropped]
+        return dataclasses.replace(known, claims=claims, is_retired=False)
+
+
+def _is_named(gap: Gap, selectors: t.Iterable[Selector]) -> bool:
+    return any(each.selects_service(gap.service.names) or each.names_data(gap.data) for each in selectors)
+
+
+def _claims(holding: Holding, before: t.Iterable[Use], blocked: t.Container[tuple[str, int]]) -> list[Use]:
+    """A task gets no claim on its new data while its old one is broken. A stopped service keeps its claims."""
+    claims = {(use.service, use.template): use for use in before}
+    for use in holding.uses:
+        slots = [slot for slot in use.slots if (f"{use.service}:{use.template}", slot) not in blocked]
+        if slots:
+            claims[use.service, use.template] = dataclasses.replace(use, slots=slots)
+    return list(claims.values())

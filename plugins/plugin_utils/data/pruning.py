@@ -1,0 +1,126 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Remove recovery points with their data: by retention, or because the user names them. It runs restic on the controller."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data import points, retention
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import Catalog, Inventory
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point, created_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import Listed
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import Pruned, RemovedPoints
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.retention import Contents, Series, contents_of
+
+
+class SoundPoints:
+    """Those points of one swarm whose manifest can be read and whose data is listed. Only they count as copies.
+
+    Attributes:
+        contents: What each of them has.
+        problems: Why each of the others does not count.
+    """
+
+    def __init__(self, catalog: Catalog, inventory: Inventory, listed: t.Iterable[Listed]) -> None:
+        self.contents: dict[Listed, Contents] = {}
+        self.problems: list[str] = []
+        for each in listed:
+            try:
+                point = catalog.read_alike(each)
+            except SwarmError as error:
+                self.problems.append(f"Recovery point {each.id} cannot be read: {error}")
+                continue
+            present = inventory.snapshots.data.get(each.id, ())
+            if len(present) >= each.data_snapshots and (each.contents or point.snapshots.issubset(present)):
+                self.contents[each] = contents_of(point)
+            else:
+                self.problems.append(f"The repository lacks data of recovery point {each.id}.")
+
+
+def apply_retention(catalog: Catalog, inventory: Inventory, point: Point, new: Listed, *, takes_all: bool) -> Pruned:
+    """Remove what a new point supersedes, and the data of killed runs. C(inventory) is from before the new point.
+
+    Raises RepositoryInUse without waiting. A later backup then removes them.
+    """
+    rules, pruned = catalog.repository.keep, Pruned()
+    if not rules:
+        return pruned
+    inventory.require_whole()
+    series = Series.of(inventory.points, new, rules, takes_all=takes_all)
+    sound = SoundPoints(catalog, inventory, series.own)
+    verdict = retention.judge({**sound.contents, new: contents_of(point)}, point, rules)
+    unlisted = inventory.snapshots.data.keys() - {each.id for each in inventory.points}
+    orphans = sorted(each for each in unlisted if retention.is_overdue(each, new))
+    abandoned = [each for each in orphans if inventory.snapshots.has_no_point(each)]
+    pruned.removed = [each.id for each in verdict.superseded]
+    catalog.forget(inventory, [*pruned.removed, *abandoned], wait=False)
+    if abandoned:
+        pruned.lines.append(f"Removed the data of unfinished backups: {', '.join(abandoned)}")
+    pruned.lines += _kept_lines(point, verdict, series)
+    pruned.lines += [f"WARNING: {problem} That point is neither counted nor removed" for problem in sound.problems]
+    if strays := [each for each in orphans if each not in abandoned]:
+        pruned.lines.append(
+            f"WARNING: the repository has the data of {', '.join(strays)}, but no such recovery point. Copy the missing files of "
+            "points back, or remove that data with quorate.swarm.remove_points"
+        )
+    return pruned
+
+
+def _kept_lines(point: Point, verdict: retention.Verdict, series: Series) -> t.Iterator[str]:
+    names = {each.lineage: f"{each.data} of {each.hostname}" for each in (point.ledger.data if point.ledger else ())}
+    for identifier, lineages in sorted(verdict.last_copies.items()):
+        data = ", ".join(names[each] for each in lineages)
+        yield f"Kept {identifier} for the last copy of {data}. quorate.swarm.remove_points removes it"
+    if series.other:
+        yield (
+            f"Kept the points that were stored under other retention rules: {points.listing(series.other)}. "
+            "To apply the rules of this run to them, add -e swarm_prune_all_series=true"
+        )
+
+
+def remove_points(
+    catalog: Catalog, ids: t.Sequence[str], cluster_ids: t.Sequence[str], *, check_mode: bool
+) -> RemovedPoints:
+    """Remove points, or data whose point is missing. Without IDs it only lists the points. Raises SwarmError.
+
+    An ID that the repository lacks is no error, so that an interrupted removal can be repeated.
+    """
+    listed = [each for each in catalog.listed() if not cluster_ids or each.cluster_id in cluster_ids]
+    wanted = list(dict.fromkeys(each.strip().upper() for each in ids))
+    if not wanted:
+        return RemovedPoints([], [], listed, changed=False)
+    attempted = f"remove the recovery points {', '.join(wanted)}"
+    if malformed := [each for each in wanted if not created_of(each)]:
+        remedy = f"Use the IDs of the points: {points.listing(listed) or 'there are none'}"
+        raise Refused(attempted, f"{', '.join(malformed)} is no ID", remedy)
+    owners = [each for each in listed if each.id in wanted] or listed  # data without a point may be of any swarm
+    swarms = sorted({each.cluster_id for each in owners} or cluster_ids)
+    if len(swarms) > 1:
+        cause = f"that can mean the swarms {', '.join(swarms)}"
+        raise Refused(attempted, cause, "Choose one with -e swarm_archive_cluster_id=ID")
+    inventory = catalog.inventory(swarms[0] if swarms else "")
+    known = {each.id for each in inventory.points}.union(inventory.snapshots.data, inventory.snapshots.seals)
+    removed = [each for each in wanted if each in known]
+    last_copies = list(_last_copies(catalog, inventory, removed))
+    if not check_mode:
+        catalog.forget(inventory, wanted, wait=True)
+    return RemovedPoints(removed, last_copies, listed, changed=bool(removed))
+
+
+def _last_copies(catalog: Catalog, inventory: Inventory, ids: t.Container[str]) -> t.Iterator[str]:
+    remaining = SoundPoints(catalog, inventory, (each for each in inventory.points if each.id not in ids))
+    named = set().union(*remaining.contents.values())
+    for each in (one for one in inventory.points if one.id in ids):
+        try:
+            point = catalog.read_alike(each)
+        except SwarmError as error:
+            yield f"{each.id} may have last copies. {error}"
+            continue
+        lost = [point.describe(copy) for copy in point.copies if copy.lineage not in named]
+        lost += [what for item, what in retention.other_contents(point).items() if item not in named]
+        if lost:
+            yield f"{each.id} has the last copy of {', '.join(lost)}"
+        named.update(contents_of(point))

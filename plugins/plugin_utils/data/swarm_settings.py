@@ -1,0 +1,59 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The variables that select data, as the hosts of each swarm have them. Pure.
+
+A plan for all hosts sees the variables of the first one only. So each host reports its own in a phase before.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import Swarm
+
+#: All of them are empty or false by default.
+_OF_SWARM = (
+    "swarm_data_select",
+    "swarm_data_bind_mounts",
+    "swarm_data_images",
+    "swarm_data_services",
+    "swarm_disposable_volumes",
+    "swarm_shared_volumes",
+)
+
+
+@dataclasses.dataclass(kw_only=True)
+class HostSettings(Plan):
+    variables: Json
+    backup_directory: str
+
+    @classmethod
+    def of(cls, play: Play) -> HostSettings:
+        values = {name: play.options[name] for name in _OF_SWARM}
+        return cls(variables=values, backup_directory=play.site.swarm_backup_directory)
+
+
+def reported_settings(play: Play, hosts: t.Iterable[str]) -> dict[str, HostSettings]:
+    outcomes = play.outcomes("settings", HostSettings)
+    return {host: own for host in hosts if host in outcomes and (own := outcomes[host].value)}
+
+
+def play_for(play: Play, swarm: Swarm) -> tuple[Play, list[str]]:
+    """The play with the settings of a swarm, and a sentence on each variable that its hosts set differently."""
+    reported = reported_settings(play, swarm.infos)
+    if not reported:
+        return play, []
+    options, conflicts = dict(play.options), []
+    for name in _OF_SWARM:
+        given = {host: own.variables[name] for host, own in reported.items() if own.variables[name]}
+        first = next(iter(given), next(iter(reported)))
+        options[name] = reported[first].variables[name]
+        if others := [host for host, value in given.items() if value != options[name]]:
+            conflicts.append(
+                f"{name} differs between {first}, whose value was used, and {', '.join(others)}. "
+                "Give it one value for all hosts of a swarm."
+            )
+    return dataclasses.replace(play, options=options), conflicts

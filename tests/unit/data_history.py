@@ -1,0 +1,179 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A swarm whose data is backed up again and again, by the planners of backup_data, into a repository in memory."""
+
+from __future__ import annotations
+
+import dataclasses
+import datetime
+import hashlib
+import json
+from unittest import mock
+
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import Listing
+from ansible_collections.quorate.swarm.plugins.module_utils.data.lineage import Lineage
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data import history, points, storing
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import Catalog
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.new_point import NewPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import backup_data
+from ansible_collections.quorate.swarm.tests.unit.data_swarms import NODES, app, data_play, stored, swarm_of
+
+START = datetime.datetime(2026, 1, 1, tzinfo=datetime.timezone.utc)
+
+
+class MemoryRestic:
+    """What the catalog uses of ResticProgram. The snapshots of C(unreadable) are skipped, as restic does."""
+
+    def __init__(self):
+        self.stored, self.unreadable, self.reads = {}, set(), 0
+
+    def with_timeout(self, seconds):
+        return self
+
+    def prepare(self, **options):
+        return False
+
+    def add(self, tags, files):
+        identifier = hashlib.sha256(repr([tags, files]).encode()).hexdigest()
+        self.stored[identifier] = {"id": identifier, "tags": tags, "files": files}
+        return identifier
+
+    def snapshots(self, *options):
+        tags = set(options[-1].split(",")) if "--tag" in options else set()
+        return [each for key, each in self.stored.items() if tags <= set(each["tags"]) and key not in self.unreadable]
+
+    def listing(self, *options):
+        return Listing(self.snapshots(*options), not self.unreadable, tuple(self.unreadable))
+
+    def read(self, words):
+        self.reads += 1
+        return self.stored[words[-2]]["files"][words[-1].lstrip("/")]
+
+    def run(self, words, *, directory=None):
+        if words[0] == "backup":
+            files = {name: (directory / name).read_bytes() for name in words[words.index("--") + 1 :]}
+            self.add(words[words.index("--tag") + 1].split(","), files)
+
+    run_once = run
+
+    def forget(self, snapshots, **options):
+        for identifier in snapshots:
+            del self.stored[identifier]
+
+
+@dataclasses.dataclass
+class Stored:
+    """A volume or a path on a node."""
+
+    content: str
+    record: Lineage | None = None
+
+
+class History:
+    """C(services) has the source and the node of each task of each service, C(data) what each node has."""
+
+    def __init__(self, staging):
+        self.staging, self.now = staging, START
+        self.points, self.volumes = MemoryRestic(), MemoryRestic()
+        self.services, self.data = {}, {name: {} for name in NODES}
+        self.down, self.removed, self.created = set(), set(), 0
+
+    def run(self, name, *nodes, source=None):
+        """Like Swarm, it starts a task on an empty volume where the node has none."""
+        source = source or self.services.get(name, (name,))[0]
+        self.services[name] = (source, nodes)
+        for node in filter(None, nodes):
+            self.created += 1
+            self.data[node].setdefault(source, Stored(f"{source} number {self.created}"))
+
+    def remove_node(self, node):
+        self.removed.add(node)
+        self.data[node] = {}
+        for name, (source, nodes) in self.services.items():
+            self.services[name] = (source, tuple("" if each == node else each for each in nodes))
+
+    def catalog(self, **keep):
+        with mock.patch(f"{Catalog.__module__}.require_restic"):
+            catalog = Catalog(Repository.parse({"repository": "local:/none", "password": "x", **keep}))
+        catalog._points, catalog._volumes = self.points, self.volumes
+        return catalog
+
+    def _play(self, **options):
+        apps = [app(name, source, on=nodes) for name, (source, nodes) in self.services.items()]
+        volumes = {node: [name for name in own if not name.startswith("/")] for node, own in self.data.items()}
+        facts = {
+            node: {"lineages": [each.record for each in own.values() if each.record]} for node, own in self.data.items()
+        }
+        return data_play(*apps, volumes=volumes, facts=facts, down=self.down, removed=self.removed, **options)
+
+    def back_up(self, select="all", *, hours=24, keep=None, takes_all=False, fails=(), is_killed=False, **options):
+        """Returns the stored point. The data of C(fails) cannot be stored. C(self.notes) has the comparison's."""
+        self.now += datetime.timedelta(hours=hours)
+        catalog = self.catalog(**(keep or {}))
+        play = self._play(swarm_data_select=[select], swarm_data_bind_mounts=True, **options)
+        opened = storing.open_repository(catalog, ["blue"], check_mode=False)
+        play.register("opened", {"m1": encode(opened)})
+        play.register("plan", {"m1": {"managers": {"m1": "blue"}, "directory": "", "decided_at": self.now.timestamp()}})
+        play.register("archived", {"m1": {"archive": "/swarm.tar.gz", "checksum": "abc"}})
+        play.register("fetched", {"m1": {"checksum": "abc"}})
+        steps = backup_data.transfers(play).steps
+        play.register(
+            "saved", {node: {"stored": list(self._upload(node, step, fails))} for node, step in steps.items()}
+        )
+        new = NewPoint(play, swarm_of(play).swarm, f"{self.now:%Y-%m-%dT%H:%M:%SZ}")
+        self.notes = new.comparison.notes
+        return None if is_killed else storing.store(catalog, new.manifest(), None, self.staging, takes_all=takes_all)
+
+    def _upload(self, node, step, fails):
+        for data in (each for group in step.groups for each in group.data if each.source not in fails):
+            own = self.data[node][data.source]
+            if not own.record or own.record.id != data.lineage:
+                own.record = Lineage(data.kind, data.source, data.lineage)
+            yield {**stored(data.source, node), "snapshot": self.volumes.add(step.tags, {"content": own.content})}
+
+    def restore(self, copy, node):
+        before = self.data[node].get(copy.source)
+        replaced = [before.record.id] if before and before.record and before.record.id != copy.lineage else []
+        self.data[node][copy.source] = Stored(
+            self.content_of(copy), Lineage(copy.kind, copy.source, copy.lineage, replaced)
+        )
+
+    def content_of(self, copy):
+        return self.volumes.stored[copy.snapshot]["files"]["content"]
+
+    def ids(self):
+        return sorted(each.id for each in self.catalog().listed())
+
+    def read(self, wanted="latest", **options):
+        catalog = self.catalog()
+        listed = catalog.listed()
+        return history.read_wanted(catalog, points.choose(listed, wanted, []), listed, wanted, **options)
+
+    def contents(self):
+        """What the copies of each listed point contain, by its ID. It fails if a snapshot is missing."""
+        manifests = (json.loads(each["files"]["manifest.json"]) for each in self.points.stored.values())
+        return {
+            each["id"]: {self.volumes.stored[copy["snapshot"]]["files"]["content"] for copy in each["copies"]}
+            for each in manifests
+        }
+
+    def downgrade(self):
+        """Turn the repository and the nodes into what release 1.0.0 would have left."""
+        for snapshot in self.points.stored.values():
+            manifest = {**json.loads(snapshot["files"]["manifest.json"]), "version": 1}
+            del manifest["ledger"], manifest["bind_sources"]
+            for copy in manifest["copies"]:
+                del copy["lineage"], copy["path"], copy["is_proven"]
+            snapshot["files"]["manifest.json"] = json.dumps(manifest).encode()
+            snapshot["tags"] = [
+                tag for tag in snapshot["tags"] if not tag.startswith(("series", "contents", "snapshots"))
+            ]
+        self.volumes.stored = {key: each for key, each in self.volumes.stored.items() if "content" in each["files"]}
+        for snapshot in self.volumes.stored.values():
+            snapshot["tags"] = [tag for tag in snapshot["tags"] if tag != "sealing=1"]
+        for own in self.data.values():
+            for each in own.values():
+                each.record = None

@@ -14,6 +14,10 @@ each_recovery = pytest.mark.parametrize(
 )
 
 
+def data_snapshots(site: Site) -> list[dict]:
+    return [each for each in snapshots(site, "volumes") if "quorate-swarm-data" in each["tags"]]
+
+
 def has_started(site: Site) -> bool:
     return any("data_at_start" in swarm or swarm.get("brought_back") for swarm in site.world.swarms.values())
 
@@ -34,7 +38,7 @@ def test_no_task_starts_before_every_host_has_its_data(site: Site, playbook, beg
     run = site.play(playbook, **case.options)
     assert run.status == 0 and case.done(), run.output
     assert site.world.hosts["w1"]["commands"] == [RESTORE]
-    assert {each["files"]["dump"] for each in snapshots(site, "volumes")} == {"", DUMP}
+    assert {each["files"]["dump"] for each in data_snapshots(site)} == {"", DUMP}
 
 
 @each_recovery
@@ -50,14 +54,28 @@ def test_the_plan_names_the_data_and_changes_nothing(site: Site, playbook, begin
 
 @pytest.mark.thorough
 @each_recovery
-def test_a_missing_snapshot_is_refused_before_any_change(site: Site, playbook, begin) -> None:
+def test_the_plan_finds_a_missing_snapshot_before_any_change(site: Site, playbook, begin) -> None:
     case = begin(site)
-    (lost,) = (each["id"] for each in snapshots(site, "volumes") if each["files"]["content"] == "orders")
+    (lost,) = (each["id"] for each in data_snapshots(site) if each["files"]["content"] == "orders")
     (site.controller / f"repository/volumes/{lost}.json").unlink()
     before = site.everything()
-    run = site.play(playbook, **case.options)
-    assert run.status != 0 and f"w1: Could not read the snapshot {lost}" in run.output, run.output
+    run = site.play(playbook, f"{playbook}_confirmed=no", **case.options)
+    assert run.status != 0 and "WARNING: w1: volume db of db cannot be restored" in run.output, run.output
     assert site.everything() == before
+
+
+@pytest.mark.trap
+@each_recovery
+def test_a_failed_dump_holds_back_only_its_service(site: Site, playbook, begin) -> None:
+    case = begin(site)
+    site.world.hosts["w1"]["command_fails"] = "no {{ such }} image"
+    run = site.play(playbook, **case.options)
+    assert run.status != 0 and "volume db of db was not restored" in " ".join(run.output.split()), run.output
+    assert has_started(site) and data_of(site) == {**DATA, "w1": {"queue-2": DATA["w1"]["queue-2"]}}
+
+    site.world.hosts["w1"]["command_fails"] = ""
+    run = site.play(playbook, **case.options)
+    assert run.status == 0 and data_of(site) == DATA, run.output
 
 
 @pytest.mark.thorough

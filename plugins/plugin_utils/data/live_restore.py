@@ -5,7 +5,9 @@
 
 from __future__ import annotations
 
+import collections
 import dataclasses
+import functools
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, is_job
@@ -27,9 +29,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads.place import (
     recorded_slots,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import Service, SwarmData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import Target, name_on
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.services import Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.succession import Succession
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json
 
@@ -60,16 +63,26 @@ class LiveRestore:
         self._node_of = {host: swarm.nodes[key] for key, host in swarm.hosts.items() if key in swarm.facts}
         self._places = {place.node.id: place for place in swarm.workloads.places}
         self._homes = {name: self._current_homes(service) for name, service in swarm.services.items()}
+        self._service_ids = {name: service.facts.id for name, service in swarm.services.items()}
         self.targets: list[Target] = []
+        self._restored: set[tuple[str, LocalData]] = set()  #: host and data of the targets
+        self._targets_near: dict[str, list[Target]] = collections.defaultdict(list)  #: those a service may mount
         # A copy whose own node still uses such a volume has the first claim on that node.
         for copy in sorted(copies, key=lambda copy: not self._is_used_on(copy, self._successor(copy))):
-            node = self._node_for(copy)
-            self.targets.append(Target(copy, swarm.hosts[node.id], self._data_on(copy, node).source))
+            self._add_target(copy, self._node_for(copy))
         self.lines: list[str] = []
         steps = (self._step(service) for service in swarm.services.values() if not is_job(service.spec))
         self.services = [step for step in steps if step]
 
     # -- where the data goes -------------------------------------------------------------------------------------
+
+    def _add_target(self, copy: Copy, node: Node) -> None:
+        target = Target(copy, self._swarm.hosts[node.id], self._data_on(copy, node).source)
+        self.targets.append(target)
+        self._restored.add((target.host, target.data))
+        near = (service.name for service in self._swarm.mounts.near(target.data, node))
+        for name in {*near, *(use.service for use in copy.uses)}:
+            self._targets_near[name].append(target)
 
     def _current_homes(self, service: Service) -> list[tuple[int, str]]:
         """The slots of a service, each with the ID of the node where it belongs; empty if that is unknown."""
@@ -91,14 +104,16 @@ class LiveRestore:
         return self._node_of.get(self._succession.hosts.get(copy.node_id, ""))
 
     def _data_on(self, copy: Copy, node: Node) -> LocalData:
-        service_ids = {name: service.facts.id for name, service in self._swarm.services.items()}
-        return LocalData(copy.kind, name_on(self._point, copy, node.id, node.hostname, service_ids))
+        return LocalData(copy.kind, name_on(self._point, copy, node.id, node.hostname, self._service_ids))
 
     def _is_used_on(self, copy: Copy, node: Node | None) -> bool:
-        return node is not None and any(
-            self._mounts(service, slot, node, self._data_on(copy, node))
-            for name, service in self._swarm.services.items()
-            for slot, node_id in self._homes[name]
+        if node is None:
+            return False
+        data = self._data_on(copy, node)
+        return any(
+            self._mounts(service, slot, node, data)
+            for service in self._swarm.mounts.near(data, node)
+            for slot, node_id in self._homes[service.name]
             if node_id == node.id
         )
 
@@ -117,10 +132,9 @@ class LiveRestore:
             raise Refused(ATTEMPTED, f"{host} is not a reachable node of this swarm", f"Name another host in {_MAP}")
         if successor and (copy.node_id in self._succession.given or self._is_used_on(copy, successor)):
             return successor
-        taken = {(target.host, target.data) for target in self.targets}
         for use in (each for each in copy.uses if each.service in self._homes and 0 not in each.slots):
             for node in (self._usable(node_id) for slot, node_id in self._homes[use.service] if slot in use.slots):
-                if node and (self._swarm.hosts.get(node.id), self._data_on(copy, node)) not in taken:
+                if node and (self._swarm.hosts.get(node.id), self._data_on(copy, node)) not in self._restored:
                     return self._reachable(node, copy)
         if successor is None:
             hostname = self._point.hostname(copy.node_id)
@@ -136,12 +150,10 @@ class LiveRestore:
 
     # -- what happens to the services ----------------------------------------------------------------------------
 
-    def _restored_on(self, node: Node) -> list[LocalData]:
-        return [target.data for target in self.targets if target.host == self._swarm.hosts.get(node.id)]
-
     def _gets_data(self, service: Service, slot: int, node_id: str) -> bool:
-        node = self._swarm.nodes.get(node_id)
-        return node is not None and any(self._mounts(service, slot, node, data) for data in self._restored_on(node))
+        node, host = self._swarm.nodes.get(node_id), self._swarm.hosts.get(node_id)
+        here = (target.data for target in self._targets_near[service.name] if target.host == host)
+        return node is not None and any(self._mounts(service, slot, node, data) for data in here)
 
     def _step(self, service: Service) -> ServiceStep | None:
         if service.is_global:
@@ -166,7 +178,7 @@ class LiveRestore:
     def _moves(self, service: Service, homes: t.Mapping[int, str]) -> dict[int, str]:
         """The slots that follow their data: those whose copy goes to a node on which no task would use it."""
         moves = {}
-        for target in self.targets:
+        for target in self._targets_near[service.name]:
             node = self._node_of[target.host]
             slots = [
                 slot for use in target.copy.uses if use.service == service.name for slot in use.slots if slot in homes
@@ -192,17 +204,20 @@ class LiveRestore:
     def _own_spec(self, service: Service) -> tuple[Json, list[str] | None]:
         """The spec as the user wrote it, and its constraints if they have to name the nodes that replace lost ones."""
         spec = lasting_spec(service.spec)
-        nodes = {node.id: node for node in self._point.nodes}
-        moved = {key: node for key in {each.copy.node_id for each in self.targets} if (node := self._moved_to(key))}
-        renamed = {nodes[key].hostname: node.hostname for key, node in moved.items()}
-        hostnames = {key: node.hostname for key, node in nodes.items()}
-        carried = Successors(hostnames, list(self._swarm.nodes.values()), renamed).carry_over(spec)[0]
+        carried = self._successors.carry_over(spec)[0]
         # An exclusion of the lost node must not become one of its replacement.
         pairs = [(old, old if "!=" in old else new) for old, new in zip(constraints_of(spec), constraints_of(carried))]
         changes = constraint_changes(service.name, pairs)
         self.lines += changes
         constraints = [new for dummy, new in pairs]
         return with_constraints(spec, constraints), constraints if changes else None
+
+    @functools.cached_property
+    def _successors(self) -> Successors:
+        hostnames = {node.id: node.hostname for node in self._point.nodes}
+        moved = {key: node for key in {each.copy.node_id for each in self.targets} if (node := self._moved_to(key))}
+        renamed = {hostnames[key]: node.hostname for key, node in moved.items()}
+        return Successors(hostnames, list(self._swarm.nodes.values()), renamed)
 
     def _moved_to(self, node_id: str) -> Node | None:
         """The node that the user has named in place of one of the point."""
@@ -233,7 +248,8 @@ class LiveRestore:
             )
             raise Refused(ATTEMPTED, cause, f"Activate or label that node, or name another one in {_MAP}")
         own = local_data(spec, policy, values=service.values(node, slot))
-        left = [str(data) for data in own if node.id != former_id and data not in self._restored_on(node)]
+        host = self._swarm.hosts.get(node.id)
+        left = [str(data) for data in own if node.id != former_id and (host, data) not in self._restored]
         if left and not policy.allow_empty:
             cause = f"task {task} would move to {node.hostname} without {', '.join(left)}"
             raise Refused(ATTEMPTED, cause, f"Restore that data too, list it in swarm_disposable_volumes, {allow}")

@@ -6,16 +6,34 @@
 from __future__ import annotations
 
 import dataclasses
+import posixpath
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import rendered
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data import restoring
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, SavedImage
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import HostSteps
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data import restoring, version1
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.copy_choice import CopyChoice
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Point, SavedImage
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.path_index import PathIndex
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import (
+    Environments,
+    HostSteps,
+    Target,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.succession import Succession
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
+
+_ATTEMPTED = "restore the data"
+
+
+@dataclasses.dataclass(kw_only=True)
+class DataRestored(Plan):
+    """Its failures end the run. Its problems fail it after everything else is back."""
+
+    problems: list[str] = dataclasses.field(default_factory=list)
+    held_back: list[str] = dataclasses.field(default_factory=list)  #: C(service/NAME) of those that lack their data
 
 
 @dataclasses.dataclass
@@ -24,6 +42,8 @@ class DataPlan:
 
     hosts: dict[str, HostSteps] = dataclasses.field(default_factory=dict)
     lines: list[str] = dataclasses.field(default_factory=list)
+    refusals: list[str] = dataclasses.field(default_factory=list)  #: why some dumps are not restored
+    refused_services: list[str] = dataclasses.field(default_factory=list)  #: the names of those that mount them
 
     @classmethod
     def of(
@@ -33,22 +53,55 @@ class DataPlan:
         succession: Succession,
         node_ids: t.Mapping[str, str],
         is_wanted: t.Callable[[t.Collection[str]], bool] = lambda services: True,
-        environments: t.Mapping[str, t.Mapping[str, str]] | None = None,
+        environments: Environments | None = None,
     ) -> DataPlan:
         """Plan the copies and images for whose services, by name, C(is_wanted) is true. Raises Refused."""
         point = chosen.point
         copies: list[Copy] = [each for each in point.copies if is_wanted({use.service for use in each.uses})]
         images: list[SavedImage] = [each for each in point.images if is_wanted(each.services)]
-        targets = succession.targets(point, copies, node_ids)
-        lines = [
-            *restoring.point_lines(chosen),
+        choice, plan = CopyChoice(point, play.site.swarm_data_from), cls()
+        targets = choice.resolved(succession.targets(point, copies, node_ids), _ATTEMPTED)
+        targets = plan._without_refused(play, point, targets, environments)
+        plan.hosts = restoring.host_steps(
+            play, point, targets, succession.image_hosts(images), _ATTEMPTED, environments
+        )
+        plan._add_bind_sources(point, succession, is_wanted)
+        plan.lines = [
+            *restoring.point_lines(chosen, [each.copy for each in targets]),
             *(f"Not in the recovery point: {line}" for line in point.skipped),
             *succession.left_out(point, copies),
+            *choice.lines,
             *(f"WARNING: {image.limitation}" for image in images if image.limitation),
         ]
-        return cls(
-            restoring.host_steps(play, point, targets, succession.image_hosts(images), "restore the data"), lines
-        )
+        return plan
+
+    def _without_refused(
+        self, play: Play, point: Point, targets: t.Sequence[Target], environments: Environments | None
+    ) -> list[Target]:
+        """Leave out the dumps that cannot be restored correctly, and the copies around them, which have their raw files."""
+        paths, refused = PathIndex((each.copy.path, each) for each in targets), []
+        for target in (each for each in targets if each.copy.method == "dump"):
+            try:
+                restoring.snapshot_step(play, point, [target], environments)
+            except Refused as error:
+                around = [each for each in paths.above(target.copy.path) if each.host == target.host]
+                refused += [target, *around]
+                self.refusals.append(" ".join([str(error), *(f"So {each.data} is left out too." for each in around)]))
+        self.refused_services = sorted({use.service for each in refused for use in each.copy.uses})
+        return [each for each in targets if each not in refused]
+
+    def _add_bind_sources(
+        self, point: Point, succession: Succession, is_wanted: t.Callable[[t.Collection[str]], bool]
+    ) -> None:
+        """Let each host look for the paths that the tasks of its node have bound."""
+        for each in point.bind_sources if point.ledger else version1.bind_sources(point):
+            info = succession.infos.get(succession.hosts.get(each.node_id, ""))
+            if info is None or info.is_silent or not is_wanted([each.service]):
+                continue
+            path = posixpath.normpath(rendered(each.source, {"Node.Hostname": info.hostname}))
+            if "{{" not in path:
+                steps = self.hosts.setdefault(succession.hosts[each.node_id], HostSteps(hostname=info.hostname))
+                steps.required_paths[path] = sorted({*steps.required_paths.get(path, ()), each.service})
 
     def sources(self, host: str, kind: str) -> list[str]:
         """The volumes, or the bind mounts, that a host will have."""
@@ -63,14 +116,35 @@ class DataPlan:
     def checked(self, play: Play) -> Plan:
         """The plan's lines and obstacles, from the dry run of roles/swarm/tasks/data/check.yml."""
         found = restoring.describe(play, "data_checked", self.hosts, is_done=False)
-        return Plan(lines=[*self.lines, *found.lines], failures=found.failures)
+        lines = [*self.lines, *found.lines, *(f"WARNING: {each}" for each in (*self.refusals, *found.problems))]
+        if self.refusals or found.problems:
+            lines.append("WARNING: everything else will be restored, and the run will then fail")
+        return Plan(lines=lines, failures=found.failures)
 
-    def restored(self, play: Play) -> Plan:
+    def has_work(self, play: Play) -> bool:
+        """Whether the dry run has found anything to restore."""
+        return bool(self.refusals) or (bool(self.hosts) and restoring.has_work(play, "data_checked"))
+
+    def restored(self, play: Play) -> DataRestored:
         """The outcome of roles/swarm/tasks/data/restore.yml."""
         found = restoring.describe(play, "data_restored", self.hosts, is_done=True)
         if found.failures:
             found.failures.append("No task was started. Run the same command again: what was restored stays.")
-        return found
+        problems, names = [*self.refusals, *found.problems], sorted({*self.refused_services, *found.without_data})
+        lines = [*found.lines, *(f"WARNING: {each}" for each in problems)]
+        if names:
+            problems.append(
+                f"{', '.join(names)} will not start on empty data, unless it is a global service that the swarm already "
+                "has. Correct the cause, and run the same command again: what was restored stays."
+            )
+        held_back = [f"service/{name}" for name in names]
+        return DataRestored(lines=lines, failures=found.failures, problems=problems, held_back=held_back)
+
+
+def data_problems(play: Play) -> list[str]:
+    """The single images and copies that this run could not restore."""
+    restored = play.outcome("data_outcome", DataRestored).value
+    return restored.problems if restored else []
 
 
 def chosen_point(play: Play) -> ChosenPoint | None:

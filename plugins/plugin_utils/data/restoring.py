@@ -11,16 +11,23 @@ import posixpath
 import re
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData, bound_path, rendered
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import (
+    LocalData,
+    bound_path,
+    is_named,
+    rendered,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore import DataRestoreResult, RestoredData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.commands import has_restore_command, restore_command
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Point, SavedImage, size_text
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import listing
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import overrides_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
 
-_ORIGINS = {"pause": "copy", "dump": "dump", "live": "LIVE copy, which may be inconsistent"}
+_ORIGINS = {"pause": "copy", "dump": "dump", "live": "LIVE copy"}
+#: The variables of services that say where their data is, by service name.
+Environments = t.Mapping[str, t.Mapping[str, str]]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -47,6 +54,7 @@ class VolumeStep:
     mode: int
     options: dict[str, str]
     labels: dict[str, str]
+    lineage: str = ""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -57,6 +65,7 @@ class SnapshotStep:
     restore: str = ""  #: for a dump, the command with its image and user
     image: str = ""
     user: str = ""
+    environment: dict[str, str] = dataclasses.field(default_factory=dict)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -79,6 +88,8 @@ class HostSteps:
     images: list[ImageStep] = dataclasses.field(default_factory=list)
     origins: dict[str, str] = dataclasses.field(default_factory=dict)  #: for the report, by the data's name
     hostname: str = ""
+    users: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: the services that mount it, likewise
+    required_paths: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: the services that bind each
 
 
 def name_on(point: Point, copy: Copy, node_id: str, hostname: str, service_ids: t.Mapping[str, str]) -> str:
@@ -98,7 +109,12 @@ def name_on(point: Point, copy: Copy, node_id: str, hostname: str, service_ids: 
 
 
 def host_steps(
-    play: Play, point: Point, targets: t.Iterable[Target], images: t.Iterable[tuple[str, SavedImage]], attempted: str
+    play: Play,
+    point: Point,
+    targets: t.Iterable[Target],
+    images: t.Iterable[tuple[str, SavedImage]],
+    attempted: str,
+    environments: Environments | None = None,
 ) -> dict[str, HostSteps]:
     """Group targets, and pairs of a host and an image, by host. Raises Refused if two copies have one target."""
     by_snapshot: dict[tuple[str, str], list[Target]] = collections.defaultdict(list)
@@ -111,48 +127,61 @@ def host_steps(
             raise Refused(attempted, cause, "Map these nodes to different hosts, or one of them to none")
         by_snapshot[target.host, copy.snapshot].append(target)
         details = f"{size_text(copy.size)}, {_ORIGINS[copy.method]} of {copy.created}"
+        if copy.method == "live":
+            details += ", which may be inconsistent"
         if path := bound_path(copy.options):
             details += f", bound to {path}"
         steps[target.host].origins[str(target.data)] = f"from {point.hostname(copy.node_id)} ({details})"
+        steps[target.host].users[str(target.data)] = sorted({use.service for use in copy.uses})
     for (host, dummy), own in by_snapshot.items():
-        steps[host].snapshots.append(snapshot_step(play, point, own))
+        steps[host].snapshots.append(snapshot_step(play, point, own, environments))
+    loaded = set()
     for host, image in images:
-        if ImageStep.of(image) not in steps[host].images:
+        if (host, image.snapshot) not in loaded:
+            loaded.add((host, image.snapshot))
             steps[host].images.append(ImageStep.of(image))
     return {host: dataclasses.replace(own, hostname=play.infos[host].hostname) for host, own in steps.items()}
 
 
-def snapshot_step(play: Play, point: Point, targets: t.Sequence[Target]) -> SnapshotStep:
-    """The step for all targets of one snapshot. A restore command of the inventory replaces the recorded one."""
+def dumping_service(point: Point, copy: Copy) -> str:
+    """The name of the service that has made a dump; empty for any other copy."""
+    writers = (use.service for use in copy.uses if use.slots and not use.read_only and copy.method == "dump")
+    return next((name for name in writers if has_restore_command(point.services[name])), "")
+
+
+def snapshot_step(
+    play: Play, point: Point, targets: t.Sequence[Target], environments: Environments | None = None
+) -> SnapshotStep:
+    """The step for all targets of one snapshot. Raises Refused for a dump that cannot be restored correctly."""
     first = targets[0].copy
-    writers = (use.service for use in first.uses if use.slots and not use.read_only)
-    dumping = (name for name in writers if point.services[name].restore)
-    name = next(dumping, "") if first.method == "dump" else ""
+    name = dumping_service(point, first)
     data = [
         VolumeStep(
             kind=each.copy.kind,
             source=each.source,
             size=each.copy.size,
             allocated=each.copy.allocated,
-            target=next((use.target for use in each.copy.uses if use.service == name), ""),
+            target=next((use.target for use in each.copy.uses if use.service == name and not use.read_only), ""),
             owner=each.copy.owner,
             mode=each.copy.mode,
             options=each.copy.options,
             labels=each.copy.labels,
+            lineage=each.copy.lineage,
         )
         for each in targets
     ]
     if not name:
         return SnapshotStep(first.snapshot, first.entry, data)
-    service = point.services[name]
-    command = str(overrides_of(play.site.swarm_data_services, name).get("restore") or service.restore)
-    return SnapshotStep(first.snapshot, first.entry, data, command, image_of(point, name, first.node_id), service.user)
+    command = restore_command(play, point, name, (environments or {}).get(name))
+    if command.refusal:
+        raise Refused(f"restore the dump of {point.describe(first)}", command.refusal)
+    image = image_of(point, name, first.node_id)
+    return SnapshotStep(first.snapshot, first.entry, data, command.script, image, command.user, command.environment)
 
 
 def saved_image(point: Point, service: str, node_id: str) -> SavedImage | None:
     """The saved image of a service, preferably in the version that a node had."""
-    own = (image for image in point.images if service in image.services)
-    return max(own, key=lambda image: node_id in image.node_ids, default=None)
+    return max(point.images_of.get(service, ()), key=lambda image: node_id in image.node_ids, default=None)
 
 
 def image_of(point: Point, service: str, node_id: str) -> str:
@@ -161,33 +190,73 @@ def image_of(point: Point, service: str, node_id: str) -> str:
     return next(iter(saved.tags), saved.id) if saved else point.services[service].image
 
 
-def point_lines(chosen: ChosenPoint) -> list[str]:
-    """Name the point, what it lacks, and the other points."""
+def point_lines(chosen: ChosenPoint, copies: t.Sequence[Copy]) -> list[str]:
+    """Name the point, what it lacks, the older points that some of these copies come from, and the other points."""
     point, others = chosen.point, [each for each in chosen.points if each.id != chosen.point.id]
     lines = [f"Recovery point {point.id} of swarm {point.cluster_id}"]
     lines += [f"WARNING: it is INCOMPLETE. {failure}" for failure in point.failures]
+    older = collections.defaultdict(list)
+    for copy in (each for each in copies if each.point):
+        older[copy.point].append(point.describe(copy))
+    lines += [
+        f"From the older recovery point {key}, the newest that has it: {', '.join(own)}" for key, own in older.items()
+    ]
+    lines += [f"WARNING: {each}" for each in dataclasses.replace(point, copies=list(copies)).caveats]
     return lines + ([f"Other recovery points: {listing(others)}"] if others else [])
 
 
-def describe(play: Play, name: str, steps: t.Mapping[str, HostSteps], *, is_done: bool) -> Plan:
+@dataclasses.dataclass(kw_only=True)
+class HostReports(Plan):
+    """What the hosts have done, or would do. Its failures concern whole hosts."""
+
+    problems: list[str] = dataclasses.field(default_factory=list)  #: the single images and copies that have failed
+    without_data: list[str] = dataclasses.field(default_factory=list)  #: the services that mount those copies
+
+
+def describe(play: Play, name: str, steps: t.Mapping[str, HostSteps], *, is_done: bool) -> HostReports:
     """Describe a registered result of swarm_data_restore. Each host that has work and did not succeed is a failure."""
-    described = Plan()
+    described = HostReports()
     for host, own in steps.items():
         outcome = play.outcome(name, DataRestoreResult, host)
-        if outcome.value is None:
+        if outcome.value:
+            _add_result(described, host, own, outcome.value, is_done=is_done)
+        elif own.required_paths and not (own.snapshots or own.images):
+            described.lines.append(f"WARNING: {host}: the sources of its bind mounts were not checked: {outcome.cause}")
+        else:
             described.failures.append(f"{host}: {outcome.cause or 'the host did not answer'}.")
-            continue
-        described.lines += [
-            f"{host}: {'loaded' if is_done else 'will load'} image {each}" for each in outcome.value.images
-        ]
-        described.lines += [f"{host}: {_data_line(each, own, is_done)}" for each in outcome.value.data]
     return described
 
 
+def _add_result(reports: HostReports, host: str, steps: HostSteps, result: DataRestoreResult, *, is_done: bool) -> None:
+    images = dict.fromkeys(each for each in result.images if each not in result.failed_images)
+    reports.lines += [f"{host}: {'loaded' if is_done else 'will load'} image {each}" for each in images]
+    reports.problems += [f"{host}: {problem}" for problem in result.failed_images.values()]
+    for data in result.data:
+        if data.action != "failed":
+            reports.lines.append(f"{host}: {_data_line(data, steps, is_done)}")
+            continue
+        name = str(LocalData(data.kind, data.source))
+        users = steps.users.get(name, [])
+        subject = f"{name} of {', '.join(users)}" if users else name
+        reports.problems.append(f"{host}: {subject} {'was not' if is_done else 'cannot be'} restored. {data.problem}")
+        reports.without_data += users
+    reports.lines += [f"{host}: {note}" for note in result.notes]
+    failed = [each.source for each in result.data if each.action == "failed"]
+    for path in (each for each in result.missing_paths if not is_named(each, failed)):
+        users = steps.required_paths.get(path, [])
+        reports.lines.append(
+            f"WARNING: {host} lacks {path}, which the recovery point does not have. "
+            f"{', '.join(users)} cannot start there until you create it"
+        )
+
+
 def has_work(play: Play, name: str) -> bool:
-    """Whether any host has changed something in a registered result of swarm_data_restore, or would."""
+    """Whether any host has changed something in a registered result of swarm_data_restore, or would try to."""
     results = (outcome.value for outcome in play.outcomes(name, DataRestoreResult).values() if outcome.value)
-    return any(result.images or any(each.action != "kept" for each in result.data) for result in results)
+    return any(
+        result.images or result.failed_images or any(each.action != "kept" for each in result.data)
+        for result in results
+    )
 
 
 def _data_line(data: RestoredData, steps: HostSteps, is_done: bool) -> str:

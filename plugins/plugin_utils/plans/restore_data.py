@@ -10,17 +10,17 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.restoring_label import restored_point
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.parsing.object_names import ObjectName, names_of
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore import (
     DataRestoreResult,
     DataServicesResult,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils import recreation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import restoring
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.copy_choice import CopyChoice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.live_restore import ATTEMPTED, LiveRestore, ServiceStep
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Point
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import HostSteps
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import HostSteps, Target
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import Selector
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.succession import Succession
@@ -77,57 +77,50 @@ def plan(play: Play) -> RestoreDataPlan:
     succession = Succession.of(
         point.nodes, swarm.swarm.infos, play.options_for(RestoreDataOptions).nodes, "restore_data_nodes"
     )
-    selected = selected_copies(point, _selectors(play))
-    omitted = [copy for copy in selected if copy.node_id in succession.given - succession.hosts.keys()]
+    choice, omitted_nodes = CopyChoice(point, play.site.swarm_data_from), succession.given - succession.hosts.keys()
+    selected = choice.selected(_selectors(play), omitted_nodes, ATTEMPTED)
+    omitted = [copy for copy in selected if copy.node_id in omitted_nodes]
     if omitted == selected:
         raise Refused(ATTEMPTED, "restore_data_nodes leaves out all selected data", "Map at least one node to a host")
-    live = LiveRestore(swarm, point, [copy for copy in selected if copy not in omitted], succession)
+    live = LiveRestore(swarm, point, [copy for copy in selected if copy.node_id not in omitted_nodes], succession)
+    targets = choice.resolved(live.targets, ATTEMPTED)
+    _refuse_dumps_of_subpaths(swarm, point, targets)
+    environments = {name: service.facts.environment for name, service in swarm.services.items()}
     images = [
         (target.host, image)
-        for target in live.targets
+        for target in targets
         for use in target.copy.uses
         if (image := restoring.saved_image(point, use.service, target.copy.node_id))
     ]
     stopped = {step.id for step in live.services}
     unfinished = {name: found for name, each in swarm.services.items() if (found := restored_point(each.spec))}
     others = [name for name in unfinished if swarm.services[name].facts.id not in stopped]
-    lines = [*restoring.point_lines(chosen), *succession.left_out(point, omitted), *live.lines]
+    lines = restoring.point_lines(chosen, [each.copy for each in targets])
+    lines += [*succession.left_out(point, omitted), *choice.lines, *live.lines]
     lines += [f"WARNING: service {name} stays stopped until its own restore is run again" for name in others]
     return RestoreDataPlan(
-        steps=restoring.host_steps(play, point, live.targets, images, ATTEMPTED),
+        steps=restoring.host_steps(play, point, targets, images, ATTEMPTED, environments),
         point=point.id,
         services=live.services,
-        resume=any(found == point.id for name, found in unfinished.items() if name not in others),
+        resume=any(found == point.id for name, found in unfinished.items() if swarm.services[name].facts.id in stopped),
         description=lines,
     )
 
 
-def selected_copies(point: Point, selectors: t.Iterable[Selector]) -> list[Copy]:
-    """The copies that are named, with those of the same dump. Raises Refused for a name that selects none."""
-    wanted: set[str] = set()
-    for selector in selectors:
-        found = [copy for copy in point.copies if _selects(selector, point, copy)]
-        if not found:
-            known = sorted({str(name) for copy in point.copies for name in _names_of(point, copy)})
-            paths = sorted({copy.source for copy in point.copies if copy.kind != "volume"})
-            cause = f"recovery point {point.id} has no data of {selector.text}"
-            raise Refused(ATTEMPTED, cause, f"It has: {', '.join([*known, *paths]) or 'nothing'}")
-        # A volume of the same name that no task used is an old copy. It is restored only for lack of a current one.
-        used = {use.service for copy in found for use in copy.uses if use.slots}
-        is_stale = [
-            bool(copy.uses) and all(not use.slots and use.service in used for use in copy.uses) for copy in found
-        ]
-        wanted.update(copy.snapshot for copy, stale in zip(found, is_stale) if not stale)
-    return [copy for copy in point.copies if copy.snapshot in wanted]
-
-
-def _names_of(point: Point, copy: Copy) -> list[ObjectName]:
-    names = [name for use in copy.uses for name in names_of("services", use.service, point.services[use.service].stack)]
-    return names + ([ObjectName("volume", copy.source)] if copy.kind == "volume" else [])
-
-
-def _selects(selector: Selector, point: Point, copy: Copy) -> bool:
-    return selector.names_data(copy.data) or selector.selects_service(_names_of(point, copy))
+def _refuse_dumps_of_subpaths(swarm: SwarmData, point: Point, targets: t.Iterable[Target]) -> None:
+    """Such a dump would be restored at the top of the volume, in place of all its parts."""
+    for target in targets:
+        service = swarm.services.get(restoring.dumping_service(point, target.copy))
+        if service is None:
+            continue
+        templates = {use.template for use in target.copy.uses if use.service == service.name}
+        uses = (service.use_of(mount, []) for mount in service.mounts if mount["Source"] in templates)
+        if subpath := next((use.subpath for use in uses if use.subpath and not use.read_only), ""):
+            cause = (
+                f"{point.describe(target.copy)} is a dump, and service {service.name} mounts only its subpath {subpath}"
+            )
+            remedy = "Extract the dump by hand (docs/data_format.md), and make a new recovery point, which has the whole volume"
+            raise Refused(ATTEMPTED, cause, remedy)
 
 
 def ask(play: Play) -> Plan:

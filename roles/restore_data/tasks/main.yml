@@ -17,6 +17,7 @@
 - name: Read the recovery point
   quorate.swarm.swarm_recovery_point:
     step: read
+    with_retired: true
     cluster_ids: ["{{ __restore_data_begin.cluster_id }}"]
   register: __restore_data_point
   run_once: true

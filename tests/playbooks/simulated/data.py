@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Simulated swarm_data_* modules, and what swarm_info gathers for them.
 
-C(data) of a host has the content of each volume, and C(downloaded) what is not in place yet. C(applications) of a swarm has
+C(data) of a host has the content of each volume, C(lineages) their records, and C(downloaded) what is not in place yet. C(applications) of a swarm has
 for each service its volume's C(source), its C(labels), and in C(slots) the node ID of each task.
 """
 
@@ -13,6 +13,7 @@ import copy
 
 from simulated_swarm import Json, World
 
+from ansible_collections.quorate.swarm.plugins.module_utils.data.lineage import Lineage
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.restoring_label import RESTORING, with_restoring
@@ -60,7 +61,10 @@ def applications_of(call: Call) -> list[tuple[Json, list[Task]]]:
 
 def data_facts(call: Call) -> DataInfo:
     volumes = [VolumeInfo(name) for name in sorted(call.host.get("data", ()))]
-    return DataInfo(volumes, [], keeps_digests=False, services=[service_data(*each) for each in applications_of(call)])
+    recorded = call.host.get("lineages", {})
+    lineages = [Lineage("volume", each.name, recorded[each.name]) for each in volumes if each.name in recorded]
+    services = [service_data(*each) for each in applications_of(call)]
+    return DataInfo(volumes, [], keeps_digests=False, services=services, lineages=lineages)
 
 
 def note_start(world: World, swarm: Json) -> None:
@@ -80,6 +84,7 @@ def swarm_data_backup(call: Call) -> Json:
     result = DataBackupResult()
     for group in () if call.check else call.options["groups"]:
         files = {data["source"]: call.host["data"][data["source"]] for data in group["data"]}
+        call.host.setdefault("lineages", {}).update((data["source"], data["lineage"]) for data in group["data"])
         for source, content in files.items():
             snapshot = _repository(call).add(call.options["tags"], {"content": content, "dump": group["dump"]})
             size = len(content)
@@ -104,18 +109,33 @@ def swarm_data_backup(call: Call) -> Json:
 
 
 def swarm_data_restore(call: Call) -> Json:
-    """A host with C(download_fails) passes the check, and fails afterwards. C(commands) records the restore commands."""
+    """A host with C(download_fails) passes the check, and fails afterwards. C(commands) records the restore commands.
+
+    With C(keep_going), a missing snapshot fails only its own data, and so does a dump on a host with C(command_fails).
+    """
     host, options, result = call.host, call.options, DataRestoreResult()
     if options["state"] == "cleaned":
         host.pop("downloads", None)
         return encode(DataRestoreResult(changed=host.pop("downloaded", None) is not None))
     for snapshot in options["snapshots"]:
         for source in (data["source"] for data in snapshot["data"]):
+            if problem := _problem(call, snapshot, source):
+                result.data.append(RestoredData("volume", source, "failed", problem=problem))
+                continue
             action = _restore(call, snapshot, source)
             is_aside = action == "replaced" and options["state"] != "downloaded" and not call.check
             result.data.append(RestoredData("volume", source, action, f"{source}.before-restore" if is_aside else ""))
             result.changed |= action != "kept"
     return encode(result)
+
+
+def _problem(call: Call, snapshot: Json, source: str) -> str:
+    if not call.options["keep_going"] or source in call.host.get("data", ()):
+        return ""
+    if snapshot["restore"] and call.host.get("command_fails") and not call.check:
+        return f"Could not run the restore command: {call.host['command_fails']}."
+    listed = _repository(call).snapshots()
+    return "" if any(each["id"] == snapshot["snapshot"] for each in listed) else "The repository lacks its snapshot."
 
 
 def _content(call: Call, snapshot: Json, source: str) -> str:
@@ -149,6 +169,7 @@ def _restore(call: Call, snapshot: Json, source: str) -> str:
             aside += "+"
         host["data"][aside] = host["data"][source]
     host.setdefault("data", {})[source] = content
+    host.setdefault("lineages", {}).update((data["source"], data["lineage"]) for data in snapshot["data"])
     if snapshot["restore"]:
         host.setdefault("commands", []).append(snapshot["restore"])
     if options["resume"]:

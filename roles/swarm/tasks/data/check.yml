@@ -4,6 +4,8 @@
   quorate.swarm.swarm_data_restore:
     snapshots: "{{ swarm_data_plan.hosts[inventory_hostname].snapshots }}"
     images: "{{ swarm_data_plan.hosts[inventory_hostname].images }}"
+    required_paths: "{{ swarm_data_plan.hosts[inventory_hostname].required_paths | list }}"
+    keep_going: true
   check_mode: true
   changed_when: false
   register: __swarm_data_checked

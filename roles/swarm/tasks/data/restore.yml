@@ -1,11 +1,14 @@
 ---
-# Restores the data of swarm_data_plan on all hosts at once, and ends the run if any fails. Data that exists stays.
+# Restores the data of swarm_data_plan on all hosts at once. Data that exists stays. A host that fails ends the run.
+# A single copy or image that fails does not: __swarm_data_outcome has it, for the report.
 #   swarm_operation  the operation's name
 #   swarm_seen       the registered results that its phase data_restored needs
 - name: Restore the images and the volumes
   quorate.swarm.swarm_data_restore:
     snapshots: "{{ swarm_data_plan.hosts[inventory_hostname].snapshots }}"
     images: "{{ swarm_data_plan.hosts[inventory_hostname].images }}"
+    required_paths: "{{ swarm_data_plan.hosts[inventory_hostname].required_paths | list }}"
+    keep_going: true
   register: __swarm_data_restored
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the next task fails for all hosts
@@ -16,4 +19,5 @@
     operation: "{{ swarm_operation }}"
     phase: data_restored
     seen: "{{ swarm_seen + ['__swarm_data_restored'] }}"
+  register: __swarm_data_outcome
   run_once: true

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import collections
 import dataclasses
 import typing as t
 
@@ -15,10 +16,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import Selector
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.trials import (
     Trial,
+    Trials,
     VerifySteps,
+    key_of,
     selects,
-    trials_of,
-    verify_steps,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import VerificationRecord, Verified
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.verify_backup import VerifyBackupOptions
@@ -40,7 +41,7 @@ class CopyVerdict:
 
     host: str  #: the verifying host
     cluster_id: str
-    recovery_point: str
+    recovery_point: str  #: the one in which the copy was made
     node_id: str
     hostname: str
     kind: str
@@ -63,7 +64,7 @@ class PointVerification:
         self._play, self._chosen = play, chosen
         self._selectors = Selector.parse(play.options_for(VerifyBackupOptions).data_select, "verify_backup_data_select")
         self._points = {each.point.cluster_id: each.point for each in chosen.chosen}
-        self._trials = {key: trials_of(play, point, self._selectors) for key, point in self._points.items()}
+        self._trials = {key: Trials(play, point, self._selectors) for key, point in self._points.items()}
 
     @property
     def archives(self) -> dict[str, str]:
@@ -86,28 +87,44 @@ class PointVerification:
         )
         return [*self._chosen.problems, *lacking]
 
+    @property
+    def caveats(self) -> list[str]:
+        """What even a good result does not prove of the copies that are tried."""
+        found = []
+        for cluster_id, point in self._points.items():
+            tried = {key_of(copy) for trial in self._trials[cluster_id].trials for copy in trial.copies}
+            copies = [copy for copy in point.copies if key_of(copy) in tried]
+            found += dataclasses.replace(point, copies=copies).caveats
+        return found
+
     def steps(self) -> dict[str, VerifySteps]:
         """By cluster ID."""
-        return {key: verify_steps(self._play, self._points[key], own) for key, own in self._trials.items() if own}
+        return {cluster_id: own.steps for cluster_id, own in self._trials.items() if own.steps.trials}
 
     def verdicts(self) -> list[CopyVerdict]:
         """One for each copy and verifying host. A host that gave no result has verified nothing."""
         found: list[CopyVerdict] = []
         for host, outcome in self._play.outcomes("tried", DataVerifyResult).items():
             items = {item.loop_item(str): item for item in outcome.items}
-            for cluster_id, trials in self._trials.items():
+            for cluster_id, own in self._trials.items():
                 item = items.get(cluster_id)
+                tried = [trial for trial in own.trials if not trial.refusal]
                 if item and item.value:
                     results = item.value.trials
                 else:
-                    results = [TrialResult("untested", (item or outcome).cause or "it was not tried")] * len(trials)
-                found += _verdicts(host, self._points[cluster_id], list(zip(trials, results)))
+                    results = [TrialResult("untested", (item or outcome).cause or "it was not tried")] * len(tried)
+                refused = [(trial, TrialResult("untested", trial.refusal)) for trial in own.trials if trial.refusal]
+                found += _verdicts(host, self._points[cluster_id], [*zip(tried, results), *refused])
         return found
 
 
 def _verdicts(host: str, point: Point, results: t.Sequence[tuple[Trial, TrialResult]]) -> t.Iterator[CopyVerdict]:
+    by_copy = collections.defaultdict(list)
+    for trial, result in results:
+        for copy in trial.copies:
+            by_copy[key_of(copy)].append((trial, result))
     for copy in point.copies:
-        own = [(trial, result) for trial, result in results if copy in trial.copies]
+        own = by_copy[key_of(copy)]
         if own:
             yield _verdict(host, point, copy, *min(own, key=lambda pair: _WORST_FIRST.index(pair[1].result)))
 
@@ -116,7 +133,7 @@ def _verdict(host: str, point: Point, copy: Copy, trial: Trial, result: TrialRes
     return CopyVerdict(
         host=host,
         cluster_id=point.cluster_id,
-        recovery_point=point.id,
+        recovery_point=copy.point or point.id,
         node_id=copy.node_id,
         hostname=point.hostname(copy.node_id),
         kind=copy.kind,
@@ -135,13 +152,13 @@ def headline(verdicts: t.Sequence[CopyVerdict]) -> str:
 
 def records_of(verdicts: t.Iterable[CopyVerdict], now: float) -> list[VerificationRecord]:
     """The results that say something about the backups, by swarm."""
-    records: dict[str, VerificationRecord] = {}
+    entries = collections.defaultdict(list)
+    # The worst result of a copy comes last, and replaces the others.
     for each in sorted(verdicts, key=lambda each: _WORST_FIRST.index(each.result), reverse=True):
         if each.result != "untested":
             result: t.Any = each.result
             entry = Verified(
                 each.node_id, each.hostname, each.kind, each.source, moment_text(now), each.recovery_point, result
             )
-            record = records.get(each.cluster_id) or VerificationRecord(each.cluster_id, [])
-            records[each.cluster_id] = record.updated([entry])
-    return list(records.values())
+            entries[each.cluster_id].append(entry)
+    return [VerificationRecord(cluster_id, []).updated(own) for cluster_id, own in entries.items()]

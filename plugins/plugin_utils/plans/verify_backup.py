@@ -180,9 +180,10 @@ def report(play: Play) -> VerifyReport:
 def _with_data(summary: VerifyReport, stats: VerifyStats, points: PointVerification, now: float) -> VerifyReport:
     verdicts = points.verdicts()
     failures = [*summary.failures, *points.problems, *(str(each) for each in verdicts if each.problem)]
+    caveats = [f"Warning: {caveat}" for caveat in points.caveats]
     return dataclasses.replace(
         summary,
-        lines=[*summary.lines, *points.problems, verifying.headline(verdicts), *map(str, verdicts)],
+        lines=[*summary.lines, *points.problems, *caveats, verifying.headline(verdicts), *map(str, verdicts)],
         failures=failures,
         stats=VerifyStats(not failures, stats.archives, verdicts),
         good=not failures,

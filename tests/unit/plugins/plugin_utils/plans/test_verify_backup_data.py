@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import dataclasses
+import sys
 
 import pytest
 
@@ -16,6 +17,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import L
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint, ChosenPoints
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import verify_backup
 from ansible_collections.quorate.swarm.tests.unit.hosts import UNREACHABLE, play
+from ansible_collections.quorate.swarm.tests.unit.pasted_examples import example
 from ansible_collections.quorate.swarm.tests.unit.recovery_points import POINT, copy, point, use
 
 SHOP = point(copy("data", use()), copy("wal", use(template="wal", target="/wal")), copy("files", use("web", "files")))
@@ -139,6 +141,92 @@ def test_an_incomplete_point_or_another_swarm_without_one_fails_the_run():
     chosen = point(copy("data", use()), failures=["w1 did not answer."])
     result = report(chosen, ("checked", ""), problems=["swarm green has none"])
     assert result.failures == ["swarm green has none", f"Recovery point {POINT} is INCOMPLETE. w1 did not answer."]
+
+
+def with_service(chosen, name, **fields):
+    service = dataclasses.replace(chosen.services[name], **fields)
+    return dataclasses.replace(chosen, services={**chosen.services, name: service})
+
+
+def mounts_of(chosen):
+    steps = verify_backup.plan(asked(chosen)).data["blue"]
+    restored = {data.source for index in steps.trials[0].snapshots for data in steps.snapshots[index].data}
+    assert restored == {each.source for each in steps.trials[0].mounts}
+    return {each.target: (each.source, each.subpath) for each in steps.trials[0].mounts}
+
+
+def at(path, *uses, source=""):
+    return dataclasses.replace(copy(source or path, *uses), path=path)
+
+
+def test_a_check_gets_the_subpaths_and_the_variables_of_its_service():
+    uses = [dataclasses.replace(use(target=f"/{name}"), subpath=name) for name in ("db", "wal")]
+    chosen = with_service(point(copy("data", *uses)), "db", environment={"PGDATA": "/db/pgdata"})
+    assert mounts_of(chosen) == {"/db": ("data", "db"), "/wal": ("data", "wal")}
+    assert verify_backup.plan(asked(chosen)).data["blue"].trials[0].environment == {"PGDATA": "/db/pgdata"}
+
+
+def test_a_check_sees_the_inner_one_of_nested_copies():
+    inner = [at("/srv/app/db", use("web")), at("/srv/app/logs/old", use("web")), at("/srv/apples", use("web"))]
+    chosen = point(at("/srv/app", use(target="/app")), *inner, copy("logs", use(target="/app/logs")))
+    assert mounts_of(chosen) == {"/app": ("/srv/app", ""), "/app/db": ("/srv/app/db", ""), "/app/logs": ("logs", "")}
+    results = report(chosen, ("checked", ""), *[("restored", "")] * 3).data
+    assert [each.source for each in results if each.result == "checked"] == ["/srv/app", "logs"]
+
+    bound = at("/srv/app", dataclasses.replace(use(), subpath="db/main"), source="bound")
+    assert mounts_of(point(bound, *inner)) == {"/data": ("/srv/app/db", "main")}
+
+
+def test_a_dump_of_unproven_length_is_named_without_failing_the_run():
+    proven = dataclasses.replace(copy("files", use("web", "files"), method="dump"), is_proven=True)
+    chosen = point(copy("data", use(), method="dump"), proven)
+    result = report(chosen, ("checked", ""), ("restored", ""))
+    (warning,) = (line for line in result.lines if "unproven" in line)
+    assert result.good and warning.startswith("Warning: The length of the dump of volume data of m1")
+    assert not any("unproven" in line for line in report(chosen, ("restored", ""), data_select=["volume/files"]).lines)
+
+
+def test_a_copy_from_an_older_point_is_recorded_with_that_point():
+    chosen = point(copy("data", use()), dataclasses.replace(copy("files", use("web")), point="20250101T000000Z"))
+    (record,) = report(chosen, ("checked", ""), ("restored", "")).records
+    assert [(each.source, each.point) for each in record.volumes] == [("data", POINT), ("files", "20250101T000000Z")]
+
+
+def test_a_dump_of_the_old_postgresql_example_is_tried_at_its_mount():
+    commands = example("postgresql")
+    chosen = point(copy("data", use(target="/pg"), method="dump"))
+    chosen = with_service(chosen, "db", restore=commands["restore"], check=commands["check"])
+    steps = verify_backup.plan(asked(chosen)).data["blue"]
+    assert steps.snapshots[0].environment == steps.trials[0].environment == {"PGDATA": "/pg"}
+
+
+def test_a_dump_that_this_release_cannot_read_does_not_hold_back_the_other_copies():
+    chosen = point(copy("data", use(), method="dump"), copy("files", use("web")))
+    chosen = with_service(chosen, "db", restore="", recipe="sqlite/2")
+    assert trials(chosen) == [("", {}, ["files"])]
+    result = report(chosen, ("restored", ""))
+    assert [each.result for each in result.data] == ["untested", "restored"]
+    assert not result.good and "sqlite/2" in result.failures[0]
+
+
+def test_the_work_grows_linearly_with_the_copies():
+    def calls(count):
+        names = [f"db{number}" for number in range(count)]
+        chosen = point(*(at(f"/srv/{name}", use(name)) for name in names), checks=names)
+        counted = [0]
+
+        def count_call(*dummy):
+            counted[0] += 1
+
+        previous = sys.getprofile()
+        sys.setprofile(count_call)
+        try:
+            report(chosen, *[("checked", "")] * count)
+        finally:
+            sys.setprofile(previous)
+        return counted[0]
+
+    assert calls(200) < 11 * calls(20)
 
 
 LISTED = [

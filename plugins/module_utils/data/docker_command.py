@@ -93,13 +93,10 @@ class DockerCommand:
                     program.input.write(b"\n" if has_succeeded else b"")
 
             yield script.dumped(_chunks(program.output), confirm)
-        if script.status is None:
-            cause = with_messages("its output broke off before the end", program.said)
-            raise CopyFailed(attempted, cause, "Run again when the service and the engine are stable")
         if script.status:
             raise CopyFailed(attempted, with_messages(f"it exited with status {script.status}", program.said), remedy)
-        if script.has_surplus:
-            raise CopyFailed(attempted, "a background process wrote after the command had ended", remedy)
+        if script.loss:
+            raise CopyFailed(attempted, with_messages(script.loss, program.said), "Check the service, and run again")
 
     def restore(
         self, container: OneOff, text: str, send: t.Callable[[Write], Delivered], *, attempted: str, remedy: str

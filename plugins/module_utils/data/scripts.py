@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The shell code around the users' scripts in containers, and the reports that it gives.
 
-It needs only a POSIX shell, writes no file, and works for any user. It uses cat, sleep, tee and wc where they exist.
+It needs only a POSIX shell, writes no file, and works for any user. It uses cat, dd, sleep, tee and wc where they exist.
 """
 
 from __future__ import annotations
@@ -80,41 +80,56 @@ end_script() {
 }
 """
 
+#: The fastest way to copy a stream and count it. The dd of some builds of BusyBox reports only records.
+_COUNT = r"""
+has() { command -v "$1" >/dev/null 2>&1; }
+dd_counts() {
+    case $(LC_ALL=C dd bs=65536 </dev/null 2>&1) in *'0 bytes'*) return 0 ;; esac
+    return 1
+}
+counting_copy() { LC_ALL=C dd bs=65536 2>&4; }
+"""
+
 #: Two seconds after an exec has ended, the engine drops its unread output and reports success (moby daemon/monitor.go).
 #: So the output ends with a trailer, and a watcher keeps the exec alive until the reader has confirmed that with a line.
 #: An input that ends without the line means that the reader has given up, or was killed.
-#: cat waits for background processes of the script that still write.
+#: The copy waits for background processes of the script that still write.
 _DUMP = r"""
 exec 3>&1 4<&0 </dev/null
 { read -r text || end_script; } <&4 >/dev/null 2>&1 3>&- 4<&- &
 exec 4<&-
 export QUORATE_SWARM_DUMP="$QUORATE_SWARM_RUN"
-if command -v cat >/dev/null 2>&1; then
-    status=$({ { run 3>&- 4>&-; echo $? >&4; } | cat >&3 || echo 1 >&4; } 4>&1)
-    case $status in '' | *[!0-9]*) status=1 ;; esac
+if dd_counts; then copy=counting_copy; elif has cat; then copy=cat; else copy=; fi
+if [ -n "$copy" ]; then
+    report=$({ { run 3>&- 4>&-; echo "status $?" >&4; } | $copy >&3 || echo 'status 1' >&4; } 4>&1)
 else
     run 3>&-
-    status=$?
+    report="status $?"
 fi
 trap '' PIPE
-printf '<end of %s>%03d' "$QUORATE_SWARM_RUN" "$status"
+set -f
+echo "<end of $QUORATE_SWARM_RUN>" $report
 wait
-exit "$status"
 """
-_STATUS_DIGITS = 3
+#: Bytes of a trailer at most.
+_LONGEST_TRAILER = 1024
 
 #: Counts the bytes that arrive in the container, and those that the script leaves unread.
 _RESTORE = r"""
-if ! { command -v tee && command -v wc && [ -e /dev/fd/1 ]; } >/dev/null 2>&1; then
+if dd_counts; then
+    rest() { counting_copy 4>&1 >/dev/null; }
+elif has tee && has wc && [ -e /dev/fd/0 ]; then
+    counting_copy() { { tee /dev/fd/3 | echo "$(wc -c) bytes" >&4; } 3>&1; }
+    rest() { echo "$(wc -c) bytes"; }
+else
     run || exit
     echo "<input of $QUORATE_SWARM_RUN>"
     exit
 fi
 exec 5>&1
-counts=$({
-    { tee /dev/fd/3 | echo "received $(wc -c)" >&4; } 3>&1 | { run >&5 4>&- 5>&- || exit; echo "unread $(wc -c)"; }
-} 4>&1) || exit
-echo "<input of $QUORATE_SWARM_RUN>" $counts
+report=$({ counting_copy | { run >&5 4>&- 5>&- || exit; echo "unread $(rest)"; }; } 4>&1) || exit
+set -f
+echo "<input of $QUORATE_SWARM_RUN>" $report
 """
 
 
@@ -125,8 +140,8 @@ class Script:
         variables: What the wrappers need. The script is among them, so that it is in the arguments of no process.
     """
 
-    dump_arguments = ("-c", _RUN + _END + _DUMP)
-    restore_arguments = ("-c", _RUN + _RESTORE)
+    dump_arguments = ("-c", _RUN + _COUNT + _END + _DUMP)
+    restore_arguments = ("-c", _RUN + _COUNT + _RESTORE)
     check_arguments = ("-c", _RUN + "run")
 
     def __init__(self, text: str) -> None:
@@ -139,42 +154,55 @@ class Script:
         }
         #: The exit status in the trailer of a dump; None until that has been read.
         self.status: int | None = None
-        #: Whether output has followed the trailer.
-        self.has_surplus = False
+        #: Why the output of a dump is not whole; empty once it has proved to be.
+        self.loss = "its output broke off before the end"
 
     def dumped(self, chunks: t.Iterable[bytes], confirm: t.Callable[[bool], None]) -> t.Iterator[bytes]:
         """Yield the output of a dump without its trailer. Calls C(confirm) at the trailer, with whether it succeeded."""
-        marker, held, chunks = f"<end of {self._run}>".encode(), b"", iter(chunks)
-        size = len(marker) + _STATUS_DIGITS
+        marker, held, size, chunks = f"<end of {self._run}>".encode(), b"", 0, iter(chunks)
         for chunk in chunks:
             held += chunk
             position = held.find(marker)
-            if 0 <= position <= len(held) - size:
-                digits = held[position + len(marker) : position + size]
-                self.status = int(digits) if digits.isdigit() else 1
+            if position >= 0 and b"\n" in held[position:]:
+                report, dummy, surplus = held[position:].decode(errors="replace").partition("\n")
+                statuses = [int(each) for each in re.findall(r"status (\d+)", report)] or [1]
+                self.status = next(filter(None, statuses), 0)
                 confirm(self.status == 0)
-                self.has_surplus = bool(len(held) - position - size + sum(map(len, chunks)))
+                self.loss = _loss(_bytes_in(report), size + position, len(surplus) + sum(map(len, chunks)))
                 if position:
                     yield held[:position]
                 return
-            if len(held) > size:
-                yield held[:-size]
-                held = held[-size:]
+            if len(held) > _LONGEST_TRAILER:
+                ready, held = held[:-_LONGEST_TRAILER], held[-_LONGEST_TRAILER:]
+                size += len(ready)
+                yield ready
 
     def input_problem(self, messages: str, *, size: int, padding: int) -> str:
         """Why a restore script cannot have read C(size) bytes; empty if it has. It may skip C(padding) bytes at the end."""
         report = re.search(rf"<input of {self._run}>(.*)", messages)
         if not report:
             return "its container did not report that it has finished"
-        counts = {name: int(number) for name, number in re.findall(r"(received|unread) (\d+)", report[1])}
         if not report[1]:  # the image has no tools to count with
             return ""
-        if counts.get("received") != size:
-            return f"its container received {counts.get('received', 0)} of {size} bytes"
-        unread = counts.get("unread", size)
+        before, dummy, after = report[1].partition("unread")
+        received, unread = _bytes_in(before), _bytes_in(after)
+        if received != size or unread is None:
+            return f"its container received {received or 0} of {size} bytes"
         if unread > padding or 0 < unread == size:
             return f"it did not read all of its input, only {size - unread} of {size} bytes"
         return ""
+
+
+def _bytes_in(report: str) -> int | None:
+    count = re.search(r"(\d+) byte", report)
+    return int(count[1]) if count else None
+
+
+def _loss(counted: int | None, received: int, surplus: int) -> str:
+    """Without a count from the container, the position of the trailer is the length."""
+    if counted not in (None, received):
+        return f"it wrote {counted} bytes, but {received} arrived"
+    return "a background process wrote after the command had ended" if surplus else ""
 
 
 def _without_pipelines(script: str) -> str:

@@ -82,13 +82,24 @@ def test_output_that_breaks_off_fails(docker, limit):
 
 def test_the_trailer_is_found_wherever_the_chunks_end():
     rng = random.Random(2)
-    for size in (0, 1, 43, 44, 45, 200):
+    for size in (0, 1, 980, 1024, 3000):
         for dummy in range(30):
             script, confirmed = Script("dump"), []
-            stream = io.BytesIO(CONTENT[:size] + f"<end of {script.variables['QUORATE_SWARM_RUN']}>000".encode())
+            stream = io.BytesIO(
+                CONTENT[:size] + f"<end of {script.variables['QUORATE_SWARM_RUN']}> status 0\n".encode()
+            )
             chunks = iter(lambda stream=stream: stream.read(rng.randint(1, 60)), b"")
             assert b"".join(script.dumped(chunks, confirmed.append)) == CONTENT[:size]
-            assert (confirmed, script.status, script.has_surplus) == ([True], 0, False)
+            assert (confirmed, script.status, script.loss) == ([True], 0, "")
+
+
+@pytest.mark.parametrize(
+    ("rest", "loss"), [("5 bytes copied\n", "wrote 5 bytes, but 4 arrived"), ("\nlate", "background")]
+)
+def test_a_dump_must_have_the_length_that_its_trailer_gives(rest, loss):
+    script = Script("dump")
+    list(script.dumped([f"rows<end of {script.variables['QUORATE_SWARM_RUN']}> status 0 {rest}".encode()], bool))
+    assert loss in script.loss
 
 
 @pytest.mark.parametrize("shell", SHELLS)
@@ -222,7 +233,7 @@ def test_an_ended_dump_can_clean_up(tmp_path, monkeypatch):
     assert (tmp_path / "status").read_text() == "143\n"
 
 
-@pytest.mark.parametrize("tools", [("cat", "tee", "wc"), ("cat",)])
+@pytest.mark.parametrize("tools", [("cat", "dd"), ("cat", "tee", "wc"), ("cat",)])
 @pytest.mark.parametrize("shell", SHELLS)
 def test_a_restore_command_gets_all_bytes(docker, tmp_path, shell, tools):
     docker.limit_tools(shell, *tools)
@@ -230,13 +241,17 @@ def test_a_restore_command_gets_all_bytes(docker, tmp_path, shell, tools):
     assert (tmp_path / "rows").read_bytes() == CONTENT
 
 
-def test_input_that_breaks_off_fails(docker):
+@pytest.mark.parametrize("tools", [["dd"], ["tee", "wc"]])
+def test_input_that_breaks_off_fails(docker, tools):
+    docker.limit_tools("sh", "cat", *tools)
     docker.set(input_limit=99_999)
     with pytest.raises(CopyFailed, match="received 99999 of 100000 bytes"):
         restore("cat > /dev/null")
 
 
-def test_a_restore_command_may_skip_only_padding():
+@pytest.mark.parametrize("tools", [["dd"], ["tee", "wc"]])
+def test_a_restore_command_may_skip_only_padding(docker, tools):
+    docker.limit_tools("sh", *tools)
     restore("read -r line", b"abc\n\0\0", padding=2)
     with pytest.raises(CopyFailed, match="only 4 of 7 bytes"):
         restore("read -r line", b"abc\nd\0\0", padding=2)

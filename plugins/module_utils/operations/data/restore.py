@@ -74,7 +74,7 @@ class _DataRestore:
             images=list(self._images),
             steps=steps_taken(self._steps),
             changed=bool(self._wanted or self._images or unregistered),
-            failed_images={item: str(error) for item, error in self._problems.items() if isinstance(item, str)},
+            failed_images=self._image_problems(),
             missing_paths=self._missing_paths(),
             notes=[note for download in self._wanted for note in self._mount_notes(download, replaced)],
         )
@@ -279,6 +279,14 @@ class _DataRestore:
         if destination.download not in self._wanted:
             return RestoredData(data.kind, data.source, "kept", set_aside)
         return RestoredData(data.kind, data.source, "replaced" if staging in replaced else "restored", set_aside)
+
+    def _image_problems(self) -> dict[str, str]:
+        """By name: the images that have failed, and those that are here under an ID by which no service finds them."""
+        problems = {item: str(error) for item, error in self._problems.items() if isinstance(item, str)}
+        for image in self._params["images"] if self._volumes.is_engine_up else ():
+            if problem := self._downloader.renamed_problem(image):
+                problems.setdefault(image_name(image), problem)
+        return problems
 
     def _mount_notes(self, download: Download, replaced: t.Container[Staging]) -> list[str]:
         """A sentence on each file system that is mounted inside the destinations of a download."""

@@ -1,0 +1,169 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What bring_back does to a swarm, given what a raft store has. The scenarios read real stores."""
+
+from __future__ import annotations
+
+import base64
+import contextlib
+import copy
+import functools
+import json
+
+import pytest
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.restoring_label import with_restoring
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.objects import bring_back as operation
+from ansible_collections.quorate.swarm.plugins.module_utils.raft.lookup import Lookup, PastTask
+from ansible_collections.quorate.swarm.plugins.module_utils.raft.past import PastObject
+from ansible_collections.quorate.swarm.plugins.module_utils.raft.protobuf import message
+from ansible_collections.quorate.swarm.plugins.modules import swarm_bring_back
+from ansible_collections.quorate.swarm.tests.unit.fake_engine import FakeSwarm, api_node, api_service, managers
+from ansible_collections.quorate.swarm.tests.unit.fake_scheduler import FakeScheduler
+
+VOLUME = {"Mounts": [{"Type": "volume", "Source": "data", "Target": "/data"}]}
+SECRET = {"Secrets": [{"SecretID": "former-secret", "SecretName": "password"}]}
+
+
+class Store:
+    """Takes the place of FormerSwarm."""
+
+    def __init__(self):
+        self.cluster_id, self.objects, self.answers = "the-cluster", {}, {"services": [], "secrets": []}
+        self.lookup = Lookup(hostnames={f"id-{name}": name for name in ("m1", "w1", "w2", "lost")})
+
+    def add_service(self, service, *nodes, removed=9):
+        """Its tasks ran on these nodes until it was removed."""
+        name, references = service["Spec"]["Name"], json.dumps(service["Spec"]).encode()
+        label = message((1, b"references"), (2, references))  # the IDs may be anywhere in a stored spec
+        self._add("services", service, message((1, message((1, name.encode()), (2, label)))), removed)
+        for slot, node in enumerate(nodes, 1):
+            self.lookup.tasks.append(PastTask(service["ID"], name, slot, f"id-{node}", 1, True, removed))
+
+    def add_secret(self, value, removed=9):
+        self._add("secrets", {"ID": "former-secret", "Spec": {"Name": "password"}}, message((2, value)), removed)
+        self.lookup.digests["former-secret"] = value
+
+    def _add(self, kind, answer, spec, removed):
+        whole = message((1, answer["ID"].encode()), (3, spec))
+        self.objects[answer["ID"]] = PastObject(kind, answer["ID"], answer["Spec"]["Name"], "", 1, removed, "", whole)
+        self.answers[kind].append(copy.deepcopy(answer))
+
+    def with_values(self, ids):
+        return {each: self.objects[each] for each in ids}
+
+    def look_up(self, names):
+        return self.lookup
+
+    def read(self, wanted, *, timeout):
+        return self.answers
+
+
+@pytest.fixture
+def store(monkeypatch):
+    made = Store()
+    monkeypatch.setattr(operation, "former_swarm", lambda host: contextlib.nullcontext(made))
+    monkeypatch.setattr(operation, "look_up_here", lambda host, names: made.lookup)
+    return made
+
+
+@pytest.fixture
+def secrets(api):
+    made = []
+
+    def create(request):
+        made.append({"ID": "new-secret", "Spec": {"Name": request.body["Name"]}})
+        return [201, {"ID": "new-secret"}]
+
+    api.answers.update({"/secrets": lambda dummy: [200, made], "POST /secrets/create": create})
+    return made
+
+
+@pytest.fixture
+def scheduler(api, clock, secrets):
+    empty = {"/networks": [200, []], "/configs": [200, []], "/volumes": [200, {"Volumes": []}]}
+    api.answers.update({**empty, "/swarm": [200, {"ID": "the-cluster"}]})
+    return FakeScheduler(FakeSwarm([*managers(1), api_node("w1"), api_node("w2")], lag=0).install(api), api)
+
+
+@pytest.fixture
+def bring_back(run_module, scheduler, store):
+    return functools.partial(run_module, swarm_bring_back.main, volumes={"id-m1": [], "id-w1": [], "id-w2": ["data"]})
+
+
+def test_a_service_comes_back_with_its_secret_on_the_node_with_its_data(bring_back, store, scheduler, api):
+    store.add_secret(b"value")
+    store.add_service(api_service("db", container={**VOLUME, **SECRET}), "w2")
+    planned = bring_back(objects=["service/db"], check=True)
+    assert [each["name"] for each in planned["objects"]] == ["password", "db"] and not api.asked("POST")
+    assert bring_back(objects=["service/db"])["changed"]
+    (db,) = scheduler.swarm.services
+    assert scheduler.nodes_of(db) == ["w2"] and db["Spec"]["TaskTemplate"]["Placement"]["Constraints"] == []
+    assert db["Spec"]["TaskTemplate"]["ContainerSpec"]["Secrets"][0]["SecretID"] == "new-secret"
+    assert base64.b64decode(api.asked("POST")[0].body["Data"]) == b"value"
+    assert not bring_back(objects=["service/db"])["changed"]
+
+
+def test_an_existing_secret_with_another_value_is_used_and_named(bring_back, store, secrets):
+    store.add_secret(b"value")
+    store.add_service(api_service("web", container=SECRET))
+    secrets.append({"ID": "other-secret", "Spec": {"Name": "password"}})
+    store.lookup.digests["other-secret"] = b"another value"
+    result = bring_back(objects=["service/web", "secret/password"])
+    assert result["objects"][0]["substitutions"] == ["the existing secret password, which has ANOTHER VALUE"]
+    assert result["replaced"] == [{"kind": "secrets", "name": "password"}] and len(secrets) == 1
+
+
+def test_a_service_whose_data_is_on_no_node_is_refused_unless_that_is_allowed(bring_back, store, api):
+    store.add_service(api_service("db", container=VOLUME), "lost")
+    options = {"objects": ["service/db"], "volumes": {"id-m1": [], "id-w1": [], "id-w2": []}}
+    assert "allow_empty_volumes" in bring_back(**options)["msg"] and not api.asked("POST")
+    assert "WITHOUT ITS DATA" in bring_back(**options, allow_empty_volumes=True)["objects"][0]["data"][-1]
+
+
+def test_a_service_is_set_back_to_an_archive_and_stays_with_its_data(bring_back, store, scheduler):
+    store.add_service(api_service("db", container={**VOLUME, "Image": "db:1"}), "w2", removed=0)
+    db = scheduler.add(api_service("db", container={**VOLUME, "Image": "db:2"}), "w2")
+    assert bring_back(objects=["service/db"], archive="/archive")["objects"][0]["stops_first"]
+    assert db["Spec"]["TaskTemplate"]["ContainerSpec"]["Image"] == "db:1" and scheduler.nodes_of(db) == ["w2"]
+
+
+def test_a_placement_that_a_failed_run_has_left_is_finished(bring_back, store, scheduler):
+    store.add_service(api_service("db", container=VOLUME), "w2")
+    scheduler.failing["db"] = "no such image"
+    assert "no such image" in bring_back(objects=["service/db"])["msg"]
+    (db,) = scheduler.swarm.services
+    assert "quorate.swarm.placing" in db["Spec"]["Labels"]
+    scheduler.swarm.tasks[0]["Status"] = {"State": "running"}
+    assert bring_back(objects=["service/db"])["objects"][0]["resumed"]
+    assert db["Spec"]["Labels"] == {} and scheduler.nodes_of(db) == ["w2"]
+
+
+@pytest.mark.parametrize(
+    ("service", "cause"),
+    [
+        (api_service("web", "node.hostname==lost"), "no active node meets its requirements (node.hostname==lost)"),
+        (api_service("web", container={"Mounts": [{"Type": "cluster", "Source": "csi"}]}), "csi does not exist"),
+    ],
+)
+def test_a_service_that_cannot_run_is_created_and_fails_the_run(bring_back, store, scheduler, service, cause):
+    store.add_service(service)
+    assert cause in bring_back(objects=["service/web"])["msg"] and len(scheduler.swarm.services) == 1
+
+
+def test_a_service_that_restore_data_has_stopped_is_left_alone(bring_back, store, scheduler, api):
+    store.add_service(api_service("db"), removed=0)
+    stopped = api_service("db", replicas=0)
+    scheduler.add({**stopped, "Spec": with_restoring(stopped["Spec"], "P")})
+    assert bring_back(objects=["service/db"])["left_out"] == [{"kind": "services", "name": "db", "reason": "restoring"}]
+    assert "Run restore_data again first" in bring_back(objects=["service/db"], archive="/archive")["msg"]
+    assert not api.asked("POST")
+
+
+def test_an_archive_of_another_swarm_is_refused_by_its_own_name(bring_back, store):
+    store.add_service(api_service("web"), removed=0)
+    store.cluster_id = "another"
+    options = {"objects": ["service/web"], "archive": "/tmp/copy", "archive_name": "nightly.tar.gz"}
+    assert "the archive nightly.tar.gz belongs to swarm another" in bring_back(**options)["msg"]
+    assert bring_back(**options, allow_other_swarm=True)["objects"][0]["created"]

@@ -320,7 +320,13 @@ def test_a_move_around_an_inner_copy_is_finished_by_a_run_without_that_copy(node
         assert "a newer release" in result["msg"]
 
 
-def test_a_partly_removed_download_is_never_moved_into_place(new_node, copies):
+def test_a_partly_removed_download_is_never_moved_into_place(new_node, copies, monkeypatch):
+    def remove_files_first(top):
+        """The order of a real removal depends on the file system."""
+        for path in sorted([top, *top.rglob("*")], key=lambda path: -len(path.parts)):
+            (path.rmdir if path.is_dir() else path.unlink)()
+
+    monkeypatch.setattr("shutil.rmtree", remove_files_first)
     content = {"a": "a", "b": "b"}
     for changes in itertools.count():
         node = new_node()

@@ -44,6 +44,8 @@ FIGURES = (
     "repair",
     "restore_anywhere",
     *DATA_FIGURES,
+    "data_planning",
+    "data_retention",
     "maintenance",
     "swarm_info",
     "raft_store",

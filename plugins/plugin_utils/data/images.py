@@ -25,6 +25,7 @@ class WantedImages:
     """The images to save. Each is read from the first of its nodes, and has no snapshot yet."""
 
     images: dict[str, SavedImage] = dataclasses.field(default_factory=dict)  #: by ID
+    selected: set[str] = dataclasses.field(default_factory=set)  #: the services whose image the user has asked for
     failures: list[str] = dataclasses.field(default_factory=list)
     skipped: list[str] = dataclasses.field(
         default_factory=list
@@ -50,7 +51,9 @@ def wanted_images(selection: Selection, selectors: t.Sequence[Selector]) -> Want
             if risk := _risk(service, found.values(), swarm.nodes.values()):
                 wanted.skipped.append(f"image {service.facts.image.partition('@')[0]} ({name}): {risk}")
             continue
-        if not found and is_selected:
+        if is_selected:
+            wanted.selected.add(name)
+        if is_selected and not found:
             wanted.failures.append(f"Could not save image {service.facts.image} of service {name}: no node has it.")
         for node_id, image in found.items():
             known = wanted.images.get(image.id) or SavedImage(image.id, "", 0, [], [], [])

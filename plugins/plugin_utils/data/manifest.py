@@ -120,7 +120,7 @@ class Ledger:
     """What the points of a swarm have together. Each backup compares the swarm with it, and passes it on."""
 
     data: list[KnownData] = dataclasses.field(default_factory=list)
-    images: list[str] = dataclasses.field(default_factory=list)  #: the existing services of which an image is saved
+    images: list[str] = dataclasses.field(default_factory=list)  #: the existing services whose image was selected
     given_up: list[str] = dataclasses.field(default_factory=list)  #: C(SERVICE:SOURCE) of mounts that may lack data
 
 

@@ -107,7 +107,8 @@ class NewPoint:
                 *self._node_failures(copies, images),
             ],
             ledger=self.comparison.next_ledger(
-                {(copy.node_id, copy.data) for copy in copies}, (name for image in images for name in image.services)
+                {(copy.node_id, copy.data) for copy in copies},
+                self.images.selected.intersection(name for image in images for name in image.services),
             ),
             bind_sources=list(dict.fromkeys(self._bind_sources())),
         )

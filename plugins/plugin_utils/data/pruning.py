@@ -74,6 +74,8 @@ def _kept_lines(point: Point, verdict: retention.Verdict, series: Series) -> t.I
     for identifier, lineages in sorted(verdict.last_copies.items()):
         data = ", ".join(names[each] for each in lineages)
         yield f"Kept {identifier} for the last copy of {data}. quorate.swarm.remove_points removes it"
+    if verdict.not_covered:
+        yield f"Kept for data that newer points lack: {points.listing(verdict.not_covered)}"
     if series.other:
         yield (
             f"Kept the points that were stored under other retention rules: {points.listing(series.other)}. "

@@ -68,6 +68,7 @@ class Verdict:
     superseded: list[Listed]  #: newest first
     #: The points that the rules alone would remove, each with the retired lineages for which it stays.
     last_copies: dict[str, list[str]]
+    not_covered: list[Listed]  #: the others of those: newer points lack some of their data
 
 
 def judge(points: t.Mapping[Listed, Contents], new: Point, rules: t.Mapping[str, int]) -> Verdict:
@@ -90,7 +91,8 @@ def judge(points: t.Mapping[Listed, Contents], new: Point, rules: t.Mapping[str,
         for identifier in _kept(holders[item], {"keep_last": 1}) - kept:
             last_copies[identifier].append(item)
     superseded = [point for point in holders[_POINT] if point.id not in kept and point.id not in last_copies]
-    return Verdict(superseded, dict(last_copies))
+    beyond_rules = kept - _kept(holders[_POINT], rules)
+    return Verdict(superseded, dict(last_copies), [point for point in holders[_POINT] if point.id in beyond_rules])
 
 
 def _kept(newest_first: t.Sequence[Listed], rules: t.Mapping[str, int]) -> set[str]:

@@ -32,7 +32,7 @@ class HostSettings(Plan):
 
     @classmethod
     def of(cls, play: Play) -> HostSettings:
-        values = {name: play.options[name] for name in _OF_SWARM}
+        values = {name: getattr(play.site, name) for name in _OF_SWARM}
         return cls(variables=values, backup_directory=play.site.swarm_backup_directory)
 
 

@@ -52,3 +52,13 @@ def test_an_image_that_no_node_has_fails_only_if_it_is_selected():
 def test_the_classic_image_store_loses_a_digest(keeps_digests):
     found = wanted(f"shop:1@{DIGEST}", {"w1": [ImageInfo(NEW, [], ["id-web"])]}, keeps_digests=keeps_digests)
     assert ("--resolve-image never" in found.images[NEW].limitation) is not keeps_digests
+
+
+@pytest.mark.parametrize(("label", "saved"), [({}, {OLD: ["id-w1"]}), ({"image": "false"}, {})])
+def test_the_image_that_makes_a_dump_is_saved_unless_the_service_declines(label, saved):
+    db = app("db", "db", image=f"db:1@{DIGEST}", backup="true", dump="out", restore="in")
+    images = {"w1": [ImageInfo(OLD, [], ["id-db"])], "w2": [ImageInfo(NEW, [f"db@{DIGEST}"], [])]}
+    play = data_play(db, volumes={"w1": ["db"]}, images=images, swarm_data_services={"db": label})
+    found = wanted_images(Selection(swarm_of(play), play.site), [])
+    assert {key: each.node_ids for key, each in found.images.items()} == saved
+    assert not any(each.limitation for each in found.images.values()) and not found.selected

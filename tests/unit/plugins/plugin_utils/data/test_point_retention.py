@@ -44,6 +44,7 @@ def test_a_narrow_point_displaces_only_narrow_ones(swarm):
     full = back_up(swarm, 2, keep=LAST_2)
     narrow = back_up(swarm, 4, "service/wiki", keep=LAST_2)
     assert swarm.ids() == [*full, *narrow[2:]]
+    assert lines(swarm.back_up("wiki", keep=LAST_2)) == f"Kept for data that newer points lack: {full[1]}, {full[0]}"
     full = back_up(swarm, 2, keep=LAST_2)
     assert swarm.ids() == full
 

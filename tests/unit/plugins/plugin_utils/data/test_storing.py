@@ -1,0 +1,56 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Recovery points in a directory, with real restic."""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+import shutil
+
+import pytest
+
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data import storing
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import Catalog
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.data_snapshots import DATA_TAG, SEALING_TAG
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Ledger, created_of, tags_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import VOLUMES, Repository
+from ansible_collections.quorate.swarm.tests.unit.data_swarms import copy_of, point_of
+
+pytestmark = pytest.mark.skipif(not shutil.which("restic"), reason="restic is not installed")
+
+
+def store(repository, day, directory):
+    identifier, restic = f"2026010{day}T000000Z", repository.restic(VOLUMES)
+    (directory / "rows").write_text(f"day {day}")
+    tags = ",".join([DATA_TAG, SEALING_TAG, *tags_of("blue", identifier)])
+    summary = restic.read(["backup", "--json", "--quiet", f"--tag={tags}", str(directory / "rows")]).splitlines()[-1]
+    copy = dataclasses.replace(copy_of("db", "w1"), snapshot=json.loads(summary)["snapshot_id"], lineage="db")
+    point = dataclasses.replace(
+        point_of(copy), id=identifier, created=created_of(identifier), archive=None, ledger=Ledger()
+    )
+    return storing.store(Catalog(repository), point, None, directory)
+
+
+def test_retention_waits_until_a_skipped_point_can_be_read_again(tmp_path, monkeypatch):
+    """restic skips a damaged snapshot file, and exits with 0."""
+    monkeypatch.setenv("RESTIC_CACHE_DIR", str(tmp_path / "cache"))
+    repository = Repository.parse({"directory": str(tmp_path / "data"), "keep_last": 1})
+    storing.open_repository(Catalog(repository), [], check_mode=False)
+    first = store(repository, 1, tmp_path).point
+    (file,) = (tmp_path / "data/points/snapshots").iterdir()
+    whole = file.read_bytes()
+    file.chmod(0o600)
+    file.write_bytes(whole[:100])
+    shutil.rmtree(tmp_path / "cache")
+
+    second = store(repository, 3, tmp_path)
+    assert f"restic cannot read points/snapshots/{file.name}" in second.retention_problem
+    assert repository.restic(VOLUMES).read(["dump", first.copies[0].snapshot, str(tmp_path / "rows")]) == b"day 1"
+
+    file.write_bytes(whole)
+    shutil.rmtree(tmp_path / "cache")
+    third = store(repository, 5, tmp_path)
+    assert (third.removed, third.retention_problem) == ([second.point.id, first.id], "")
+    assert [len(list((tmp_path / "data" / part / "snapshots").iterdir())) for part in ("points", "volumes")] == [1, 2]

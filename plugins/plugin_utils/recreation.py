@@ -24,6 +24,7 @@ RUN_AGAIN = "Run again to finish."
 _LEFT_OUT = {
     "job": "because a job would run again. To create it: replay_only={selector}",
     "excluded": "by replay_except",
+    "no_data": "because its data was not restored",
     "ingress": "because this swarm has another ingress network, which published ports use. To replace that, remove it first",
     "cluster_volume": "because cluster volumes are not recreated. Create it with docker volume create",
     "setting": "and differs in this swarm. Set it with docker swarm init or docker swarm update",

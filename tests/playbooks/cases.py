@@ -111,7 +111,7 @@ def snapshots(site: Site, part: str) -> list[dict[str, Any]]:
 
 def backup_data(site: Site) -> Case:
     def done() -> bool:
-        stored = {each["id"]: each["files"]["content"] for each in snapshots(site, "volumes")}
+        stored = {each["id"]: each["files"].get("content") for each in snapshots(site, "volumes")}
         complete = (each for each in snapshots(site, "points") if "complete" in each["tags"])
         manifests = [json.loads(each["files"]["manifest.json"]) for each in complete]
         contents = [sorted(stored[copy["snapshot"]] for copy in each["copies"]) for each in manifests]

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import itertools
 import typing as t
 
@@ -18,9 +19,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.bring_back import BringBackResult, Entry
 from ansible_collections.quorate.swarm.plugins.plugin_utils import recreation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.commands import needs_service_environment
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.lost_swarm import DataPlan, chosen_point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.lost_swarm import DataPlan, DataRestored, chosen_point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import has_work
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.succession import Succession
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.replay import ReplayOptions
@@ -107,14 +107,14 @@ def ask(play: Play) -> Preview:
     preview, data = _preview(play), play.required("plan", RecreationPlan).data
     checked = data.checked(play)
     preview.lines, preview.failures = [*checked.lines, *preview.lines], [*preview.failures, *checked.failures]
-    if data.hosts and has_work(play, "data_checked"):
+    if data.has_work(play):
         preview.restore_data = not play.check
         preview.intent = f"{preview.intent} The data above will be restored first.".strip()
     return preview
 
 
-def data_restored(play: Play) -> Plan:
-    """Report the restored data. No service is created unless every host has all of it."""
+def data_restored(play: Play) -> DataRestored:
+    """Report the restored data. A host that fails ends the run; a single copy that fails holds back its services."""
     return play.required("plan", RecreationPlan).data.restored(play)
 
 
@@ -178,9 +178,23 @@ def _intent(found: BringBackResult, *, start: bool) -> str:
 
 
 def report(play: Play) -> Plan:
+    """Report the objects, and fail for data that was not restored."""
+    asked = play.outcome("asked", Preview).value
+    data = play.required("data_outcome", DataRestored) if asked and asked.restore_data else DataRestored()
+    summary = Plan() if asked and not asked.missing else _object_report(play, data.held_back)
+    summary.failures += data.problems
+    return summary
+
+
+def _object_report(play: Play, held_back: t.Container[str]) -> Plan:
     """Report for each object whether it matches the archive."""
     outcome = recreation.manager_outcome(play, "made")
     result = outcome.read_as(BringBackResult)
+    left_out = [
+        dataclasses.replace(entry, reason="no_data") if recreation.selector_of(entry) in held_back else entry
+        for entry in result.left_out
+    ]
+    result = dataclasses.replace(result, left_out=left_out)
     summary = Plan(lines=[*recreation.result_lines(play, result), *_setting_lines(result, "got")])
     if outcome.cause:
         is_stuck = any(entry.cannot_run for entry in result.objects)

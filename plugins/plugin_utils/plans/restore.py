@@ -31,8 +31,12 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.steps import
 from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settings import NetworkSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils import delegation, fencing, host_names, joining, parking
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.commands import needs_service_environment
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.lost_swarm import DataPlan, chosen_point
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import has_work
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.lost_swarm import (
+    DataPlan,
+    DataRestored,
+    chosen_point,
+    data_problems,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.expectation import unmet_expectations
 from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_addresses import kind_of, recorded_address
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.restore import RestoreOptions
@@ -324,13 +328,13 @@ def _add_data(restore: RestorePlan, play: Play, data: DataPlan) -> None:
     checked = data.checked(play)
     restore.lines = [*checked.lines, *restore.lines]
     restore.failures += checked.failures
-    if data.hosts and has_work(play, "data_checked"):
+    if data.has_work(play):
         restore.restore_data = not play.check
         restore.intent = f"{restore.intent} The data above will be restored first.".strip()
 
 
-def data_restored(play: Play) -> Plan:
-    """Report the restored data. The swarm does not start unless every host has all of it."""
+def data_restored(play: Play) -> DataRestored:
+    """Report the restored data. A host that fails ends the run; a single copy that fails is left to the report."""
     return play.required("compare", Comparison).data.restored(play)
 
 
@@ -487,6 +491,8 @@ def report(play: Play) -> RestoreReport:
     restore, result = play.required("plan", RestorePlan), play.outcome("result", CompletedRestore).value
     rejoins = report_rejoins(play, _baseline(play, result), _options(play).lost_managers)
     lines, failures = rejoins.lines, [*rejoins.failures, *_expectation_failures(play)]
+    if restore.restore_data:
+        failures += data_problems(play)
     if result:
         lines.append(f"Restored {_archive_name(play)} of swarm {restore.cluster_id}")
         lines += result.point.summary if result.point else []

@@ -9,6 +9,6 @@
       objects: "{{ replay_only }}"
       everything: true
       allow_other_swarm: true
-      but: "{{ replay_except }}"
+      but: "{{ lookup('quorate.swarm.setting', 'replay_except') }}"
       start: "{{ replay_start }}"
       with_data: true

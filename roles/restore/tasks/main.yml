@@ -113,7 +113,7 @@
         seen: [__swarm_info, __swarm_later, __swarm_managers, __swarm_joined, __swarm_after, __swarm_wake,
                __swarm_workers, __swarm_replaced, __swarm_released, __swarm_unparked,
                __restore_begin, __restore_archive, __restore_compare, __restore_plan, __restore_result,
-               __restore_expected]
+               __restore_expected, __swarm_data_outcome]
       register: __restore_report
       run_once: true
       when: __restore_plan.through | length > 0

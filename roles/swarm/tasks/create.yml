@@ -105,7 +105,11 @@
       when: __swarm_asked.restore_data
 
     - name: Create the objects
-      quorate.swarm.swarm_bring_back: *create
+      quorate.swarm.swarm_bring_back:
+        <<: *create
+        but: >-
+          {{ swarm_creation.but | default([])
+             + (__swarm_data_outcome.held_back if __swarm_asked.restore_data else []) }}
       register: __swarm_made
       ignore_unreachable: true
       ignore_errors: true # noqa ignore-errors -- likewise
@@ -118,10 +122,10 @@
       quorate.swarm.swarm_plan:
         operation: "{{ swarm_operation }}"
         phase: report
-        seen: [__swarm_plan, __swarm_archive_taken, __swarm_made]
+        seen: [__swarm_plan, __swarm_archive_taken, __swarm_asked, __swarm_data_outcome, __swarm_made]
       run_once: true
       when:
-        - __swarm_asked.missing
+        - __swarm_asked.missing or __swarm_asked.restore_data
         - not ansible_check_mode
   always:
     - name: Remove the temporary copy of the archive

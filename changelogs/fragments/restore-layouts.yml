@@ -18,3 +18,6 @@ bugfixes:
     Before, it was moved with the previous data.
   - swarm_data_restore - create a missing volume that is bound to a directory with surviving data.
   - swarm_data_restore - a download whose removal was interrupted no longer counts as complete.
+  - >-
+    swarm_data_backup, swarm_data_restore - a container that reaches a directory through a volume with ``o=bind`` counts as
+    its user, so it is paused for the copy and blocks the replacement.

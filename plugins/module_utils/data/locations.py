@@ -115,12 +115,12 @@ class Volumes:
         """Each real path that a started container mounts, with that container. System paths do not count."""
         if not self.is_engine_up:
             return []
-        local = {volume["Name"]: volume for volume in volumes_of(self._engine) if not obstacle_of(volume, ())}
+        devices = _bound_devices(self._engine)
         found: list[tuple[Path, Json]] = []
         for container in filter(is_started, self._engine.containers()):
-            for mount in container.get("Mounts") or ():
-                if mount.get("Type") == "volume" and mount.get("Name") in local:
-                    found.append((content_path(local[mount["Name"]]), container))
+            for mount in _mounts_of(container, devices):
+                if mount.get("Type") == "volume" and mount.get("Name"):
+                    found.append((Path(os.path.realpath(self.directory(mount["Name"]))), container))
                 elif mount.get("Type") == "bind" and not is_system_path(mount["Source"]):
                     found.append((Path(os.path.realpath(mount["Source"])), container))
         return found
@@ -144,12 +144,27 @@ class Volumes:
 
 def containers_using(engine: Engine, locations: t.Iterable[Location], *, writers: bool = False) -> list[Json]:
     """The containers that mount any of these, including stopped ones; with C(writers), not those that only read."""
-    locations = list(locations)
+    locations, devices = list(locations), _bound_devices(engine)
 
     def uses(mount: Json) -> bool:
         return bool(mount.get("RW") or not writers) and any(each.is_mounted_by(mount) for each in locations)
 
-    return [container for container in engine.containers() if any(map(uses, container.get("Mounts") or ()))]
+    return [container for container in engine.containers() if any(map(uses, _mounts_of(container, devices)))]
+
+
+def _bound_devices(engine: Engine) -> dict[str, str]:
+    """The directory of the host behind each bound volume, by its name."""
+    local = (volume for volume in volumes_of(engine) if volume["Driver"] == "local")
+    devices = {volume["Name"]: bound_path(volume.get("Options") or {}) for volume in local}
+    return {name: device for name, device in devices.items() if device}
+
+
+def _mounts_of(container: Json, devices: t.Mapping[str, str]) -> t.Iterator[Json]:
+    """The mounts of a container. A bound volume also counts as a bind mount of its directory."""
+    for mount in container.get("Mounts") or ():
+        yield mount
+        if mount.get("Type") == "volume" and mount.get("Name") in devices:
+            yield {**mount, "Type": "bind", "Source": devices[mount["Name"]]}
 
 
 def is_started(container: Json) -> bool:

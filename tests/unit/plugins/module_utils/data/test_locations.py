@@ -89,6 +89,16 @@ def test_bind_mounts_that_give_access(location, source, expected):
 def test_readers_are_users_but_no_writers():
     mounts = [("db", True), ("db", False), ("other", True)]
     containers = [{"Mounts": [{"Type": "volume", "Name": name, "RW": writes}]} for name, writes in mounts]
-    engine = SimpleNamespace(containers=lambda: [*containers, {"Mounts": None}])
+    engine = SimpleNamespace(containers=lambda: [*containers, {"Mounts": None}], call=lambda *dummy, **more: {})
     assert containers_using(engine, iter([VOLUME])) == containers[:2]
     assert containers_using(engine, [VOLUME], writers=True) == containers[:1]
+
+
+@pytest.mark.parametrize(
+    ("device", "expected"), [("/srv/shop", True), ("/srv/shop/db/wal", True), ("/srv/other", False), ("/", False)]
+)
+def test_a_container_writes_to_a_directory_through_a_bound_volume(engine, device, expected):
+    engine.client().create("bound", labels={}, options={"type": "none", "o": "bind", "device": device})
+    container = {"Mounts": [{"Type": "volume", "Name": "bound", "RW": True}]}
+    engine.containers = lambda: [container]
+    assert (containers_using(engine, [DIRECTORY], writers=True) == [container]) is expected

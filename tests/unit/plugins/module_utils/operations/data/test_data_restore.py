@@ -139,6 +139,13 @@ def test_data_that_another_container_can_reach_is_not_replaced(node, stored, mou
     assert "it is in use by stranger" in result["msg"]
 
 
+def test_a_tool_that_mounts_the_whole_host_is_no_obstacle(node, stored):
+    node.add_volume("host", options=volume("host", "/")["options"])
+    node.start("exporter", "host")
+    node.start("agent", Path("/"))
+    assert actions(node.restore(stored.tree(volume("db")), existing="set_aside", check=True)) == ["restored"]
+
+
 def test_check_mode_names_every_obstacle_with_its_own_remedy(node, stored):
     snapshots = stored.dump(volume("db")), stored.tree(volume("files"), snapshot=LOST)
     image, lost = node.restore(*snapshots, check=True)["error_details"]["obstacles"][::-1]

@@ -139,6 +139,19 @@ def restore_data(site: Site) -> Case:
     return Case(done, {**options, "restore_data": "service/queue", "restore_data_confirmed": True}, repeats=True)
 
 
+def remove_points(site: Site) -> Case:
+    """No host answers."""
+    options = swarm_with_data(site)
+    site.add_recovery_point(options)
+    (tag,) = {tag for each in snapshots(site, "volumes") for tag in each["tags"] if tag.startswith("point=")}
+    for host in site.world.hosts.values():
+        host["unreachable"] = "it is off"
+    return Case(
+        lambda: not [each for part in ("points", "volumes") for each in snapshots(site, part) if tag in each["tags"]],
+        {**options, "remove_points_ids": tag.removeprefix("point="), "remove_points_confirmed": True},
+    )
+
+
 def restore_with_data(site: Site) -> Case:
     """All hosts are lost."""
     options = swarm_with_data(site)
@@ -397,6 +410,6 @@ CASES: dict[str, Callable[[Site], Case]] = {
             schedule,
             unlock,
         ),
-        *(backup_data, restore_data, verify_backup),
+        *(backup_data, remove_points, restore_data, verify_backup),
     )
 }

@@ -50,6 +50,7 @@ def test_it_does_its_work(site: Site, playbook: str) -> None:
         "recover_quorum",
         "rejoin_manager",
         "remove_node",
+        "remove_points",
         "renew_trust",
         "repair",
         "replay",

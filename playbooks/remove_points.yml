@@ -1,0 +1,6 @@
+---
+- name: List or remove recovery points (quorate.swarm.remove_points)
+  hosts: "{{ lookup('quorate.swarm.play_hosts', 'remove_points') }}"
+  gather_facts: false
+  roles:
+    - role: quorate.swarm.remove_points

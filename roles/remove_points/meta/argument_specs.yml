@@ -1,0 +1,21 @@
+---
+argument_specs:
+  main:
+    short_description: List recovery points, or remove them and free their space
+    description:
+      - Works on C(swarm_data_repository) from the controller, and connects to no host. It also works when the disk of
+        the repository is full.
+      - It names the data of which no other point has a copy, and only prints the plan unless
+        O(remove_points_confirmed=true).
+    options:
+      remove_points_ids:
+        description:
+          - The IDs of the recovery points to remove, such as V(20260131T020304Z). Without any, the role lists the
+            points.
+        type: list
+        elements: str
+        default: []
+      remove_points_confirmed:
+        description: Apply the plan. Without this, the role only prints it.
+        type: bool
+        default: false

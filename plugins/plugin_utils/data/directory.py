@@ -228,7 +228,11 @@ def _clear_failed_uploads(path: Path, volumes: t.Callable[[], ResticProgram]) ->
     for record in uploads:
         record.unlink()
     count = len(indexed) + len(others)
-    return [f"Removed {count} damaged files from {repository}, which an interrupted upload had left"] if count else []
+    if not count:
+        return []
+    return [
+        f"Removed {count} damaged file{'' if count == 1 else 's'} from {repository}, which an interrupted upload had left"
+    ]
 
 
 def _is_lock_of_a_node(lock: Path, restic: ResticProgram) -> bool:

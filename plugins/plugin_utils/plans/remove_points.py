@@ -39,19 +39,21 @@ def plan(play: Play) -> Plan:
         return Plan(lines=_listing(preview.points), stats=_stats([], preview.points))
     doomed = [point for point in preview.points if point.id in preview.removed]
     lines = [f"Will remove recovery point {point} of swarm {point.cluster_id}" for point in doomed]
+    lines += [f"Will remove the data of {each}, which has no manifest" for each in _without_manifest(preview)]
     lines += _absent(ids, preview)
     lines += [f"WARNING: {sentence}" for sentence in preview.last_copies]
     restorable = {point.cluster_id for point in _remaining(preview) if point.is_complete}
     for cluster_id in sorted({point.cluster_id for point in doomed if point.is_complete} - restorable):
         lines.append(f"WARNING: swarm {cluster_id} will have no complete recovery point")
     if not doomed:
-        return Plan(lines=lines, intent="Data that belongs to no recovery point will be deleted.")
+        return Plan(lines=lines, intent="Only unused data will be deleted.")
     return Plan(lines=lines, intent=f"{_counted(len(doomed))} will be deleted, which cannot be undone.")
 
 
-def report(play: Play) -> Plan:
+def summary(play: Play) -> Plan:
     result = play.required("removed", RemovedPoints)
     lines = [f"Removed recovery point {identifier}" for identifier in result.removed]
+    lines += _absent(begin(play).ids, result)
     remaining = _remaining(result)
     lines.append(f"The repository now has {_counted(len(remaining))}")
     return Plan(lines=lines, stats=_stats(result.removed, remaining))
@@ -60,6 +62,11 @@ def report(play: Play) -> Plan:
 def _absent(ids: t.Sequence[str], preview: RemovedPoints) -> list[str]:
     """Not an error, because a run that was interrupted is repeated with the same IDs."""
     return [f"The repository has no recovery point {each}" for each in ids if each not in preview.removed]
+
+
+def _without_manifest(preview: RemovedPoints) -> list[str]:
+    listed = {point.id for point in preview.points}
+    return [identifier for identifier in preview.removed if identifier not in listed]
 
 
 def _remaining(result: RemovedPoints) -> list[Listed]:

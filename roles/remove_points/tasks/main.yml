@@ -34,6 +34,6 @@
     - name: Report what was removed
       quorate.swarm.swarm_plan:
         operation: remove_points
-        phase: report
+        phase: summary
         seen: [__remove_points_removed]
       run_once: true

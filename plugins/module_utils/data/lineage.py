@@ -4,7 +4,8 @@
 """Record on a node which data a volume or a path holds, since its name does not tell (docs/data_format.md).
 
 A volume that Swarm creates for a moved task has the name of the original, but no record. A restored one has the record of
-its copy, on any node. The record of a volume is removed with it.
+its copy, on any node. The record of a volume is removed with it. That of a path counts only while its file system is
+mounted: a service that finds an empty mount point starts on other data.
 """
 
 from __future__ import annotations
@@ -17,12 +18,13 @@ from pathlib import Path
 
 from ..engine.storage import LocalData
 from ..host.disk import replace_file
+from . import trees
 from .locations import Location, Volumes
 
 _VERSION = 1
 #: In the directory of a volume, beside its content.
 _OF_VOLUME = "quorate-swarm-lineage.json"
-#: In the data root, with one file for each path of the host.
+#: In the data root, with one file for each path of the host and file system under it.
 _OF_PATHS = "quorate-swarm-lineage"
 
 
@@ -34,6 +36,7 @@ class Lineage:
     source: str
     id: str
     replaced: list[str] = dataclasses.field(default_factory=list)  #: the lineages that restores have set aside here
+    mount: str = ""  #: the mount point above a path
 
     @property
     def data(self) -> LocalData:
@@ -42,32 +45,47 @@ class Lineage:
 
 def write_lineage(volumes: Volumes, location: Location, lineage: str, *, is_restore: bool = False) -> None:
     """Record the lineage of existing data. After a restore, the previous one is noted as replaced. Raises OSError."""
-    file = _file(volumes.root, location)
-    before = _read(file)
+    before = _current(volumes.root, location)
     if before and before.id == lineage:
         return
     replaced = {*before.replaced, before.id} - {lineage} if before and is_restore else set()
-    record = Lineage(location.data.kind, location.data.source, lineage, sorted(replaced))
+    data, mounts = location.data, trees.mount_points()
+    if location.is_in_data_root:
+        mount, file = "", volumes.root / "volumes" / data.source / _OF_VOLUME
+    else:
+        mount = str(next((each for each in (location.path, *location.path.parents) if each in mounts), ""))
+        file = volumes.root / _OF_PATHS / f"{_digest(str(data))}-{_digest(mount)}.json"
+    record = Lineage(data.kind, data.source, lineage, sorted(replaced), mount)
     file.parent.mkdir(mode=0o700, exist_ok=True)
     replace_file(file, json.dumps({"version": _VERSION, **dataclasses.asdict(record)}).encode())
 
 
 def read_lineage(volumes: Volumes, location: Location) -> str:
     """The lineage of a volume or a path; empty if it has none."""
-    record = _read(_file(volumes.root, location))
+    record = _current(volumes.root, location)
     return record.id if record else ""
 
 
 def read_lineages(root: Path) -> list[Lineage]:
-    """All records below a data root. That of a path stays when its content is removed."""
-    files = [*root.glob(f"{_OF_PATHS}/*.json"), *root.glob(f"volumes/*/{_OF_VOLUME}")]
-    return [record for record in map(_read, sorted(files)) if record]
+    """The records below a data root, one for each volume and path. That of a path stays when its content is removed."""
+    return _valid([*root.glob(f"{_OF_PATHS}/*.json"), *root.glob(f"volumes/*/{_OF_VOLUME}")])
 
 
-def _file(root: Path, location: Location) -> Path:
+def _current(root: Path, location: Location) -> Lineage | None:
     if location.is_in_data_root:
-        return root / "volumes" / location.data.source / _OF_VOLUME
-    return root / _OF_PATHS / f"{hashlib.sha256(str(location).encode()).hexdigest()[:32]}.json"
+        return _read(root / "volumes" / location.data.source / _OF_VOLUME)
+    return next(iter(_valid(root.glob(f"{_OF_PATHS}/{_digest(str(location.data))}-*.json"))), None)
+
+
+def _valid(files: t.Iterable[Path]) -> list[Lineage]:
+    """Of the records of one path, that of the innermost file system that is mounted."""
+    mounts = trees.mount_points()
+    records = [each for each in map(_read, sorted(files)) if each and (not each.mount or Path(each.mount) in mounts)]
+    return list({each.data: each for each in sorted(records, key=lambda each: len(each.mount))}.values())
+
+
+def _digest(text: str) -> str:
+    return hashlib.sha256(text.encode()).hexdigest()[:24]
 
 
 def _read(file: Path) -> Lineage | None:
@@ -76,6 +94,7 @@ def _read(file: Path) -> Lineage | None:
         fields: t.Any = json.loads(file.read_bytes())
         if fields["version"] != _VERSION:
             return None
-        return Lineage(str(fields["kind"]), str(fields["source"]), str(fields["id"]), list(fields["replaced"]))
+        kind, source, identifier, mount = (str(fields[name]) for name in ("kind", "source", "id", "mount"))
+        return Lineage(kind, source, identifier, list(map(str, fields["replaced"])), mount)
     except (FileNotFoundError, ValueError, TypeError, KeyError):
         return None

@@ -46,7 +46,7 @@ options:
       restore:
         description:
           - For a dump, the shell script that builds the files. It runs in a new container without a network, with the dump as
-            its input and empty directories mounted. E(QUORATE_SWARM_TARGETS) has their targets, one on each line.
+            its input and empty directories mounted. C(QUORATE_SWARM_TARGETS) has their targets, one on each line.
         type: str
         default: ""
       image: {description: The image of that container., type: str, default: ""}

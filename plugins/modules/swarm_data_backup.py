@@ -58,7 +58,7 @@ options:
       task: {description: ID of the task in whose container the dump runs., type: str, default: ""}
       dump: {description: Shell script that writes the dump to standard output., type: str, default: ""}
       targets:
-        description: The mount targets that the dump stands for. The script gets them in E(QUORATE_SWARM_TARGETS), one on each line.
+        description: The mount targets that the dump stands for. The script gets them in C(QUORATE_SWARM_TARGETS), one on each line.
         type: list
         elements: str
         default: []

@@ -45,7 +45,7 @@ options:
         default: {}
         version_added: 1.1.0
       mounts:
-        description: Where the container finds the restored data. E(QUORATE_SWARM_TARGETS) has the targets, one on each line.
+        description: Where the container finds the restored data. C(QUORATE_SWARM_TARGETS) has the targets, one on each line.
         type: list
         elements: dict
         default: []

@@ -193,8 +193,14 @@ class DataBackup:
         # restic gets longer, so that the error names a dump that hangs.
         repository = DataRepository(self._within(seconds + ENDING_TIME))
         dump = docker.dump(container_id, group["dump"], targets=group["targets"], attempted=attempted)
-        with self._steps.step(attempted), dump as chunks:
-            snapshot = store_chunks(repository, chunks)
+        try:
+            with self._steps.step(attempted), dump as chunks:
+                snapshot = store_chunks(repository, chunks)
+        except CopyFailed as error:
+            if error.details.get("expired"):
+                limit = "the repository's timeout" if seconds == self._params["transfer_timeout"] else "the time limit"
+                error.remedy = f"Check what the dump command waits for, or raise {limit}"
+            raise
         if snapshot is None:
             raise CopyFailed(attempted, "the dump command printed nothing", "It must write the dump to standard output")
         self._record(items, "dump", created, snapshot, STREAM)

@@ -140,6 +140,7 @@ class TestFailures:
         others = [dump_group(node, "db", "echo rows"), group("files")]
         result = back_up(*hanging, *others, images=[node.docker.add(Image())], time_limit=3600)
         assert result["msg"].count("did not finish within") == 2 and clock.monotonic() < 3600
+        assert "raise the time limit" in result["msg"]
         assert set(stored(result)) == {"db", "files"} and result["images"]
 
     def test_what_the_time_limit_leaves_out_is_named(self, back_up, node, clock):

@@ -179,16 +179,20 @@ def lab(lab_factory: LabFactory) -> Lab:
 
 
 def test_managers_that_are_only_stopped_or_locked_are_brought_back(lab: Lab, playbook: RunPlaybook) -> None:
-    """Nothing is forced."""
+    """Only with confirmation, although nothing is forced."""
     m1, m2 = lab.host("m1"), lab.host("m2")
     before, ids = identity(m1), {name: node_id(lab.host(name)) for name in ("m1", "m2", "m3")}
     m2.run(["systemctl", "stop", "docker.socket", "docker.service"])
     lab.host("m3").reboot()
+    asked = playbook(lab, "recover_quorum", key_of(lab), check_rc=False)
+    assert (asked.rc, changes(asked), engine_is_up(m2)) == (2, [], False)
+    assert "Will start the engine of m2" in asked.readable()
     playbook(lab, "recover_quorum", {**key_of(lab), "recover_quorum_confirmed": True, "recover_quorum_force": False})
     wait_until_healthy(m1)
     assert identity(m1) == before
     assert {name: node_id(lab.host(name)) for name in ids} == ids
     assert leftovers(m1) == []
+    assert changes(playbook(lab, "recover_quorum", key_of(lab))) == []
 
 
 def test_an_election_is_waited_for_and_nothing_is_done(lab: Lab, module: RunModule) -> None:

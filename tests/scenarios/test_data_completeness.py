@@ -13,7 +13,6 @@ from helpers.data import Repository, failure_of, replace_all_hosts, typed, volum
 from helpers.runner import RunPlaybook
 
 from quorate_lab import Host
-from quorate_lab.process import wait_until
 
 SELECTED = "--label=quorate.swarm.backup=true"
 
@@ -24,9 +23,9 @@ def content(host: Host, service: str) -> str:
     return host.run(script, check=False).stdout.strip()
 
 
-def deploy(manager: Host, node: Host, name: str, *options: str) -> None:
+def deploy(manager: Host, node: Host, name: str, image: str = "busybox") -> None:
     placed = (f"--mount=source={name},target=/data", f"--constraint=node.hostname=={node.name}")
-    create_service(manager, name, SELECTED, *placed, *options)
+    create_service(manager, name, SELECTED, *placed, image=image)
     node.run(f"docker exec $(docker ps -qf name=^{name}.1) sh -c 'echo of {name} > /data/content'")
 
 
@@ -50,39 +49,38 @@ def test_a_task_that_has_left_its_volume(lab_factory: LabFactory, playbook: RunP
 
 
 def test_a_failed_dump_parks_only_its_service(lab_factory: LabFactory, playbook: RunPlaybook, tmp_path: Path) -> None:
-    """The image of saved exists on the lost host only. That of unsaved is declined, and comes back later."""
-    with lab_factory(managers=1, workers=0) as lab:
+    """Their images exist on the lost hosts only. That of saved is in the point; that of the others comes back later."""
+    with lab_factory(managers=1, workers=1) as lab:
         m1, site = lab.host("m1"), Repository(str(tmp_path / "data")).variables()
         commands = {"dump": "cat /data/content", "restore": "cat > /data/content"}
-        deploy(m1, m1, "files")
-        for name in ("saved", "unsaved"):
-            deploy(m1, m1, name)
-            m1.docker("tag", "busybox", f"127.0.0.1:5000/{name}")
-            m1.docker("service", "update", "--no-resolve-image", f"--image=127.0.0.1:5000/{name}", name)
+        deploy(m1, lab.host("w1"), "files")
+        for name, node in (("saved", "w1"), ("near", "m1"), ("far", "w1")):
+            lab.host(node).docker("tag", "busybox", f"127.0.0.1:5000/{name}")
+            deploy(m1, lab.host(node), name, image=f"127.0.0.1:5000/{name}")
         m1.run("echo 'port: 80' > /srv/proxy.yml")
-        create_service(m1, "proxy", "--mount=type=bind,source=/srv/proxy.yml,target=/proxy.yml,readonly")
-        playbook(
-            lab,
-            "backup_data",
-            {**site, "swarm_data_services": {"saved": commands, "unsaved": {**commands, "image": False}}},
-        )
+        mount = "--mount=type=bind,source=/srv/proxy.yml,target=/proxy.yml,readonly"
+        create_service(m1, "proxy", mount, "--constraint=node.hostname==m1")
+        services = {"saved": commands, "near": {**commands, "image": False}, "far": {**commands, "image": False}}
+        playbook(lab, "backup_data", {**site, "swarm_data_services": services})
 
-        replace_all_hosts(lab, ["m1"])
-        m1, site = lab.host("m1"), {**site, "swarm_recovery_point": "latest"}
-        plan = playbook(lab, "restore", site, check_rc=False).stdout
-        assert "volume unsaved of unsaved cannot be restored" in plan and "m1 lacks /srv/proxy.yml" in plan
-        assert volumes(m1) == []
+        replace_all_hosts(lab, ["m1", "w1"])
+        m1, w1 = lab.host("m1"), lab.host("w1")
+        lost = {**site, "swarm_recovery_point": "latest", "restore_move_address": True, "restore_lost_managers": ["m1"]}
+        plan = playbook(lab, "restore", lost, check_rc=False).stdout
+        assert "volume far of far cannot be restored" in plan and "m1 lacks /srv/proxy.yml" in plan
+        assert volumes(m1) == volumes(w1) == []
 
         m1.run("echo 'port: 80' > /srv/proxy.yml")
         confirmed = typed(restore_confirmed="true")
-        assert "volume unsaved of unsaved was not restored" in failure_of(
-            playbook(lab, "restore", site, confirmed, check_rc=False)
-        )
-        assert (content(m1, "files"), content(m1, "saved"), volumes(m1)) == ("of files", "of saved", ["files", "saved"])
+        said = failure_of(playbook(lab, "restore", lost, confirmed, check_rc=False))
+        assert "volume near of near was not restored" in said and "volume far of far was not restored" in said
+        assert (content(w1, "files"), content(w1, "saved")) == ("of files", "of saved")
+        assert (volumes(m1), volumes(w1)) == ([], ["files", "saved"])
 
-        m1.docker("tag", "busybox", "127.0.0.1:5000/unsaved")
-        playbook(lab, "restore", site, confirmed)
-        wait_until(lambda: content(m1, "unsaved") == "of unsaved", timeout=60, what="the task of unsaved")
+        m1.docker("tag", "busybox", "127.0.0.1:5000/near")
+        w1.docker("tag", "busybox", "127.0.0.1:5000/far")
+        playbook(lab, "restore", lost, confirmed)
+        assert (content(m1, "near"), content(w1, "far")) == ("of near", "of far")
         playbook(lab, "backup_data", site)
 
 

@@ -131,6 +131,12 @@ swarm_surveys:
       type: text
       default: ""
       required: false
+    - question_name: Force a new cluster if starting and unlocking the managers does not restore the quorum?
+      variable: recover_quorum_force
+      type: multiplechoice
+      choices: ["false", "true"]
+      default: "true"
+      required: false
     - question_name: Confirm the operation? If not, the job prints the plan and fails.
       variable: recover_quorum_confirmed
       type: multiplechoice

@@ -14,18 +14,18 @@ import pytest
 import yaml
 from helpers import databases
 from helpers.databases import LABEL, PASSWORD, Writer, pasted_labels, recipe_labels
+from helpers.runner import STATS
 
 from quorate_lab.databases import DATABASES
 from quorate_lab.process import wait_until
 
-STATS = {"ANSIBLE_SHOW_CUSTOM_STATS": "1"}
 POSTGRESQL, MARIADB, SQLITE = map(recipe_labels, ("postgresql", "mariadb", "sqlite"))
 BELOW_THE_MOUNT = "--env=PGDATA=/var/lib/postgresql/data/pgdata"
 HEALTH_CHECK = ["--health-cmd=healthcheck.sh --connect", "--health-interval=2s", "--health-start-period=2m"]
 #: Makes files in the current directory, of which the largest needs two chunks.
 OTHER_FILES = """
 mkdir -p 'other/deep [dir]'; head -c 9000000 /dev/urandom > 'other/deep [dir]/large.CSV'; echo text > other/report.CSV
-echo secret > .other; chmod 640 .other; chmod 2751 other; chown -R "$(stat -c %u .):4242" other .other
+echo secret > .other; chmod 604 .other; chmod 2755 other; chown -R "$(stat -c %u .):4242" other .other
 """
 LIST_OTHER_FILES = "find other .other -exec stat -c '%n %u:%g %a' {} + | sort; find other .other -type f | sort | tr '\\n' '\\0' | xargs -0 md5sum"
 
@@ -37,7 +37,7 @@ class Site:
     def run(self, name, *, fails=False, **variables):
         variables["swarm_data_repository"] = self._repository
         run = self._playbook(self.host.lab, name, variables, check_rc=False, env=STATS)
-        assert (run.rc != 0) is fails, run.readable()[-8000:]
+        assert (run.rc != 0) is fails, run.readable()[-4000:]
         return run
 
     def verify(self, *, fails=False, **variables):

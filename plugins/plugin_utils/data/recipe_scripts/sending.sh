@@ -26,12 +26,15 @@ leave_out_of() {
 
 # Print a tar archive of absolute paths.
 archive() {
+    ls -d "$@" >/dev/null || return
     members=$(printf '.%s\n' "$@")
     if tar --version 2>/dev/null | grep GNU >/dev/null; then
         # Status 1 says that a file changed or vanished while it was read.
         tar -cf - --numeric-owner --no-wildcards-match-slash -X "$work/excluded" -C / $members || [ $? = 1 ]
-    else
-        tar -cf - --numeric-owner -X "$work/excluded" -C / $members
+    elif ! tar -cf - --numeric-owner -X "$work/excluded" -C / $members 2>"$work/errors"; then
+        # busybox has one status for all errors. Its last message says that it has finished the archive.
+        grep 'error exit delayed' "$work/errors" >/dev/null || { cat "$work/errors" >&2 && return 1; }
+        ! grep -v -e 'No such file or directory$' -e 'socket ignored$' -e 'error exit delayed' "$work/errors" >&2
     fi
 }
 

@@ -144,6 +144,22 @@ def test_an_archive_that_fails_fails_the_dump(container):
     assert "Could not archive the files beside the database" in container.error(script)
 
 
+@pytest.mark.parametrize(
+    ("messages", "is_good"),
+    [
+        (["./app.db-journal: No such file or directory", "error exit delayed from previous errors"], True),
+        (["can't open './key': Permission denied", "error exit delayed from previous errors"], False),
+        (["short read"], False),
+        ([], False),
+    ],
+)
+def test_of_the_errors_of_busybox_tar_only_a_vanished_file_is_accepted(dash, messages, is_good):
+    """The messages are those of archival/tar.c and libbb/recursive_action.c."""
+    said = "".join(f'echo "tar: {message}" >&2; ' for message in messages)
+    tar = f"tar() {{ case $1 in --*) echo BusyBox -X ;; *) {said} return 1 ;; esac; }}\n"
+    assert (dash.run(tar + assemble("sending") + "send_files $targets").returncode == 0) is is_good
+
+
 def test_a_variable_or_its_file_is_read(dash, tmp_path):
     (tmp_path / "secret").write_text("from $the file\n")
     script = assemble("sending") + "setting FIRST SECOND"

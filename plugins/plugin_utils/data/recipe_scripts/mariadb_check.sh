@@ -21,7 +21,8 @@ until mariadb-admin "$socket" ping >/dev/null 2>&1; do
 done
 
 # mariadb-check exits with 0 even if a table is corrupt.
-report=$(mariadb-check "$socket" --all-databases --extended --silent) || fail "$report$newline$(tail -n 8 "$work/log")"
+report=$(mariadb-check "$socket" --all-databases --extended --silent) ||
+    fail "$(tail -n 8 "$work/log")$newline$report"
 case $newline$report in *"$newline"[Ee]rror*) fail "$report" ;; esac
 tables=$(mariadb "$socket" --batch --skip-column-names --execute="SELECT count(*) FROM information_schema.tables
     WHERE table_schema NOT IN ('information_schema', 'mysql', 'performance_schema', 'sys')")

@@ -7,8 +7,8 @@
 
 tables=0
 for database in $databases; do
-    # sqlite3 can exit with 0 even if the database is corrupt.
-    report=$(sqlite3 -batch -bail "$database" 'PRAGMA integrity_check' 2>&1) || true
+    # sqlite3 can exit with 0 even if the database is corrupt. Three findings fit into an error message.
+    report=$(sqlite3 -batch -bail "$database" 'PRAGMA integrity_check(3)' 2>&1) || true
     [ "$report" = ok ] || fail "$database is damaged: $report"
     found=$(sqlite3 -batch -bail "$database" "SELECT count(*) FROM sqlite_master WHERE type = 'table'")
     tables=$((tables + found))

@@ -42,6 +42,8 @@ class RestoreChecks:
         """
         at, at_or_below = collections.defaultdict(list), collections.defaultdict(list)
         for path, container in self._volumes.users():
+            if any(name.startswith(trees.OWN_PREFIX) for name in path.parts):
+                continue  # the restore command of a killed run, in its workspace
             at[path].append(container)
             for directory in (path, *path.parents):
                 at_or_below[directory].append((path, container))

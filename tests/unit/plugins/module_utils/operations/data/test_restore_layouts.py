@@ -114,6 +114,11 @@ def test_a_surviving_inner_copy_stays_in_use_while_the_rest_is_restored(node, si
     assert (node.srv / "site/var/db").stat().st_ino == inode
 
 
+def test_the_container_of_a_killed_restore_command_does_not_keep_the_outer_copy_back(node, site):
+    node.start("quorate-swarm-one-off", workspace_of(node, site[1]) / "content")
+    assert actions(node.restore(*site)) == ["restored"] * 2 and files(node.srv / "site") == SITE
+
+
 def test_each_of_two_nested_copies_names_its_own_previous_data(node, site):
     write(node.srv / "site", {"index": "old page", "var/log": "old log", "var/db/table": "old rows"})
     (node.srv / "site/var").chmod(0o710)

@@ -8,7 +8,8 @@ bugfixes:
   - backup_data - fail if selected data is on no node or a task has left it, until ``backup_data_give_up`` names it.
   - backup_data - pause and copy a volume instead of dumping it if it has another writer or is mounted by subpath.
   - backup_data, health - each swarm uses the selection of its own hosts.
-  - backup_data - retention removes a point only if newer ones under the same rules have its data, keeps the newest copy of
+  - backup_data - retention removes a point only if newer ones under the same rules have its data, keeps the
+    newest copy of
     vanished data, and removes nothing on an incomplete listing.
   - backup_data, restore_data - planning takes linear time in the number of services.
   - restore, replay, restore_data, verify_backup - ``latest`` includes the data that the newest point did not select.

@@ -13,6 +13,7 @@ bugfixes:
     services, or rotates the unlock key. It prints these steps and fails.
   - recover_quorum - an unconfirmed run no longer starts, unlocks or joins nodes. For that, set
     ``recover_quorum_confirmed=true`` and ``recover_quorum_force=false``.
-  - swarm_restore - compare the entries of the existing state with the archive, not their indexes. A newer state could be
+  - swarm_restore - compare the entries of the existing state with the archive, not their indexes. A newer
+    state could be
     deleted instead of quarantined, or be replaced without ``replace_state`` while the engine was down.
   - swarm_recover - check mode reports a change if it would remove the leftovers of an interrupted run.

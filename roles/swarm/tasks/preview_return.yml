@@ -1,6 +1,6 @@
 ---
-# Collects in __swarm_returning what bring_nodes_back.yml would do with the same variables, for the plan of a run that is
-# not confirmed. It changes nothing.
+# Collects in __swarm_returning what bring_nodes_back.yml would do with the same variables, for the plan of a run that
+# is not confirmed. It changes nothing.
 - name: Inspect every host for the plan
   quorate.swarm.swarm_info:
     gather: [nodes, identity, addresses, workloads, volumes]

@@ -1,8 +1,8 @@
 ---
 minor_changes:
-  - backup_data - the label ``quorate.swarm.backup.recipe`` and the key ``recipe`` in ``swarm_data_services`` select the
-    dump, restore and check commands for ``postgresql``, ``mariadb`` or ``sqlite``. They follow the service's paths, user
-    and variables, and include the other files on the database's mounts.
+  - backup_data - the label ``quorate.swarm.backup.recipe`` and the key ``recipe`` in ``swarm_data_services`` select
+    the dump, restore and check commands for ``postgresql``, ``mariadb`` or ``sqlite``. They follow the service's
+    paths, user and variables, and include the other files on the database's mounts.
   - backup_data - a service that has the unchanged example commands of release 1.0.0 is backed up with the recipe.
   - verify_backup - check commands get the subpath of a mount, the copies of bind mounts inside it, and ``PGDATA``.
 bugfixes:

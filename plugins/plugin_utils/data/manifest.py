@@ -168,12 +168,16 @@ class Point:
     @property
     def caveats(self) -> list[str]:
         """What is not known of its copies."""
-        return [
-            f"The length of the dump of {self.describe(copy)} is unproven: release 1.0.0 could lose the end of a dump. "
-            "Check the restored data, and make a new recovery point"
-            for copy in self.copies
-            if copy.method == "dump" and not copy.is_proven
-        ]
+        found = []
+        for copy in (each for each in self.copies if each.method == "dump" and not each.is_proven):
+            found.append(
+                f"The length of the dump of {self.describe(copy)} is unproven: release 1.0.0 could lose the end of a "
+                "dump. Check the restored data, and make a new recovery point"
+            )
+            writers = sorted({use.service for use in copy.uses if use.slots and not use.read_only})
+            if len(writers) > 1:
+                found.append(f"{' and '.join(writers)} write to {self.describe(copy)}, but it is the dump of only one")
+        return found
 
     @functools.cached_property
     def images_of(self) -> dict[str, list[SavedImage]]:

@@ -59,3 +59,9 @@ def test_a_failed_copy_holds_back_its_service_and_does_not_end_the_run():
     found = plan.restored(play)
     assert (found.failures, found.held_back) == ([], ["service/db"])
     assert found.problems[0] == "w1: volume db of db was not restored. No image."
+
+
+def test_the_plan_says_that_an_old_dump_lacks_the_files_of_another_writer():
+    shared = copy_of("db", "w1", use("db", "db", 1), use("web", "db", 1), method="dump")
+    plan, dummy = planned(point_of(shared, db="load"))
+    assert any("db and web write to volume db of w1" in line for line in plan.lines)

@@ -144,11 +144,21 @@ class Selection:
             service = self.swarm.services[name]
             if settings.problem and (name in owners or self.is_service_selected(name)):
                 yield settings.problem
+            if name not in owners and self._lacks_its_database(service):
+                yield (
+                    f"Service {name} has a dump or a recipe, but none of its mounts is backed up. Keep its database on "
+                    f"a named local volume, or name its bind mount in the label {BACKUP}."
+                )
             if name in owners and RESTORING in service.spec["Labels"]:
                 yield f"The data of service {name} may be half restored. Run quorate.swarm.restore_data again."
             unmatched = [word for word in settings.patterns if word not in matched[name]]
             if unmatched and any(replica.node_id for replica in service.facts.replicas):
                 yield f"The label {BACKUP} of service {name} names {', '.join(unmatched)}, which it does not mount."
+
+    def _lacks_its_database(self, service: Service) -> bool:
+        settings = self.settings[service.name]
+        has_database = self.is_service_selected(service.name) and (settings.recipe or settings.method == "dump")
+        return bool(has_database) and not any(self.selects_mount(service, mount) for mount in service.mounts)
 
     def _unseen_nodes(self) -> t.Iterator[str]:
         """A node that has not answered matters if it had tasks with selected data, or may have selected data without."""

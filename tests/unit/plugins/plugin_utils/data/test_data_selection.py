@@ -253,3 +253,11 @@ def test_every_selected_file_has_one_authoritative_copy(seed):
             around = [each for each in copies if file.startswith(f"{each[0]}/")]
             dummy, group = max(around, key=lambda each: (len(each[0]), each[1].method == "dump"))
             assert group.method != "dump" or group.task == f"id-{name}.1@w1", (file, group)
+
+
+@pytest.mark.parametrize("settings", [{"recipe": "postgresql"}, {"backup": "true", **COMMANDS}])
+@pytest.mark.parametrize("mounts", [[], ["/srv/db"]])
+def test_a_database_that_would_not_be_backed_up_fails(settings, mounts):
+    (failure,) = select(app("db", *mounts, **settings)).failures
+    assert failure.startswith("Service db has a dump or a recipe, but none of its mounts is backed up.")
+    assert select(app("db", "/srv/db", **settings), swarm_data_bind_mounts=True).failures == []

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""recovery-point-1.json is a manifest that backup_data wrote on real hosts. Every later release must read it."""
+"""recovery-point-N.json are manifests that backup_data wrote on real hosts. Every later release must read them."""
 
 from __future__ import annotations
 
@@ -15,6 +15,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data import catalog,
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.data_snapshots import DATA_TAG
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import host_steps
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.retention import contents_of, digest_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.succession import Succession
 from ansible_collections.quorate.swarm.tests.unit import hosts
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import copy_of, fresh, point_of
@@ -35,6 +36,20 @@ def test_a_manifest_of_version_1_is_restored():
     dump = steps["m1"].snapshots[0]
     assert (dump.snapshot[:8], dump.entry, dump.restore) == ("aec8ced1", "stream", "tar -C /data -x")
     assert (dump.data[0].target, dump.data[0].owner, dump.data[0].mode) == ("/data", "0:0", 0o755)
+
+
+def test_a_manifest_of_version_2_is_read():
+    point = Point.parse((Path(hosts.__file__).with_name("fixtures") / "recovery-point-2.json").read_bytes(), "stored")
+    assert (point.id, point.is_complete, point.caveats) == ("20261226T160651Z", True, [])
+    claimed = {each.lineage: (each.hostname, each.claims[0].service) for each in point.ledger.data}
+    assert [claimed[copy.lineage] for copy in point.copies] == [
+        ("m1", "near"),
+        ("w1", "far"),
+        ("w1", "files"),
+        ("w1", "saved"),
+    ]
+    assert [(each.service, each.source) for each in point.bind_sources] == [("proxy", "/srv/proxy.yml")]
+    assert digest_of(contents_of(point)) == "e139e54bf5f7b8ef96138151"  # the tag of its snapshot
 
 
 @pytest.mark.parametrize(

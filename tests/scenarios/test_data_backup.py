@@ -73,8 +73,10 @@ class Site:
         """The run failed with these words. Its point is incomplete, and has not displaced the good one."""
         said = failure_of(run)
         assert [word for word in ("INCOMPLETE", *words) if word not in said] == [], said
-        kept, new = self.repository.points()
+        kept, *earlier, new = self.repository.points()
         assert (kept, new.is_complete) == (good, False)
+        # It displaces an earlier incomplete point only if it has the data of that one.
+        assert earlier == [] or self.repository.manifest(new)["copies"] == []
         assert new.id in said
         self.assert_latest_is(good)
         for host in self.lab.hosts.values():
@@ -194,7 +196,8 @@ def test_the_pause_limit(site: Site, good: Point) -> None:
 
 def test_retention_frees_the_data_of_removed_points(site: Site) -> None:
     def stored_bytes() -> int:
-        return sum(path.stat().st_size for path in Path(site.repository.location).rglob("*") if path.is_file())
+        files = (path for path in Path(site.repository.location).rglob("*") if path.is_file())
+        return sum(path.stat().st_size for path in files if path.name != "reserve")
 
     large = files_of(site.lab.host("m1"), "files") / "large"
     large.write_bytes(os.urandom(16 * MIB))

@@ -159,7 +159,7 @@ def test_a_corrupt_copy_that_starts_fails(site):
 
 
 def test_a_failed_backup_and_a_failed_verification_are_reported(site):
-    site.run("backup_data", fails=True, swarm_data_services={"db": {"dump": "exit 3"}})
+    site.run("backup_data", fails=True, swarm_data_services={"db": {"dump": "exit 3", "restore": "cat"}})
     assert re.search(r"^quorate_swarm_data_backup_complete\S+ 0$", site.metrics(), re.MULTILINE)
     assert re.search(
         r'^quorate_swarm_recovery_point_volume\S+source="db-data",method="pause"', site.metrics(), re.MULTILINE

@@ -26,7 +26,9 @@ leave_out_of() {
 
 # Print a tar archive of absolute paths.
 archive() {
-    ls -d "$@" >/dev/null || return
+    for member; do
+        [ -e "$member" ] || [ -L "$member" ] || { echo "Cannot access $member." >&2 && return 1; }
+    done
     members=$(printf '.%s\n' "$@")
     if tar --version 2>/dev/null | grep GNU >/dev/null; then
         # Status 1 says that a file changed or vanished while it was read.

@@ -139,6 +139,15 @@ def test_a_record_of_files_leaves_the_rest_of_the_stream_unread(container, size)
     assert container.error(restore, dump[:-12])
 
 
+def test_a_link_to_nowhere_is_archived(container):
+    (container.mount / "server.crt").symlink_to("/run/secrets/none")
+    before = container.files()
+    dump = container.output(assemble("sending") + 'send_files "$targets/server.crt"; echo next')
+    container.empty()
+    container.output(assemble("receiving") + "receive_files", dump)
+    assert container.files() == before
+
+
 def test_an_archive_that_fails_fails_the_dump(container):
     script = assemble("sending") + 'send_files "$targets/missing"'
     assert "Could not archive the files beside the database" in container.error(script)

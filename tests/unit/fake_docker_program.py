@@ -117,7 +117,9 @@ class Docker:
         self.write_state()
 
     def do_pull(self, words):
-        image_id = self.state["registry"].get(words[-1]) or sys.exit("Error response from daemon: pull access denied")
+        image_id = self.state["registry"].get(words[-1])
+        if not image_id:
+            sys.exit("Error response from daemon: pull access denied")
         self.state["images"].append(image_id)
         self.state["tags"][words[-1]] = image_id
         self.write_state()

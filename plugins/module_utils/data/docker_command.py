@@ -124,9 +124,8 @@ class DockerCommand:
         if container.user:
             argv.append(f"--user={container.user}")
         if any(part.startswith(OWN_PREFIX) for path in container.mounts.values() for part in path.parts):
-            argv.append(
-                "--security-opt=label=disable"
-            )  # SELinux labels only volumes for containers, not this workspace
+            # SELinux labels only volumes for containers, not this workspace.
+            argv.append("--security-opt=label=disable")
         for target, path in container.mounts.items():
             argv.append(f"--mount={_csv('type=bind', f'source={path}', f'target={target}')}")
         self.remove_one_off()

@@ -100,12 +100,11 @@ def started(
         timer = threading.Timer(timeout, program.expire)
         timer.start()
         try:
-            try:
-                yield program
-                program.wait()
-            except BrokenPipeError:
-                problem = "it did not read all of its input"
-                process.wait()
+            yield program
+            program.wait()
+        except BrokenPipeError:
+            problem = "it did not read all of its input"
+            process.wait()
         finally:
             timer.cancel()
             program.end()

@@ -59,7 +59,8 @@ def test_the_task_uses_the_connection_with_the_forward_or_none(configuration, mo
 
     assert (first["proxyjump"], first["compression"], first["forwardagent"]) == ("bastion", "no", "yes")
     assert (later["controlmaster"], later["proxycommand"], later["forwardagent"]) == ("false", "false", "yes")
-    assert first["controlpath"] == later["controlpath"] not in ("/shared", "/other")
+    assert first["controlpath"] == later["controlpath"]
+    assert first["controlpath"] not in ("/shared", "/other")
     assert not {"localforward", "dynamicforward"} & {*first, *later}
     assert connection.options == before
 

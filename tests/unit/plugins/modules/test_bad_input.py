@@ -47,6 +47,8 @@ def _valid(about: dict[str, Any]) -> Any:
         return [{name: _valid(part) for name, part in about["suboptions"].items()}]
     if about["type"] in ("int", "float"):
         return 1
+    if about["type"] == "dict":
+        return {}
     if about.get("elements") == "int":
         return [0]
     return about["choices"][0] if about.get("choices") else "/valid"

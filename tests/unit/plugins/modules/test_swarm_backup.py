@@ -61,6 +61,7 @@ def test_backup(host: FakeHost, run_module: RunModule, directory: str) -> None:
         "downtime",
         "interrupted",
         "removed",
+        "other_series",
         "steps",
     }
     assert host.effects == ["settle", "arm", "stop", "start", "unlock", "disarm"]

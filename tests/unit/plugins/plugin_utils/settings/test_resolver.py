@@ -163,7 +163,7 @@ def test_no_role_reads_a_renamed_variable_past_the_resolver():
     direct = []
     for row in (row for row in OLD_NAMES if row.inherited and not row.everywhere):
         for path in (*ROLES.glob(f"{row.role}/tasks/*.yml"), *ROLES.glob("swarm/tasks/*.yml")):
-            code = re.sub(r"(#|- name:).*", "", path.read_text())
+            code = re.sub(r"(#|- name:).*|msg: [A-Z][^{\n]*\n", "", path.read_text())
             # Only bring_back and replay use create.yml, and they have no old names.
             if path.name != "create.yml" and re.search(rf"(?<![\w.']){row.new}(?![\w:])", code):
                 direct.append((str(path.relative_to(ROLES)), row.new))

@@ -205,6 +205,7 @@ class World:
             leader="refuse",
             allow_control_plane_outage=True,
             keep=None,
+            prune_all_series=False,
             escrowed_fingerprints=None,
             settle_timeout=None,
             wait_timeout=0,

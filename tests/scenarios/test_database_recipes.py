@@ -129,7 +129,7 @@ def test_the_layouts_of_postgresql(site):
         ),
     ]
     services[0].container()
-    site.in_volume("below-data", "ln -s /run/secrets/certificate pgdata/server.crt")
+    site.in_volume("below-data", "ln -s /run/secrets/certificate pgdata/server.crt; chown -h 999 pgdata/server.crt")
 
     assert_round_trip(site, services, ["below-data", "user-data", "eighteen-data", "wal"])
     assert site.in_volume("below-data", "readlink pgdata/server.crt") == "/run/secrets/certificate\n"

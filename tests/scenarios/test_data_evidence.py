@@ -166,7 +166,5 @@ def test_a_failed_backup_and_a_failed_verification_are_reported(site):
     )
     assert site.findings().keys() == {"data_verification_failed", "recovery_point_incomplete", "data_not_selected"}
     assert site.row("db-data") == ["TIME (paused copy)", "✕ TIME (FAILED; point TIME)"]
-    assert site.row("notes-a") == [
-        "none",
-        "TIME (checked; point TIME)",
-    ]  # its service is gone, and the record cumulative
+    # Its service is gone, but an older point has the volume, and the record is cumulative.
+    assert site.row("notes-a") == ["TIME (paused copy)", "TIME (checked; point TIME)"]

@@ -139,7 +139,10 @@ def test_new_snapshots_have_the_tags_and_times_of_released_ones(backend, tmp_pat
     (tmp_path / BLUE).write_text("again")
     backend.open("1396835").store(tmp_path / BLUE, "last2")
     command = ["restic", "snapshots", "--json", "--no-lock", "--tag", "swarm=blue"]
-    old, new = json.loads(subprocess.check_output(command, env=backend.environment))
+    listed = json.loads(subprocess.check_output(command, env=backend.environment))
+    released = {each["id"] for each in json.loads((RELEASED / "1396835/restic/snapshots.json").read_text())}
+    # restic lists snapshots of the same time in the order in which it happens to load them.
+    new, old = sorted(listed, key=lambda each: each["id"] in released)
     assert (new["tags"], new["time"]) == ([*old["tags"], "series=last2"], old["time"])
 
 

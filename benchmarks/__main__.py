@@ -22,6 +22,8 @@ sys.path[:0] = [str(Path(__file__).resolve().parents[1] / place) for place in ("
 
 from common import DATA_FIGURES, DATA_FILES, DATA_MEGABYTES, FIGURES, ROUNDS, Bench, Trials, save  # noqa: E402
 
+from quorate_lab import engine_under_test  # noqa: E402
+
 
 def main() -> None:
     parser = argparse.ArgumentParser(description="Measure what the collection costs.")
@@ -39,7 +41,7 @@ def main() -> None:
     wanted = [name for given in options.figures for name in (DATA_FIGURES if given == "data" else [given])]
     if unknown := sorted(set(wanted) - set(FIGURES)):
         parser.error(f"there is no figure {', '.join(unknown)}; there are {', '.join(FIGURES)}")
-    engine = os.environ.get("QUORATE_ENGINE") or "20.10"
+    engine = engine_under_test()
     missed = []
     with Bench(engine, megabytes=options.megabytes, files=options.files) as bench:
         for name in [name for name in FIGURES if not wanted or name in wanted]:

@@ -51,8 +51,13 @@ MATRIX = BUILD / "matrix"
 RESULTS = ROOT / "tests/results/tested_versions.json"
 TABLE = ROOT / "docs/tested_versions.md"
 
-#: Docker Engine, and the hosts that it is run on, whose Python the modules use.
-ENGINES = {"20.10": "Debian 12, Python 3.11", "26.1": "Debian 13, Python 3.13", "28.5": "Debian 13, Python 3.13"}
+#: Docker Engine, and the hosts that it is run on, whose Python the modules use. +containerd is its image store.
+ENGINES = {
+    "20.10": "Debian 12, Python 3.11",
+    "26.1": "Debian 13, Python 3.13",
+    "28.5": "Debian 13, Python 3.13",
+    "28.5+containerd": "Debian 13, Python 3.13",
+}
 PLAYBOOKS = "playbooks on simulated swarms"
 #: What the demonstration shows; its new worker has to join.
 DEMONSTRATION = "backup, loss of all managers, restore"

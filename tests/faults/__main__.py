@@ -15,7 +15,6 @@ from __future__ import annotations
 
 import argparse
 import datetime
-import os
 import random
 import shlex
 import sys
@@ -38,6 +37,7 @@ from faults.scene import Scene
 from faults.table import Case, all_cases, omissions, selected
 from helpers.runner import Runner
 
+from quorate_lab import engine_under_test
 from quorate_lab.slots import borrowed_lab
 
 
@@ -108,7 +108,7 @@ def main() -> int:
     parser.add_argument("--point", default="", help="only at this point, or at points whose name matches this pattern")
     parser.add_argument("--fault", default="", help="only with this fault")
     parser.add_argument("--seed", type=int, default=1, help="decides delays, choices and the order")
-    parser.add_argument("--engine", default=os.environ.get("QUORATE_ENGINE") or "20.10")
+    parser.add_argument("--engine", default=engine_under_test())
     parser.add_argument("--labs", type=int, default=4, help="labs at the same time")
     parser.add_argument("--since", default="", metavar="COMMIT", help="repeat results from before this commit")
     parser.add_argument("--left-out", action="store_true", help="only list what is not a case, and why")

@@ -18,7 +18,7 @@ from pathlib import Path
 
 import pytest
 
-from quorate_lab import Host, Lab, LabError, image, sources
+from quorate_lab import Host, Lab, LabError, engine_under_test, image, sources
 from quorate_lab.slots import borrowed_lab
 from quorate_lab.state import home
 
@@ -26,7 +26,7 @@ pytestmark = pytest.mark.alone
 
 COMMAND = str(Path(__file__).resolve().with_name("lab"))
 DEMONSTRATION = str(Path(__file__).resolve().parents[2] / "tools/demo/demo")
-ENGINE = os.environ.get("QUORATE_ENGINE") or "20.10"
+ENGINE = engine_under_test()
 
 
 @pytest.fixture(scope="module")
@@ -243,6 +243,14 @@ def test_engine_by_the_path_of_its_program(tmp_path: Path) -> None:
         assert nodes(lab.hosts["m1"]) == {"m1": "reachable"}
     with pytest.raises(LabError, match="the absolute path of a dockerd"):
         image.version(str(tmp_path / "missing"))
+
+
+def test_image_store_of_each_host() -> None:
+    with borrowed_lab("26.1+containerd") as lab:
+        lab.up(managers=1, workers=0)
+        hosts = [lab.host("m1"), lab.add("same"), lab.add("classic", engine="26.1")]
+        assert [host.docker("info", "-f", "{{.Driver}}") for host in hosts] == ["overlayfs", "overlayfs", "overlay2"]
+        assert hosts[0].docker("run", "--rm", "--network=none", "busybox:latest", "echo", "runs") == "runs"
 
 
 def test_upgrade_by_packages_without_a_network() -> None:

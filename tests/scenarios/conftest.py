@@ -20,7 +20,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "lab"))
 
 from helpers.runner import RunModule, Runner, RunPlaybook
 
-from quorate_lab import Lab
+from quorate_lab import Lab, engine_under_test
 from quorate_lab.slots import borrowed_lab
 
 #: Files that take the longest. They begin first, or a run would wait for them at its end with nothing else to do.
@@ -47,8 +47,8 @@ class LabFactory(Protocol):
 
 @pytest.fixture(scope="session")
 def engine() -> str:
-    """The engine version of the labs: $QUORATE_ENGINE, else 20.10."""
-    return os.environ.get("QUORATE_ENGINE") or "20.10"
+    """The engine version of the labs: $QUORATE_ENGINE, else that of Debian stable."""
+    return engine_under_test()
 
 
 @pytest.fixture(scope="module")

@@ -40,7 +40,7 @@ TICKING = "while :; do echo >> /data/ticks; sleep 0.05; done"
 
 @pytest.fixture(scope="module")
 def lab(lab_factory: LabFactory) -> Lab:
-    made = lab_factory(managers=1, workers=0)
+    made = lab_factory(managers=1, workers=0, engine="20.10")
     m1 = made.host("m1")
     create_service(m1, "app", "--mount=source=app,target=/data")
     m1.docker("exec", "--detach", m1.docker("ps", "--quiet"), "sh", "-c", TICKING)

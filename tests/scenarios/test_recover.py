@@ -30,7 +30,7 @@ from helpers.restore import (
 )
 from helpers.runner import RunModule, RunPlaybook, kill_ansible
 
-from quorate_lab import Host, Lab
+from quorate_lab import DEFAULT_ENGINE, Host, Lab
 from quorate_lab.process import in_parallel, wait_until
 
 
@@ -82,7 +82,8 @@ class Variant:
 @pytest.mark.parametrize(
     "variant",
     [
-        pytest.param(Variant("20.10", 3, autolock=True), marks=pytest.mark.essential),
+        pytest.param(Variant(DEFAULT_ENGINE, 3, autolock=True), marks=pytest.mark.essential),
+        Variant("20.10", 3, autolock=True),
         Variant("20.10", 5, autolock=False),
         Variant("28.5", 3, autolock=False),
         Variant("28.5", 5, autolock=True),

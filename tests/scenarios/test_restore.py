@@ -31,7 +31,7 @@ from helpers.restore import (
 )
 from helpers.runner import AnsibleRun, RunModule, RunPlaybook
 
-from quorate_lab import Host, Lab
+from quorate_lab import DEFAULT_ENGINE, Host, Lab
 from quorate_lab.process import in_parallel, wait_until
 
 # -- all managers are lost -------------------------------------------------------------------------------------------
@@ -96,7 +96,8 @@ class Variant:
 
 
 VARIANTS = [
-    pytest.param(Variant("20.10", autolock=True, same_names=False), marks=pytest.mark.essential),
+    pytest.param(Variant(DEFAULT_ENGINE, autolock=True, same_names=False), marks=pytest.mark.essential),
+    Variant("20.10", autolock=True, same_names=False),
     Variant("28.5", autolock=True, same_names=True),
     Variant("20.10", autolock=False, same_names=False),
 ]

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 from .errors import LabError
+from .kinds import DEFAULT_ENGINE, engine_under_test
 from .lab import Host, Lab
 
-__all__ = ["Host", "Lab", "LabError"]
+__all__ = ["DEFAULT_ENGINE", "Host", "Lab", "LabError", "engine_under_test"]

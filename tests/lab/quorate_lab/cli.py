@@ -14,6 +14,7 @@ from collections.abc import Sequence
 
 from . import image, state
 from .errors import LabError
+from .kinds import DEFAULT_ENGINE
 from .lab import Host, Lab
 from .process import in_parallel
 
@@ -57,7 +58,8 @@ def _parser() -> argparse.ArgumentParser:
     up = command("up", _up, "boot the hosts and form the swarm; repairs what an interrupted run left")
     up.add_argument("--managers", type=int, default=3)
     up.add_argument("--workers", type=int, default=1)
-    up.add_argument("--engine", default="20.10", choices=sorted(image.ENGINES))
+    engines = f"{', '.join(image.ENGINES)}, with options such as {DEFAULT_ENGINE}+containerd"
+    up.add_argument("--engine", default=DEFAULT_ENGINE, type=_engine, help=f"{engines} (default: %(default)s)")
     dockerd = "path of an engine to run instead, with the programs of Docker beside it"
     up.add_argument("--dockerd", dest="engine", metavar="PATH", type=os.path.abspath, help=dockerd)
     up.add_argument("--subnet", default="10.78.0.0/24")
@@ -95,11 +97,19 @@ def _parser() -> argparse.ArgumentParser:
     add = command("add", _add, "boot a fresh host that is in no swarm")
     add.add_argument("host")
     add.add_argument("--address", help="may be that of a removed host (default: the first free one)")
-    add.add_argument("--engine", choices=sorted(image.ENGINES), help="default: that of the lab")
+    add.add_argument("--engine", type=_engine, help=f"{engines} (default: that of the lab)")
     add.add_argument("--dockerd", dest="engine", metavar="PATH", type=os.path.abspath, help=dockerd)
     rm = command("rm", _rm, "cut the power of hosts and drop their disks")
     rm.add_argument("hosts", nargs="+", metavar="HOST")
     return parser
+
+
+def _engine(text: str) -> str:
+    try:
+        image.version(text)
+    except LabError as error:
+        raise argparse.ArgumentTypeError(str(error)) from error
+    return text
 
 
 def _lab(options: argparse.Namespace) -> Lab:

@@ -20,6 +20,7 @@ from pathlib import Path
 
 from . import mounts, sources
 from .errors import LabError
+from .kinds import Kind
 from .process import execute
 
 PACKAGES = (
@@ -100,6 +101,7 @@ def version(engine: str) -> str:
 
     Raises LabError when it is neither.
     """
+    engine = Kind.parse(engine).engine
     if engine in ENGINES:
         return engine
     if not engine.startswith("/") or not os.access(engine, os.X_OK):

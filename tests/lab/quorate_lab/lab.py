@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import ipaddress
+import json
 import re
 import shlex
 import subprocess
@@ -17,6 +18,7 @@ from typing import Any
 
 from . import cgroup, engine, image, inventory, mounts, swarm
 from .errors import LabError
+from .kinds import DEFAULT_ENGINE, Kind
 from .machine import Machine, remove_traces, traces
 from .network import RESERVED_NAMES, Network
 from .process import execute, in_parallel, wait_until
@@ -39,12 +41,13 @@ class Host:
         self.name = name
         self.address = state.address
         self.engine = state.engine
+        self.kind = Kind.parse(state.engine)
         self.machine = Machine(
             name=lab.network.namespace(name),
             hostname=name,
             directory=lab.files.host(name),
             image=base,
-            programs=image.programs(base, state.engine),
+            programs=image.programs(base, self.kind.engine),
             own_disk=lab.disks,
         )
 
@@ -166,6 +169,10 @@ class Host:
         """Give the host its disk and its cable, as far as it does not have them."""
         self.lab.network.attach(self.name, self.address)
         self.machine.prepare(self.lab.files.public_key())
+        settings = self.machine.root / "etc/docker/daemon.json"
+        if self.kind.engine_settings and not settings.exists():
+            settings.parent.mkdir(exist_ok=True)
+            settings.write_text(json.dumps(self.kind.engine_settings))
 
     def destroy(self) -> None:
         """Pull the cable of the host, cut its power and drop its disk."""
@@ -211,13 +218,13 @@ class Host:
 class Lab:
     """A lab with a name of its own: all that it makes on this machine begins with *prefix*.
 
-    *subnet* (IPv4, at least a /28) and *engine* (20.10, 26.1, 28.5 or the path of a dockerd) are those of a new lab; a lab that is up keeps
+    *subnet* (IPv4, at least a /28) and *engine* (see `kinds`) are those of a new lab; a lab that is up keeps
     its own. Several labs run side by side when prefix and subnet differ. With *disks* each host has a disk of its own,
     which can lose what was not synced (`Host.kill`), and writes more slowly.
     """
 
     def __init__(
-        self, prefix: str, subnet: str = "10.78.0.0/24", engine: str = "20.10", *, disks: bool = False
+        self, prefix: str, subnet: str = "10.78.0.0/24", engine: str = DEFAULT_ENGINE, *, disks: bool = False
     ) -> None:
         self.files = Files(prefix)
         self._wanted = LabState(subnet=subnet, engine=engine, disks=disks)

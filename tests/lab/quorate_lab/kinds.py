@@ -1,0 +1,47 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The kinds of hosts. A kind is written as an engine with options: `26.1`, `28.5+containerd`."""
+
+from __future__ import annotations
+
+import os
+from dataclasses import dataclass
+
+from .errors import LabError
+
+#: The engine of Debian stable.
+DEFAULT_ENGINE = "26.1"
+OPTIONS = ("containerd",)
+
+
+@dataclass(frozen=True)
+class Kind:
+    """What a host runs."""
+
+    #: A version, or the path of a dockerd.
+    engine: str
+    #: Whether the engine uses the containerd image store, as new installations of Engine 29 do.
+    containerd_store: bool
+
+    @classmethod
+    def parse(cls, text: str) -> Kind:
+        """Read ENGINE[+OPTION...]. Raises LabError when the engine does not support an option."""
+        engine, options = text, set()
+        while engine.rpartition("+")[2] in OPTIONS:
+            engine, dummy, option = engine.rpartition("+")
+            options.add(option)
+        if engine == "20.10" and "containerd" in options:
+            raise LabError(f"engine {text}: 20.10 has no containerd image store. Use a newer engine")
+        return cls(engine, containerd_store="containerd" in options)
+
+    @property
+    def engine_settings(self) -> dict[str, object]:
+        """The content of daemon.json on a new host; empty when it has none."""
+        return {"features": {"containerd-snapshotter": True}} if self.containerd_store else {}
+
+
+def engine_under_test() -> str:
+    """Return the engine for tests and benchmarks that do not need a particular one: $QUORATE_ENGINE, or the default."""
+    return os.environ.get("QUORATE_ENGINE") or DEFAULT_ENGINE

@@ -78,7 +78,6 @@ class Catalog:
         self.repository = repository
         self._directory = Path(repository.location) if repository.is_directory else None
         self._manifests: dict[str, Point] = {}  #: by snapshot
-        self._alike: dict[str, Point] = {}  #: one for each digest of contents
 
     @functools.cached_property
     def _points(self) -> ResticProgram:
@@ -133,14 +132,6 @@ class Catalog:
             self._manifests[listed.snapshot] = Point.parse(text, listed.id)
         return self._manifests[listed.snapshot]
 
-    def read_alike(self, listed: Listed) -> Point:
-        """The manifest of a point, or of one with copies of the same data. Each read costs a start of restic."""
-        if not listed.contents:
-            return self.read(listed)
-        if listed.contents not in self._alike:
-            self._alike[listed.contents] = self.read(listed)
-        return self._alike[listed.contents]
-
     def extract_archive(self, listed: Listed, archive: PointArchive, target: Path) -> Path:
         """Write the raft archive of a point into a directory, and return its path."""
         path = target / os.path.basename(archive.name)
@@ -167,7 +158,6 @@ class Catalog:
             if self._directory:
                 sync_tree(self._directory / VOLUMES)  # the server does not
             _back_up(self._points, point, [*point_tags, *([COMPLETE_TAG] if point.is_complete else [])], staging, names)
-        self._alike[contents] = point
         return Listed(point.id, point.cluster_id, point.is_complete, "", series, contents, count)
 
     def forget(self, inventory: Inventory, ids: t.Collection[str], *, wait: bool) -> None:

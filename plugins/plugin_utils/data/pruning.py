@@ -19,23 +19,41 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.retention impor
 class SoundPoints:
     """Those points of one swarm whose manifest can be read and whose data is listed. Only they count as copies.
 
+    Each manifest that is read costs a start of restic. So among the points with the same contents, the manifests are read
+    from the newest on until one is sound, and that one stands for the older ones. The last copy is always among those read.
+
     Attributes:
         contents: What each of them has.
         problems: Why each of the others does not count.
     """
 
-    def __init__(self, catalog: Catalog, inventory: Inventory, listed: t.Iterable[Listed]) -> None:
-        self.contents: dict[Listed, Contents] = {}
+    def __init__(
+        self,
+        catalog: Catalog,
+        inventory: Inventory,
+        listed: t.Iterable[Listed],
+        written: t.Mapping[Listed, Contents] | None = None,
+    ) -> None:
+        """C(written) has the point that this run has just stored."""
+        self.contents: dict[Listed, Contents] = dict(written or {})
         self.problems: list[str] = []
-        for each in listed:
+        proven = {(each.contents, each.is_complete): contents for each, contents in self.contents.items()}
+        for each in points.newest_first(listed):
+            present = inventory.snapshots.data.get(each.id, ())
+            kind = (each.contents, each.is_complete)
+            if len(present) < each.data_snapshots:
+                self.problems.append(f"The repository lacks data of recovery point {each.id}.")
+                continue
+            if each.contents and kind in proven:
+                self.contents[each] = proven[kind]
+                continue
             try:
-                point = catalog.read_alike(each)
+                point = catalog.read(each)
             except SwarmError as error:
                 self.problems.append(f"Recovery point {each.id} cannot be read: {error}")
                 continue
-            present = inventory.snapshots.data.get(each.id, ())
-            if len(present) >= each.data_snapshots and (each.contents or point.snapshots.issubset(present)):
-                self.contents[each] = contents_of(point)
+            if each.contents or point.snapshots.issubset(present):
+                self.contents[each] = proven[kind] = contents_of(point)
             else:
                 self.problems.append(f"The repository lacks data of recovery point {each.id}.")
 
@@ -50,8 +68,8 @@ def apply_retention(catalog: Catalog, inventory: Inventory, point: Point, new: L
         return pruned
     inventory.require_whole()
     series = Series.of(inventory.points, new, rules, takes_all=takes_all)
-    sound = SoundPoints(catalog, inventory, series.own)
-    verdict = retention.judge({**sound.contents, new: contents_of(point)}, point, rules)
+    sound = SoundPoints(catalog, inventory, series.own, {new: contents_of(point)})
+    verdict = retention.judge(sound.contents, point, rules)
     unlisted = inventory.snapshots.data.keys() - {each.id for each in inventory.points}
     orphans = sorted(each for each in unlisted if retention.is_overdue(each, new))
     abandoned = [each for each in orphans if inventory.snapshots.has_no_point(each)]
@@ -115,9 +133,12 @@ def remove_points(
 def _last_copies(catalog: Catalog, inventory: Inventory, ids: t.Container[str]) -> t.Iterator[str]:
     remaining = SoundPoints(catalog, inventory, (each for each in inventory.points if each.id not in ids))
     named = set().union(*remaining.contents.values())
+    seen = {each.contents for each in remaining.contents}
     for each in (one for one in inventory.points if one.id in ids):
+        if each.contents and each.contents in seen:
+            continue
         try:
-            point = catalog.read_alike(each)
+            point = catalog.read(each)
         except SwarmError as error:
             yield f"{each.id} may have last copies. {error}"
             continue
@@ -126,3 +147,4 @@ def _last_copies(catalog: Catalog, inventory: Inventory, ids: t.Container[str]) 
         if lost:
             yield f"{each.id} has the last copy of {', '.join(lost)}"
         named.update(contents_of(point))
+        seen.add(each.contents)

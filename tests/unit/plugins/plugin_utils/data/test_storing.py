@@ -11,10 +11,17 @@ import shutil
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import storing
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import Catalog
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.data_snapshots import DATA_TAG, SEALING_TAG
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import Catalog, Inventory
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.data_snapshots import (
+    DATA_TAG,
+    SEALING_TAG,
+    DataSnapshots,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Ledger, created_of, tags_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import Listed
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.pruning import SoundPoints
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import VOLUMES, Repository
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import copy_of, point_of
 
@@ -54,3 +61,27 @@ def test_retention_waits_until_a_skipped_point_can_be_read_again(tmp_path, monke
     third = store(repository, 5, tmp_path)
     assert (third.removed, third.retention_problem) == ([second.point.id, first.id], "")
     assert [len(list((tmp_path / "data" / part / "snapshots").iterdir())) for part in ("points", "volumes")] == [1, 2]
+
+
+@pytest.mark.parametrize("newest_lacks", ["data", "completeness"])
+def test_a_point_with_a_damaged_manifest_never_counts_as_the_last_copy(tmp_path, monkeypatch, newest_lacks):
+    ids = [f"2026010{day}T000000Z" for day in (4, 3, 2, 1)]
+    listed = [Listed(each, "blue", True, f"manifest-{each}", "last1", "same", 1) for each in ids]
+    newest, damaged, whole, oldest = listed
+    if newest_lacks == "completeness":
+        listed[0] = dataclasses.replace(newest, is_complete=False)
+    stored = ids[1:] if newest_lacks == "data" else ids
+    snapshots = DataSnapshots({"id": f"data-{each}", "tags": [DATA_TAG, *tags_of("blue", each)]} for each in stored)
+    reads = []
+
+    def read(catalog, point):
+        reads.append(point)
+        if point == damaged:
+            raise BadArchive("read the manifest", "its pack is damaged", "Choose another recovery point")
+        return point_of(dataclasses.replace(copy_of("db", "w1"), lineage="db"))
+
+    monkeypatch.setattr(Catalog, "read", read)
+    catalog = Catalog(Repository.parse({"directory": str(tmp_path / "data")}))
+    sound = SoundPoints(catalog, Inventory(listed, snapshots, []), listed)
+    assert [each for each in sound.contents if each.is_complete] == [whole, oldest]
+    assert oldest not in reads

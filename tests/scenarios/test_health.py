@@ -29,6 +29,9 @@ ADDRESS_FOR = (
     "valid_lft {seconds} preferred_lft {seconds}"
 )
 METRICS = Path(__file__).resolve().parents[2] / "docs" / "metrics"
+#: A known defect of every lab engine but 20.10. Runs accept it unless they set the variable themselves.
+DEFECT = "cve_2026_115539"
+ACCEPTED = {"swarm_accepted_findings": [DEFECT]}
 
 
 class Scene:
@@ -49,6 +52,7 @@ class Scene:
         self, *args: str, fails: bool, changes: bool = False, handed_over: bool = True, **variables: Any
     ) -> tuple[AnsibleRun, dict[str, Any]]:
         """Run the playbook, which changes nothing by itself, and return what it handed over to what runs next."""
+        variables = {**ACCEPTED, **variables}
         run = self._playbook(self.lab, "health", variables, args, check_rc=False, env=STATS, groups=self._groups)
         assert (run.rc != 0) is fails, run.readable()[-6000:]
         assert (sum(host["changed"] for host in run.recap.values()) > 0) is changes
@@ -215,7 +219,7 @@ def test_metrics_of_all_runs_are_what_prometheus_reads(scene: Scene, playbook: R
     where = {"swarm_backup_directory": str(collected), "swarm_metrics_directory": str(directory)}
     playbook(scene.lab, "verify_backup", {**verify, **where})
     health = {"health_fail_on": "warning", "health_backup_hours": 1, "health_archives_on": "localhost"}
-    playbook(scene.lab, "health", {**health, **where})
+    playbook(scene.lab, "health", {**health, **where, **ACCEPTED})
     swarm = cluster_id(scene["m1"])
     files = {path.name: path for path in directory.iterdir()}
     assert set(files) == {f"quorate_swarm_{kind}_{swarm}.prom" for kind in ("health", "backup", "verify_boot")}
@@ -302,13 +306,12 @@ def test_a_newer_engine_is_judged_and_started_too(lab_factory: LabFactory, playb
     with lab_factory(managers=3, workers=0, engine="28.5") as lab:
         scene = Scene(lab, playbook)
         wait_until_healthy(scene["m1"])
-        swarm, defect = cluster_id(scene["m1"]), "cve_2026_115539"
-        assert scene.found(health_fail_on="warning") == {defect: {swarm}}
-        accepted: dict[str, Any] = {"swarm_accepted_findings": [defect]}
-        assert scene.found(fails=False, health_fail_on="warning", **accepted) == {}
+        swarm = cluster_id(scene["m1"])
+        assert scene.found(health_fail_on="warning", swarm_accepted_findings=[]) == {DEFECT: {swarm}}
+        assert scene.found(fails=False, health_fail_on="warning") == {}
         scene["m2"].run("systemctl stop docker.socket docker.service")
-        assert scene.found(**accepted) == {"manager_unreachable": {"m2"}, "fault_tolerance_too_low": {swarm}}
-        assert remedied(scene, "restart", **accepted) == {}
+        assert scene.found() == {"manager_unreachable": {"m2"}, "fault_tolerance_too_low": {swarm}}
+        assert remedied(scene, "restart") == {}
         wait_until_healthy(scene["m1"])
 
 

@@ -118,6 +118,9 @@ def _objection(candidate: _Candidate, swarm: Swarm, options: BackupOptions, *, h
         return f"the workloads of {host} could not be read"
     if candidate.impact.interrupted:
         return f"stopping {host} would interrupt {', '.join(candidate.impact.interrupted)}"
+    if candidate.impact.ports and options.managers_take_traffic:
+        ports = ", ".join(map(str, candidate.impact.ports))
+        return f"a stop would close the published ports {ports}, and backup_managers_take_traffic is true"
     if candidate.impact.effects and candidate.availability == "pause":
         return f"{host} is paused, and would not get its tasks back"
     return _refusal(candidate, options.leader, has_peer=has_peer)

@@ -82,6 +82,18 @@ class Effect:
 
 
 @dataclasses.dataclass(frozen=True)
+class ClosedPort:
+    """A published port that refuses connections on one node during an event."""
+
+    node: str
+    service: str
+    name: str  #: such as C(8080/tcp)
+
+    def __str__(self) -> str:
+        return f"{self.name} ({self.service})"
+
+
+@dataclasses.dataclass(frozen=True)
 class Impact:
     """What an event does to the applications."""
 
@@ -89,6 +101,7 @@ class Impact:
     effects: tuple[Effect, ...]
     containers: tuple[tuple[str, str], ...]  #: host name and name of each standalone container that stops
     allow_empty: bool
+    ports: tuple[ClosedPort, ...] = ()
 
     def with_fate(self, *fates: Fate) -> list[Effect]:
         return [effect for effect in self.effects if effect.fate in fates]
@@ -109,7 +122,7 @@ class Impact:
         """A key that sorts the least harmful impact first."""
         with_data = sum(bool(effect.data) for effect in self.effects)
         tasks = sum(len(effect.tasks) for effect in self.effects)
-        return len(self.with_fate(Fate.LEAVES_DATA)), with_data, len(self.interrupted), tasks
+        return len(self.with_fate(Fate.LEAVES_DATA)), with_data, len(self.interrupted) + len(self.ports), tasks
 
     def refusal(self, attempted: str, *, prefix: str = "") -> Refused | None:
         """The error for tasks that would start without their data. Planners give the prefix C(swarm_) of the variables."""
@@ -142,6 +155,12 @@ class Impact:
         nodes: dict[str, list[str]] = collections.defaultdict(list)
         for (node, prospect), same in in_order:
             nodes[f"{', '.join(same)} {prospect}"].append(node)
+        ports: dict[str, list[str]] = collections.defaultdict(list)
+        for port in self.ports:
+            ports[port.node].append(str(port))
+        until = "until the node is back" if self.event.returns else "here"
+        for node, closed in sorted(ports.items()):
+            nodes[f"published port{'s' if len(closed) > 1 else ''} {', '.join(closed)} will close {until}"].append(node)
         return [f"{', '.join(alike)}: {sentence}" for sentence, alike in nodes.items()]
 
 
@@ -163,14 +182,35 @@ def impact_of(
         service_ids: The services that it hits, if not all.
     """
     away = frozenset((*node_ids, *avoid))
-    effects = []
+    effects: list[Effect] = []
+    ports: list[ClosedPort] = []
     for service in sorted(workloads.services, key=lambda service: service["Spec"]["Name"]):
         if service_ids is None or service["ID"] in service_ids:
             hit = {task.node_id for task in workloads.active_tasks[service["ID"]]}.intersection(node_ids)
             effects += [_Case(workloads, service, node_id, away, event).effect() for node_id in sorted(hit)]
+            ports += _closed_ports(workloads, service, hit, stopping=node_ids if event.returns else ())
     stopping = sorted(node_ids) if event.returns else ()
     containers = [(workloads.hostname(node), name) for node in stopping for name in workloads.containers.get(node, ())]
-    return Impact(event, tuple(effects), tuple(containers), workloads.policy.allow_empty)
+    return Impact(event, tuple(effects), tuple(containers), workloads.policy.allow_empty, tuple(ports))
+
+
+def _closed_ports(
+    workloads: Workloads, service: Json, hit: t.Collection[str], *, stopping: t.Collection[str]
+) -> t.Iterator[ClosedPort]:
+    """The ports of a service that close when its tasks stop on the nodes C(hit), and the engines of C(stopping) stop.
+
+    Every engine listens on a port in ingress mode, also on a drained node. One in host mode belongs to the task.
+    """
+    if not workloads.active_tasks[service["ID"]]:
+        return
+    # Only the endpoint has the numbers that Swarm has chosen.
+    published = (service.get("Endpoint") or {}).get("Ports") or (service["Spec"].get("EndpointSpec") or {}).get("Ports")
+    for port in published or ():
+        number = port.get("PublishedPort") or f"for {port.get('TargetPort')}"
+        name = f"{number}/{port.get('Protocol') or 'tcp'}"
+        for node_id in sorted(hit if port.get("PublishMode") == "host" else stopping):
+            if node_id in workloads.nodes and workloads.nodes[node_id].state != "down":
+                yield ClosedPort(workloads.hostname(node_id), service["Spec"]["Name"], name)
 
 
 def unpinned(workloads: Workloads) -> list[Effect]:

@@ -124,6 +124,7 @@ def without_secrets(service: Json) -> dict[str, t.Any]:
     return {
         "ID": service["ID"],
         "UpdateStatus": _only(service.get("UpdateStatus") or {}, "State"),
+        "Endpoint": _only(service.get("Endpoint") or {}, "Ports"),
         "Spec": {
             **_only(spec, "Name", "Mode", "EndpointSpec", "UpdateConfig"),
             "Labels": {name: value for name, value in labels.items() if _is_public(name)},

@@ -14,6 +14,7 @@ class BackupOptions:
     hosts: list[str] = dataclasses.field(default_factory=list)
     cluster_id: str = ""
     method: t.Literal["auto", "cold", "hot"] = "auto"
+    managers_take_traffic: bool = True
     allow_control_plane_outage: bool = False
     keep: t.Any = 14
     leader: t.Literal["refuse", "step_down", "stop"] = "step_down"

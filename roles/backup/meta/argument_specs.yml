@@ -53,13 +53,21 @@ argument_specs:
       backup_method:
         description:
           - V(auto) makes a cold backup of the manager that is least disruptive to stop. If every stop would interrupt
-            an application or lose the quorum, it makes a hot backup and reports why.
+            an application, close a published port or lose the quorum, it makes a hot backup and reports why.
           - V(cold) stops the engine during the copy, as Docker's guide recommends.
           - V(hot) stops nothing and is verified in the same way. It contains every change acknowledged before it
             began.
         type: str
         choices: [auto, cold, hot]
         default: auto
+      backup_managers_take_traffic:
+        description:
+          - Whether clients or load balancers connect to published ports on the managers. With V(false),
+            O(backup_method=auto) may stop a manager although that closes such ports on it.
+          - If only some managers take no traffic, also name them in O(backup_hosts).
+        type: bool
+        default: true
+        version_added: 1.1.0
       backup_allow_control_plane_outage:
         description:
           - Allow a cold backup of a swarm with one or two managers. Its control plane is down during the copy.

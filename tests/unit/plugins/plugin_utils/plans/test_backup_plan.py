@@ -280,3 +280,28 @@ def test_refuse_never_stops_the_leader():
 def test_stop_needs_no_handover(infos):
     answer = backup.plan(play_of(infos, hosts=["m1"], leader="stop"))
     assert (answer.steps, answer.leader, answer.handovers) == ({"m1": "blue"}, "stop", [])
+
+
+# Published ports
+
+
+def with_port(mode: str, *nodes: str) -> dict[str, Any]:
+    web = api_service("web", ports=[{"Protocol": "tcp", "TargetPort": 80, "PublishedPort": 8080, "PublishMode": mode}])
+    return with_workloads(fleet(), [web], running("web", *nodes))
+
+
+def test_auto_closes_no_published_port_unless_the_managers_take_no_traffic() -> None:
+    infos = with_port("ingress", "w1")
+    answer = backup.plan(play_of(infos, method="auto"))
+    assert answer.methods == {"m2": "hot"} and "8080/tcp" in answer.lines[0]
+    assert backup.plan(play_of(infos, method="auto", managers_take_traffic=False)).methods == {"m2": "cold"}
+
+
+def test_auto_stops_a_manager_without_the_task_of_a_host_port() -> None:
+    assert backup.plan(play_of(with_port("host", "m2", "w1"), method="auto")).methods == {"m3": "cold"}
+    assert backup.plan(play_of(with_port("host", "m1", "m2", "m3"), method="auto")).methods == {"m2": "hot"}
+
+
+def test_the_plan_of_a_cold_backup_names_the_ports_that_close() -> None:
+    answer = backup.plan(play_of(with_port("ingress", "w1")))
+    assert answer.methods == {"m2": "cold"} and "8080/tcp (web)" in answer.lines[1]

@@ -7,7 +7,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help demo test lint unit integration long faults docs bench size matrix update generate lab lab-down build clean
+.PHONY: help demo test lint unit integration long soak faults docs bench size matrix update generate lab lab-down build clean
 .PHONY: checks-ready demo-ready lab-ready scenarios-ready
 
 PYTHON := .venv/bin/python
@@ -38,6 +38,9 @@ integration: scenarios-ready ## run the tests on real hosts; ARGS="tests/scenari
 
 long: scenarios-ready ## run those tests on real hosts that take too long for "make test"
 	@$(CHECKS) long long-alone
+
+soak: scenarios-ready ## test the promises with random histories on real hosts, resumable; ARGS="--seeds 1-30"
+	@$(ROOT) $(PYTHON) tests/soak $(ARGS)
 
 faults: scenarios-ready ## hit every operation with faults at its steps, for two hours, and write docs/faults.md; ARGS="--list"
 	@$(ROOT) $(PYTHON) tests/faults $(ARGS)

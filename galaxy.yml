@@ -51,10 +51,12 @@ build_ignore:
   - pyproject.toml
   - tests/faults
   - tests/interface
+  - tests/kernel
   - tests/lab
   - tests/output
   - tests/plans
   - tests/playbooks
   - tests/scenarios
   - tests/results
+  - tests/soak
   - tools

@@ -48,10 +48,12 @@ DEVELOPMENT_DIRECTORIES = (
     "tools",
     "tests/faults",
     "tests/interface",
+    "tests/kernel",
     "tests/lab",
     "tests/plans",
     "tests/playbooks",
     "tests/scenarios",
+    "tests/soak",
     "benchmarks",
     "docs/site",
 )

@@ -17,6 +17,8 @@ from ansible.template import Templar
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.plugin_utils import ansible_internals, delegation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import phases as applications
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import NO_ANSWER, Json, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.presentation import present
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
@@ -50,12 +52,11 @@ class ActionModule(ActionBase):
         except AnsibleLookupError as error:
             return {**result, "failed": True, "msg": str(error)}
         settings.warn_of_old_names()
-        decide = getattr(plans, args["phase"])
         try:
             of_phase = getattr(plans, "SETTINGS_OF_PHASE", {}).get(args["phase"], ())
             options = _options(operation, (*getattr(plans, "SETTINGS", ()), *of_phase), settings)
             play = self._play(args, options, settings)
-            plan: Plan = decide(play)
+            plan: Plan = _decide(plans, args["phase"], play)
         except SwarmError as error:
             return {**result, **failure(error)}
         shown = present(operation, plan, play, no_log=bool(self._task.no_log))
@@ -106,6 +107,14 @@ class ActionModule(ActionBase):
         templar = Templar(loader=self._loader, variables=known)
         of_host = dataclasses.replace(settings, variables=known, template=templar.template)
         return {name: of_host.get(name) for name in HOST_VARIABLES if of_host.is_given(name)}
+
+
+def _decide(plans: t.Any, phase: str, play: Play) -> Plan:
+    """Run a phase of an operation's planner, or of the check of the applications that all operations share."""
+    if not phase.startswith("applications"):
+        return t.cast(Plan, getattr(plans, phase)(play))
+    expected = plans.expected_applications(play) if hasattr(plans, "expected_applications") else Expected()
+    return applications.decide(phase, play, expected)
 
 
 def _options(operation: str, site_entry_points: t.Sequence[str], settings: Settings) -> Json:

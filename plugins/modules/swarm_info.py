@@ -38,10 +38,12 @@ options:
       - V(clock) reads the clocks of the host and the controller.
       - V(workloads) is used by the roles to predict how a restart or a drain affects applications.
       - V(data) is used by the roles to plan data backups. It includes the backup commands in service labels.
+      - V(applications) and V(overlay) are used by the roles to check the applications. V(applications) includes
+        V(services), V(networks), V(workloads) and RV(task_problems). Both were added in 1.1.0.
     type: list
     elements: str
     choices: [nodes, services, networks, secrets, configs, disk, identity, containers, addresses, packages, reboot, workloads, volumes, start, tasks,
-              errors, ports, clock, data]
+              errors, ports, clock, data, applications, overlay]
     default: [nodes, services, networks, secrets, configs, disk]
   await_nodes:
     description:
@@ -54,6 +56,21 @@ options:
     description: If V(false), O(await_nodes) ignores other nodes that are in state V(unknown).
     type: bool
     default: true
+  await_services:
+    description:
+      - On a manager, wait until all tasks of the services with these IDs have run for 10 seconds. A task for which the
+        scheduler finds no node is awaited for 20 seconds only.
+      - After O(settle_timeout) the module returns the current state without failing.
+    type: list
+    elements: str
+    default: []
+    version_added: 1.1.0
+  ended_tasks:
+    description: IDs of tasks that O(await_services) does not count, because their containers are known to have ended.
+    type: list
+    elements: str
+    default: []
+    version_added: 1.1.0
 seealso:
   - module: quorate.swarm.swarm_quorum
   - module: quorate.swarm.swarm_node
@@ -209,7 +226,11 @@ services:
     name: {description: Service name., type: str}
     mode: {description: "V(replicated), V(global), V(replicated_job) or V(global_job).", type: str}
     desired: {description: Desired number of tasks., type: int}
-    running: {description: Number of running tasks. Tasks on a lost node count until it is down., type: int}
+    running:
+      description:
+        - Number of tasks that should run and do run. Unlike in C(docker service ls), a task does not count if its node
+          is down, or while it is in a crash loop.
+      type: int
     start_first: {description: "Whether its updates start a new task before the old one stops.", type: bool}
 networks:
   description: The networks of the swarm, with O(gather=networks). Null when they cannot be read.
@@ -276,6 +297,28 @@ data:
     lineages: {description: Which backed-up data each volume and path holds., type: list, elements: dict}
     links: {description: The real path of each source of a bind mount that has a symbolic link in it., type: dict}
     writers: {description: The writable mounts of standalone containers., type: list, elements: dict}
+applications:
+  description: What the applications are judged by, with O(gather=applications). Null when it cannot be read.
+  returned: success
+  type: dict
+  version_added: 1.1.0
+  contains:
+    storage: {description: "The volumes and task containers of this host, as M(quorate.swarm.swarm_storage_info) returns them.", type: dict}
+    local_tasks: {description: IDs of the tasks whose containers run on this host., type: list, elements: str}
+    listening: {description: "The ports bound on all addresses, such as V(8080/tcp). Null for a remote engine.", type: list, elements: str}
+    history: {description: "On a manager, all tasks, including those that have ended.", type: list, elements: dict}
+    running: {description: "On a manager, the IDs of the tasks that count in RV(services[].running).", type: list, elements: str}
+    on_probation: {description: Those of them that started less than 10 seconds ago., type: list, elements: str}
+    plugins: {description: "On a manager, the IDs of the services that install a plugin.", type: list, elements: str}
+    published:
+      description: On a manager, the published ports.
+      type: list
+      elements: dict
+      contains:
+        service_id: {description: Service ID., type: str}
+        port: {description: The published port., type: int}
+        protocol: {description: "V(tcp), V(udp) or V(sctp).", type: str}
+        mode: {description: V(ingress) or V(host)., type: str}
 start_problems:
   description: Why the engine would not start as a member of its swarm, with O(gather=start). Null when that cannot be checked.
   returned: success
@@ -373,7 +416,7 @@ tasks:
   elements: dict
   contains:
     node_id: {description: Node ID., type: str}
-    running: {description: "Number of running tasks, as known to the managers.", type: int}
+    running: {description: "Number of tasks that run, counted as in RV(services[].running).", type: int}
 engine_error:
   description:
     - Docker's message about an engine that is down, pending or in state error, with O(gather=errors). It comes from the
@@ -462,11 +505,15 @@ ARGUMENTS: dict[str, t.Any] = {
             "ports",
             "clock",
             "data",
+            "applications",
+            "overlay",
         ],
         "default": GATHER,
     },
     "await_nodes": {"type": "list", "elements": "str"},
     "await_settled": {"type": "bool", "default": True},
+    "await_services": {"type": "list", "elements": "str", "default": []},
+    "ended_tasks": {"type": "list", "elements": "str", "default": []},
 }
 
 

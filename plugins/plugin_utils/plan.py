@@ -166,6 +166,8 @@ class Play:
 class Plan:
     """The decision of one phase. The fields that a subclass adds become keys of the registered result."""
 
+    STATS_NAME: t.ClassVar[str] = ""  #: replaces OPERATION in the name of the statistics
+
     lines: list[str] = dataclasses.field(default_factory=list)  #: the report that the operator reads
     steps: Json = dataclasses.field(default_factory=dict)  #: the next step of each host that has one
     intent: str = ""  #: one sentence on what will be done, for the operator to confirm

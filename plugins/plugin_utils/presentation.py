@@ -71,7 +71,7 @@ def _result(operation: str, plan: Plan, play: Play) -> Json:
     }
     if plan.stats is not None:
         result["ansible_stats"] = {
-            "data": {f"quorate_{operation}": encode(plan.stats)},
+            "data": {f"quorate_{plan.STATS_NAME or operation}": encode(plan.stats)},
             "per_host": False,
             "aggregate": False,
         }

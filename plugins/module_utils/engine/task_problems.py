@@ -12,6 +12,7 @@ import typing as t
 from ..redaction import redacted
 from .model import Json, Task, seconds_since
 from .placement import ENDED, REPLACED
+from .running_tasks import by_position, desired_count, is_crash_looping
 
 #: Seconds after which a task without an error counts as stuck. Allocation takes milliseconds, a pull may take long.
 _PATIENCE = {"new": 5}
@@ -37,19 +38,16 @@ class TaskProblem:
 def is_suspect(service: Json) -> bool:
     """Whether an entry of GET /services?status=true lacks tasks, or has an unfinished update."""
     status = service.get("ServiceStatus") or {}
-    is_short = (status.get("RunningTasks") or 0) < (status.get("DesiredTasks") or 0)
+    is_short = (status.get("RunningTasks") or 0) < desired_count(service)
     return is_short or (service.get("UpdateStatus") or {}).get("State") in _UNFINISHED_UPDATES
 
 
 def task_problems(service: Json, tasks: t.Iterable[Task]) -> list[TaskProblem]:
     """Return the most frequent problems among the tasks of a service, which include its task history."""
-    positions = collections.defaultdict(list)
-    for task in tasks:
-        positions[task.position].append(task)
     template = service["Spec"].get("TaskTemplate") or {}
     values = [variable.partition("=")[2] for variable in (template.get("ContainerSpec") or {}).get("Env") or ()]
     alike = collections.defaultdict(list)
-    for task in filter(None, map(_telling_task, positions.values())):
+    for task in filter(None, map(_telling_task, by_position(tasks))):
         alike[task.state, redacted(task.error, values)].append(task)
     problems = [
         TaskProblem(
@@ -66,9 +64,11 @@ def task_problems(service: Json, tasks: t.Iterable[Task]) -> list[TaskProblem]:
     return sorted(problems, key=lambda problem: (-problem.tasks, problem.state, problem.error))[:_MOST_PROBLEMS]
 
 
-def _telling_task(tasks: t.Iterable[Task]) -> Task | None:
+def _telling_task(tasks: t.Sequence[Task]) -> Task | None:
     """The task that explains why a slot does not run: the newest or, while that is starting, its failed predecessor."""
-    newest, *older = sorted(tasks, key=lambda task: (task.desired not in REPLACED, task.created), reverse=True)
+    newest, *older = tasks
+    if newest.state == "running" and is_crash_looping(newest, tasks):
+        return older[0]
     if newest.state == "running" or (newest.state in ENDED and not _has_failed(newest)):
         return None
     if newest.error:

@@ -12,6 +12,7 @@ import dataclasses
 import typing as t
 
 from ..encoding import OMIT_NONE
+from ..engine.host_storage import HostStorage
 from ..engine.model import Node, Task
 from ..engine.placement import Place
 from ..engine.quorum import QuorumHealth
@@ -168,6 +169,28 @@ class WorkloadInfo:
 
 
 @dataclasses.dataclass(frozen=True)
+class PublishedPort:
+    service_id: str
+    port: int
+    protocol: str
+    mode: str  #: ingress or host
+
+
+@dataclasses.dataclass(frozen=True)
+class ApplicationsInfo:
+    """What runs on a host. The fields with a default describe the swarm, and only a manager fills them."""
+
+    storage: HostStorage
+    local_tasks: list[str]  #: IDs of the tasks whose containers run here
+    listening: list[str] | None  #: such as 8080/tcp; None if unknown
+    history: list[Task] = dataclasses.field(default_factory=list)
+    running: list[str] = dataclasses.field(default_factory=list)  #: task IDs
+    on_probation: list[str] = dataclasses.field(default_factory=list)  #: IDs of running tasks that have just started
+    plugins: list[str] = dataclasses.field(default_factory=list)  #: IDs of the services that have no containers
+    published: list[PublishedPort] = dataclasses.field(default_factory=list)
+
+
+@dataclasses.dataclass(frozen=True)
 class StartProblem:
     """One reason why the engine would not start, or would start without its swarm."""
 
@@ -300,4 +323,5 @@ class SwarmInfo:
     task_problems: list[TaskProblem] | None = None
     ports: PortsInfo | None = None
     clock: ClockInfo | None = None
+    applications: ApplicationsInfo | None = None
     changed: bool = False

@@ -11,18 +11,14 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.releases import Profile
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchiveInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow import EscrowEntry
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import ClusterInfo, StateDirectoryInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock_key import UnlockKeyResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.engine_trouble import Troubles
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.health import HealthOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import Swarm, hosts_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import workloads_of
 
 
 @dataclasses.dataclass(frozen=True)
@@ -46,9 +42,7 @@ class EscrowCheck:
 
 
 @dataclasses.dataclass(frozen=True)
-class Context:
-    play: Play
-    swarm: Swarm
+class Context(Observation):
     archives: t.Sequence[ArchiveInfo]  #: those of this swarm, and those without a readable manifest
     key: EscrowCheck | None  #: None if no escrow is configured
     troubles: Troubles
@@ -58,19 +52,9 @@ class Context:
         return self.play.options_for(HealthOptions)
 
     @property
-    def nodes(self) -> list[Node]:
-        """Empty without a leader."""
-        return self.swarm.view.nodes
-
-    @property
     def cluster(self) -> ClusterInfo | None:
         """None without a leader."""
         return self.swarm.view.facts.cluster
-
-    @functools.cached_property
-    def hosts(self) -> dict[str, str]:
-        """The inventory host of each node ID, where known."""
-        return hosts_of(self.swarm.infos, self.nodes)
 
     @functools.cached_property
     def state_directories(self) -> dict[str, StateDirectoryInfo]:
@@ -87,19 +71,7 @@ class Context:
             autolock=bool(self.cluster and self.cluster.autolock),
         )
 
-    @functools.cached_property
-    def workloads(self) -> Workloads:
-        return workloads_of(self.play, self.swarm.view, self.swarm.infos.values())
-
-    def info_of(self, node: Node) -> HostInfo | None:
-        """Return what a node's host reported, or None if it is not in the play."""
-        return self.swarm.infos.get(self.hosts.get(node.id, ""))
-
     def fix_first(self, node: Node) -> str:
         """Return the remedy that replaces any start or restart of a node whose engine is broken, or an empty string."""
         finding = self.troubles.to_fix(self.hosts.get(node.id, ""))
         return f"Fix {finding.id} first: a restart will not help" if finding else ""
-
-    def name_of(self, node: Node) -> str:
-        """Return a node's inventory host, or else its host name and ID."""
-        return self.hosts.get(node.id) or node.name

@@ -1,7 +1,7 @@
 ---
 - name: Read the state of every manager
   quorate.swarm.swarm_info:
-    gather: [nodes, identity]
+    gather: [nodes, identity, applications, overlay]
   register: __rebalance_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- a host that cannot answer is reported at the end, with its swarm
@@ -30,3 +30,11 @@
     phase: report
     seen: [__rebalance_info, __rebalance_outcome]
   run_once: true
+
+- name: Check the applications
+  ansible.builtin.include_role:
+    name: quorate.swarm.swarm
+    tasks_from: applications/after.yml
+  vars:
+    swarm_operation: rebalance
+    swarm_seen: [__rebalance_info]

@@ -16,6 +16,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results import info
 from ansible_collections.quorate.swarm.plugins.module_utils.results.quorum import QuorumResult, Verdict
 from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settings import NetworkSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
+from simulated.applications import application_facts, await_services, service_facts
 from simulated.call import Call, Failed
 from simulated.data import data_facts
 from simulated.facts import FAR, items_of, nodes_of, quorum_of, root_ca_of
@@ -25,6 +26,10 @@ CERTIFICATE_EXPIRY = 90 * 86400 * 10**9
 
 
 def swarm_info(call: Call) -> Json:
+    if "applications" in call.options["gather"]:
+        call.options["gather"] = [*call.options["gather"], "services", "networks", "workloads"]
+    if call.options["await_services"]:
+        await_services(call)
     facts = host_facts(call)
     if call.host["engine"]:
         facts = with_engine(call, facts)
@@ -63,6 +68,7 @@ def with_engine(call: Call, facts: info.SwarmInfo) -> info.SwarmInfo:
         workloads=decode(info.WorkloadInfo, workload_facts(call)) if "workloads" in gather else None,
         volumes=[*host.get("volumes", ()), *host.get("data", ())] if "volumes" in gather else None,
         data=data_facts(call) if "data" in gather else None,
+        applications=application_facts(call) if "applications" in gather else None,
         stopped_containers=host.get("stopped_containers", []) if "start" in gather else None,
     )
 
@@ -73,7 +79,6 @@ def with_swarm(call: Call, facts: info.SwarmInfo) -> info.SwarmInfo:
     def objects(kind: str) -> list[info.ObjectInfo]:
         return [info.ObjectInfo(**item) for item in items_of(call.world, call.host["cluster"], kind)]
 
-    services = [info.ServiceInfo(item.id, item.name, "replicated", 1, 1, False) for item in objects("services")]
     networks = [info.NetworkInfo(item.id, item.name, encrypted=False, ingress=True) for item in objects("networks")]
     return dataclasses.replace(
         facts,
@@ -81,7 +86,7 @@ def with_swarm(call: Call, facts: info.SwarmInfo) -> info.SwarmInfo:
         nodes=nodes if "nodes" in gather else None,
         managers=info.ManagerInfo.among(nodes),
         quorum=quorum_health(nodes),
-        services=services if "services" in gather else None,
+        services=service_facts(call) if "services" in gather else None,
         networks=networks if "networks" in gather else None,
         secrets=objects("secrets") if "secrets" in gather else None,
         configs=objects("configs") if "configs" in gather else None,

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import collections
 import dataclasses
-import functools
 import re
 import time
 import typing as t
@@ -46,6 +45,7 @@ from ...results.info import (
 from ...state import certificates, rejoin_record
 from ...state.facts import StateFacts, read_state
 from ..data.survey import data_facts
+from .applications import Services, application_facts, await_services
 from .forwarding import own_addresses
 from .ports import port_facts
 from .reported_errors import engine_error, service_problems
@@ -58,11 +58,17 @@ T = t.TypeVar("T")
 def report(host: Host) -> SwarmInfo:
     """Gather the requested facts. Raises SwarmError only for failures that say nothing about the swarm."""
     started = time.time()
-    engine, gather, awaited = host.engine, host.params["gather"], host.params["await_nodes"]
+    engine, gather, awaited = host.engine, set(host.params["gather"]), host.params["await_nodes"]
+    if "applications" in gather:
+        gather.update(("services", "networks", "workloads"))
     settled = awaited is not None and host.params["await_settled"]
     found = survey(engine, timeout=host.params["settle_timeout"], settled=settled, awaited=awaited or ())
+    if found.state == "manager" and host.params["await_services"]:
+        remaining = host.params["settle_timeout"] - (time.time() - started)
+        await_services(engine, set(host.params["await_services"]), set(host.params["ended_tasks"]), timeout=remaining)
+        found = survey(engine, timeout=0)
     is_manager = found.state == "manager"
-    services = functools.lru_cache(maxsize=1)(engine.services)
+    services = Services(engine, found.nodes)
 
     def from_host(subset: str, read: t.Callable[[], T]) -> T | None:
         return attempt(host, read) if subset in gather else None
@@ -81,11 +87,11 @@ def report(host: Host) -> SwarmInfo:
         nodes=list(found.nodes) if found.health and "nodes" in gather else None,
         managers=ManagerInfo.among(found.nodes) if found.health else None,
         quorum=found.health,
-        services=from_swarm("services", lambda: [service_facts(service) for service in services()]),
+        services=from_swarm("services", lambda: [service_facts(service) for service in services.listed]),
         networks=from_swarm("networks", lambda: swarm_networks(engine)),
         secrets=from_swarm("secrets", lambda: [ObjectInfo(**item_of(secret)) for secret in engine.secrets()]),
         configs=from_swarm("configs", lambda: [ObjectInfo(**item_of(config)) for config in engine.configs()]),
-        tasks=from_swarm("tasks", lambda: running_tasks(engine.tasks())),
+        tasks=from_swarm("tasks", lambda: task_counts(services.running)),
         containers=from_engine("containers", engine.plain_containers),
         workloads=from_engine("workloads", lambda: workload_facts(engine, is_manager)),
         volumes=from_engine("volumes", lambda: sorted(volume["Name"] for volume in volumes_of(engine))),
@@ -98,7 +104,10 @@ def report(host: Host) -> SwarmInfo:
         packages=from_host("packages", lambda: package_facts(host)),
         reboot_required=from_host("reboot", lambda: package_manager(host.run).wants_reboot()),
         engine_error=from_host("errors", lambda: engine_error(host, found)),
-        task_problems=from_swarm("errors", lambda: service_problems(host, services())),
+        task_problems=from_swarm(
+            "applications" if "applications" in gather else "errors", lambda: service_problems(host, services.listed)
+        ),
+        applications=from_engine("applications", lambda: application_facts(host, services if is_manager else None)),
         ports=from_host("ports", lambda: port_facts(host, found)),
         clock=from_host("clock", lambda: ClockInfo(started, time.time())),
     )
@@ -124,8 +133,8 @@ def engine_facts(host: Host, local: LocalState | None) -> EngineInfo:
     )
 
 
-def running_tasks(tasks: t.Iterable[Task]) -> list[TaskCount]:
-    counts = collections.Counter(task.node_id for task in tasks if task.state == "running" and task.node_id)
+def task_counts(running: t.Iterable[Task]) -> list[TaskCount]:
+    counts = collections.Counter(task.node_id for task in running)
     return [TaskCount(node_id, count) for node_id, count in sorted(counts.items())]
 
 

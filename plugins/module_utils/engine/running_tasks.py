@@ -1,0 +1,66 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide which tasks really run. Pure, apart from the clock.
+
+Docker's own count (moby/swarmkit manager/controlapi ListServiceStatuses) takes every task whose last reported state is
+running. That includes the tasks of a dead node, and a container in the moment between two crashes.
+"""
+
+from __future__ import annotations
+
+import collections
+import typing as t
+
+from .model import Json, Node, Task, seconds_since
+from .placement import ENDED, REPLACED
+
+#: Seconds that a new task has to run before it is trusted. Twice Swarm's default delay between two restarts.
+PROBATION = 10
+#: A task that exits within this many seconds of its creation has crashed. That includes the delay before its start.
+_SHORT_LIFE = 30
+#: One crash may be the restart of an engine.
+_CRASHES_OF_A_LOOP = 2
+
+
+def by_position(tasks: t.Iterable[Task]) -> list[list[Task]]:
+    """Group tasks by slot or, in a global service, by node. The current task comes first, then the newest."""
+    positions = collections.defaultdict(list)
+    for task in tasks:
+        positions[task.position].append(task)
+    return [
+        sorted(group, key=lambda task: (task.desired not in REPLACED, task.created), reverse=True)
+        for group in positions.values()
+    ]
+
+
+def running_tasks(tasks: t.Iterable[Task], nodes: t.Iterable[Node]) -> list[Task]:
+    """Return the tasks that should run and do run, on a node that is not down. C(tasks) includes the task history."""
+    up = {node.id for node in nodes if node.state != "down"}
+    running = []
+    for group in by_position(tasks):
+        current = next((task for task in group if task.state == "running" and task.desired not in REPLACED), None)
+        if current and current.node_id in up and not is_crash_looping(current, group):
+            running.append(current)
+    return running
+
+
+def is_crash_looping(current: Task, group: t.Sequence[Task]) -> bool:
+    """Whether the last predecessors of a task crashed, and it has not outlived them yet."""
+    predecessors = [task for task in group if task.state in ENDED][:_CRASHES_OF_A_LOOP]
+    if current.is_job or len(predecessors) < _CRASHES_OF_A_LOOP:
+        return False
+    if any(task.state not in ("failed", "complete") for task in predecessors):
+        return False
+    longest = max(seconds_since(task.created) - seconds_since(task.since) for task in predecessors)
+    return longest <= _SHORT_LIFE and seconds_since(current.created) < longest + PROBATION
+
+
+def is_on_probation(task: Task) -> bool:
+    """Whether a running task has only just started. A start far in the future comes from a wrong clock."""
+    return not task.is_job and abs(seconds_since(task.since)) < PROBATION
+
+
+def desired_count(service: Json) -> int:
+    """The number of tasks that an entry of GET /services?status=true should have."""
+    return int((service.get("ServiceStatus") or {}).get("DesiredTasks") or 0)

@@ -1,0 +1,110 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Gather the facts by which the applications are judged, and wait for services to run."""
+
+from __future__ import annotations
+
+import collections
+import contextlib
+import dataclasses
+import functools
+import time
+import typing as t
+
+from ...engine.client import Engine
+from ...engine.model import Json, Node, Task
+from ...engine.placement import REPLACED
+from ...engine.running_tasks import PROBATION, desired_count, is_on_probation, running_tasks
+from ...errors import QuorumLost, TimedOut, Unsettled
+from ...host.listening import listening_ports
+from ...module import Host
+from ...results.info import ApplicationsInfo, PublishedPort
+from ...wait import wait_for
+from ..recovery.read_storage import read_storage
+
+#: Seconds after which a task for which the scheduler finds no node is given up. Four heartbeats of a returning node.
+_UNSCHEDULABLE = 2 * PROBATION
+_TASK_ID = "com.docker.swarm.task.id"
+
+
+@dataclasses.dataclass(frozen=True)
+class Services:
+    """The services and tasks of a swarm, each read once and only if it is needed."""
+
+    engine: Engine
+    nodes: t.Sequence[Node]
+
+    @functools.cached_property
+    def listed(self) -> list[Json]:
+        """The services as the API lists them, but with the number of tasks that really run."""
+        services = self.engine.services()
+        counts = collections.Counter(task.service_id for task in self.running) if services else {}
+        return [
+            {**each, "ServiceStatus": {**(each.get("ServiceStatus") or {}), "RunningTasks": counts.get(each["ID"], 0)}}
+            for each in services
+        ]
+
+    @functools.cached_property
+    def tasks(self) -> list[Task]:
+        return self.engine.tasks()
+
+    @functools.cached_property
+    def running(self) -> list[Task]:
+        return running_tasks(self.tasks, self.nodes)
+
+
+def application_facts(host: Host, services: Services | None) -> ApplicationsInfo:
+    """Describe what runs on this host and, given the services that a manager knows, in the swarm."""
+    started = [each for each in host.engine.containers() if each["State"] in ("running", "paused")]
+    labels = [each.get("Labels") or {} for each in started]
+    own = ApplicationsInfo(
+        storage=read_storage(host),
+        local_tasks=sorted(each[_TASK_ID] for each in labels if _TASK_ID in each),
+        listening=listening_ports() if host.engine.base_url.startswith("unix:") else None,
+    )
+    if services is None:
+        return own
+    return dataclasses.replace(
+        own,
+        plugins=[each["ID"] for each in services.listed if "ContainerSpec" not in each["Spec"]["TaskTemplate"]],
+        history=[dataclasses.replace(task, error="") for task in services.tasks],  # an error may quote a secret
+        running=[task.id for task in services.running],
+        on_probation=[task.id for task in services.running if is_on_probation(task)],
+        published=[port for service in services.listed for port in _published_ports(service)],
+    )
+
+
+def _published_ports(service: Json) -> list[PublishedPort]:
+    return [
+        PublishedPort(service["ID"], port["PublishedPort"], port.get("Protocol") or "tcp", mode)
+        for port in (service.get("Endpoint") or {}).get("Ports") or ()
+        if port.get("PublishedPort") and (mode := port.get("PublishMode") or "ingress")
+    ]
+
+
+def await_services(engine: Engine, service_ids: t.Collection[str], ended: t.Collection[str], *, timeout: float) -> None:
+    """Wait until all tasks of these services have run for a while, or cannot be scheduled. Never fails on a timeout.
+
+    Args:
+        engine: A manager.
+        service_ids: The services to wait for.
+        ended: IDs of tasks that are known to have ended, although the managers may still list them as running.
+        timeout: Seconds.
+    """
+    started = time.monotonic()
+
+    def is_decided() -> bool:
+        services = Services(engine, engine.nodes())
+        steady = [task for task in services.running if task.id not in ended and not is_on_probation(task)]
+        counts = collections.Counter(task.service_id for task in steady)
+        if time.monotonic() - started >= _UNSCHEDULABLE:
+            counts.update(task.service_id for task in services.tasks if _is_unschedulable(task))
+        return all(counts[each["ID"]] >= desired_count(each) for each in services.listed if each["ID"] in service_ids)
+
+    with contextlib.suppress(TimedOut):
+        wait_for(is_decided, bool, attempted="", timeout=timeout, sleep=1, tolerate=(Unsettled, QuorumLost))
+
+
+def _is_unschedulable(task: Task) -> bool:
+    return task.state == "pending" and bool(task.error) and task.desired not in REPLACED

@@ -1,0 +1,148 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Find the problems of a swarm's applications, and decide which of them an operation has to answer for. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import functools
+import shlex
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.parking import PARKED
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import data, network, tasks
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.problem import Problem
+from ansible_collections.quorate.swarm.plugins.plugin_utils.options.swarm import SwarmOptions
+
+SERVICE_MISSING = "service_missing"
+SERVICE_STOPPED = "service_stopped"
+
+
+@dataclasses.dataclass(frozen=True)
+class Expected:
+    """What an operation promises beyond making nothing worse. A planner returns it from C(expected_applications)."""
+
+    #: The short name of the result of swarm_info from before the first change. Empty if nothing ran before.
+    before: str = "info"
+    swarms: t.Collection[str] | None = None  #: the cluster IDs to check; by default all
+    services: t.Collection[str] = ()  #: the names of services that must exist and work, however they were before
+    all_services: bool = False  #: whether every service that should have tasks must work
+    kinds: t.Collection[str] = ()  #: kinds of problems that fail the operation even if they are old
+    #: Problems that never fail the operation, by service name or by kind, each with the reason. This overrides the rest.
+    excused_services: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
+    excused_kinds: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
+
+
+@dataclasses.dataclass(frozen=True)
+class Judged:
+    """A problem after an operation."""
+
+    problem: Problem
+    fails: bool
+    reason: str  #: why it fails the operation, or why not
+
+
+def find_problems(seen: Observation, unproven: t.Collection[Task] = ()) -> list[Problem]:
+    """Return all problems of a swarm. The tasks in C(unproven) do not count as running."""
+    return [*tasks.problems(seen, unproven), *data.problems(seen), *network.problems(seen)]
+
+
+def not_checked(seen: Observation) -> list[str]:
+    """Name the nodes that are up, but whose hosts have not reported their data, ports and networks."""
+    up = [node for node in seen.nodes if node.state != "down"]
+    return [seen.name_of(node) for node in up if seen.hosts.get(node.id) not in seen.storage]
+
+
+@dataclasses.dataclass(frozen=True)
+class Comparison:
+    """One swarm after an operation."""
+
+    now: Observation
+    before: Observation | None  #: None if its applications could not be seen
+    expected: Expected
+
+    def judged(self, unproven: t.Collection[Task] = ()) -> list[Judged]:
+        """Return every problem, failures first."""
+        found = [*find_problems(self.now, unproven), *self._absent_services()]
+        return sorted(map(self._judge, found), key=lambda each: not each.fails)
+
+    def to_watch(self) -> list[Task]:
+        """Return the tasks that have just started, and whose crash would fail the operation."""
+        old = set(self.before.applications.running) if self.before and self.before.applications else set()
+        names = {service.id: service.name for service in self.now.swarm.view.facts.services or ()}
+        return [
+            task
+            for task in tasks.on_probation(self.now)
+            if task.id not in old and self._depends_on(names.get(task.service_id, ""))
+        ]
+
+    def _depends_on(self, service: str) -> bool:
+        if self._excuse(tasks.BELOW_REPLICAS, service):
+            return False
+        return self._is_required(tasks.BELOW_REPLICAS, service) or bool(self._running_before.get(service))
+
+    def _judge(self, problem: Problem) -> Judged:
+        excuse = self._excuse(problem.kind, problem.service)
+        if excuse or problem.severity == "info":
+            return Judged(problem, False, excuse)
+        if self._is_required(problem.kind, problem.service):
+            return Judged(problem, True, "should work after this run")
+        earlier = self._earlier.get(problem.key)
+        if earlier and not problem.is_worse_than(earlier):
+            return Judged(problem, False, "as before this run")
+        if self.before is None or not self._was_seen(self.before, problem):
+            return Judged(problem, False, "not known to have worked before this run")
+        if problem.kind in (SERVICE_MISSING, SERVICE_STOPPED):  # no operation removes a service, but a deployment may
+            return Judged(problem, False, "changed during this run")
+        return Judged(problem, True, "worse than before this run")
+
+    def _was_seen(self, before: Observation, problem: Problem) -> bool:
+        """Whether the first inspection would have shown the problem."""
+        if problem.service and problem.service not in self._running_before:
+            return False
+        infos = before.play.host_infos(self.expected.before)
+        return all(host in infos and infos[host].facts.applications for host in problem.hosts)
+
+    def _excuse(self, kind: str, service: str) -> str:
+        site: SwarmOptions = self.now.play.site
+        if kind in site.swarm_accepted_findings:
+            return "listed in swarm_accepted_findings"
+        if service in self._parked and not self._running_before.get(service):
+            return "parked"
+        return self.expected.excused_kinds.get(kind) or self.expected.excused_services.get(service, "")
+
+    def _is_required(self, kind: str, service: str) -> bool:
+        if kind in self.expected.kinds or service in self.expected.services:
+            return True
+        return self.expected.all_services and bool(service) and kind not in (SERVICE_MISSING, SERVICE_STOPPED)
+
+    def _absent_services(self) -> t.Iterator[Problem]:
+        """Services that were requested or ran before, and are gone or scaled to zero."""
+        services = {service.name: service for service in self.now.swarm.view.facts.services or ()}
+        ran = [name for name, running in self._running_before.items() if running]
+        for name in sorted({*self.expected.services, *ran}):
+            service = services.get(name)
+            if service is None:
+                remedy = "Deploy it again, or recreate it with quorate.swarm.bring_back"
+                yield Problem(SERVICE_MISSING, name, "the service does not exist", remedy, service=name)
+            elif service.mode == "replicated" and service.desired == 0:
+                remedy = f"Once its data is in place, run: docker service scale {shlex.quote(name)}=REPLICAS"
+                yield Problem(SERVICE_STOPPED, name, "the service is scaled to 0", remedy, service=name)
+
+    @functools.cached_property
+    def _earlier(self) -> dict[tuple[str, str], Problem]:
+        return {problem.key: problem for problem in find_problems(self.before)} if self.before else {}
+
+    @functools.cached_property
+    def _running_before(self) -> dict[str, int]:
+        """The number of running tasks of each service."""
+        services = self.before.swarm.view.facts.services if self.before else None
+        return {service.name: service.running or 0 for service in services or () if not service.is_job}
+
+    @functools.cached_property
+    def _parked(self) -> set[str]:
+        specs = (service["Spec"] for service in self.now.workloads.services)
+        return {spec["Name"] for spec in specs if PARKED in (spec.get("Labels") or {})}

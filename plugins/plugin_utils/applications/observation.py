@@ -1,0 +1,65 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the hosts of one swarm reported at one time."""
+
+from __future__ import annotations
+
+import dataclasses
+import functools
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, Task
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
+from ansible_collections.quorate.swarm.plugins.module_utils.results.info import ApplicationsInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import Swarm, hosts_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import workloads_of
+
+
+@dataclasses.dataclass(frozen=True)
+class Observation:
+    """The input of the sources of problems: results of swarm_info with nodes, identity, applications and overlay."""
+
+    play: Play
+    swarm: Swarm
+
+    @property
+    def nodes(self) -> list[Node]:
+        """Empty without a leader."""
+        return self.swarm.view.nodes
+
+    @property
+    def applications(self) -> ApplicationsInfo | None:
+        """What the API host reported. None without a leader."""
+        return self.swarm.view.facts.applications
+
+    @functools.cached_property
+    def hosts(self) -> dict[str, str]:
+        """The inventory host of each node ID, where known."""
+        return hosts_of(self.swarm.infos, self.nodes)
+
+    @functools.cached_property
+    def workloads(self) -> Workloads:
+        """The services, and the tasks that run or are about to."""
+        return workloads_of(self.play, self.swarm.view, self.swarm.infos.values())
+
+    @property
+    def history(self) -> list[Task]:
+        """All tasks that the managers remember, including those that have ended."""
+        return self.applications.history if self.applications else []
+
+    @functools.cached_property
+    def storage(self) -> dict[str, HostStorage]:
+        """The volumes and task containers of each host that reported them."""
+        reported = {host: info.facts.applications for host, info in self.swarm.infos.items()}
+        return {host: facts.storage for host, facts in reported.items() if facts}
+
+    def info_of(self, node: Node) -> HostInfo | None:
+        """Return what a node's host reported, or None if it is not in the play."""
+        return self.swarm.infos.get(self.hosts.get(node.id, ""))
+
+    def name_of(self, node: Node) -> str:
+        """Return a node's inventory host, or else its host name and ID."""
+        return self.hosts.get(node.id) or node.name

@@ -1,0 +1,170 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The planner of roles/swarm/tasks/applications, which all operations share."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import tasks
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import (
+    Comparison,
+    Expected,
+    Judged,
+    not_checked,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import describe_states, swarms_of
+
+#: Seconds that the applications get to recover, unless swarm_wait_timeout is set.
+_PATIENCE = 120
+_MOST_NAMES = 10
+
+
+@dataclasses.dataclass(frozen=True)
+class Wait:
+    """What the API host of a swarm waits for."""
+
+    services: list[str]  #: IDs
+    ended_tasks: list[str]
+
+
+@dataclasses.dataclass(frozen=True)
+class Reported:
+    """A problem in the statistics."""
+
+    cluster_id: str
+    kind: str
+    subject: str
+    service: str
+    message: str
+    remedy: str
+    failed: bool
+
+
+@dataclasses.dataclass(frozen=True)
+class Statistics:
+    problems: list[Reported] = dataclasses.field(default_factory=list)
+    not_checked: list[str] = dataclasses.field(default_factory=list)  #: hosts, nodes and cluster IDs
+
+
+@dataclasses.dataclass(kw_only=True)
+class ApplicationsPlan(Plan):
+    """Either the verdict or, if it has steps, what to wait for before the second inspection."""
+
+    STATS_NAME: t.ClassVar[str] = "applications"
+
+    steps: dict[str, Wait] = dataclasses.field(default_factory=dict)
+    seconds: int = 0
+    broken: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: the failures, by cluster ID
+
+
+def decide(phase: str, play: Play, expected: Expected) -> ApplicationsPlan:
+    """Judge the applications. The first phase asks for a wait instead if anything fails or has only just started."""
+    if play.check:
+        return ApplicationsPlan()
+    before, now = _observations(play, expected.before, expected), _observations(play, "now_running", expected)
+    comparisons = {
+        cluster_id: Comparison(seen, _if_visible(before.get(cluster_id)), expected)
+        for cluster_id, seen in now.items()
+        if _if_visible(seen)
+    }
+    if phase == "applications":
+        waits = {str(each.now.swarm.host): wait for each in comparisons.values() if (wait := _wait_for(each))}
+        if waits:
+            return ApplicationsPlan(steps=waits, seconds=play.site.swarm_wait_timeout or _PATIENCE)
+    plan = ApplicationsPlan(stats=Statistics())
+    for cluster_id in sorted({*before, *now}):
+        title = f"Applications of swarm {cluster_id}" if len(now) > 1 else "Applications"
+        if cluster_id in comparisons:
+            comparison = comparisons[cluster_id]
+            _report(plan, title, comparison.now, comparison.judged(_still_unproven(play, comparison)))
+        elif cluster_id in now or not _have_moved(before[cluster_id], now.values()):
+            _report_unseen(plan, title, cluster_id, before.get(cluster_id), play.host_infos("now_running"))
+    if not before and not now:
+        plan.lines.append("Applications: not checked, because no host of this run reported a swarm")
+    return plan
+
+
+def _observations(play: Play, name: str, expected: Expected) -> dict[str, Observation]:
+    return {
+        swarm.cluster_id: Observation(play, swarm)
+        for swarm in swarms_of(play.host_infos(name))
+        if expected.swarms is None or swarm.cluster_id in expected.swarms
+    }
+
+
+def _if_visible(seen: Observation | None) -> Observation | None:
+    return seen if seen and seen.applications and seen.swarm.view.facts.services is not None else None
+
+
+def _have_moved(before: Observation, now: t.Iterable[Observation]) -> bool:
+    """Whether all hosts of a swarm are in other swarms now."""
+    return set(before.swarm.infos) <= {host for seen in now for host in seen.swarm.infos}
+
+
+def _wait_for(comparison: Comparison) -> Wait | None:
+    failing = [each.problem for each in comparison.judged() if each.fails]
+    watched = comparison.to_watch()
+    if not failing and not watched:
+        return None
+    names = {problem.service for problem in failing}
+    services = {service.id for service in comparison.now.swarm.view.facts.services or () if service.name in names}
+    services.update(task.service_id for task in watched)
+    return Wait(sorted(services), [task.id for task in tasks.ended_unnoticed(comparison.now)])
+
+
+def _still_unproven(play: Play, comparison: Comparison) -> list[Task]:
+    """The awaited tasks that are new even after the wait. They keep restarting, and their history need not show it."""
+    if not play.has_result("applications"):
+        return []
+    waits = play.required("applications", ApplicationsPlan).steps.values()
+    awaited = {service_id for wait in waits for service_id in wait.services}
+    return [task for task in comparison.to_watch() if task.service_id in awaited]
+
+
+def _report(plan: ApplicationsPlan, title: str, seen: Observation, judged: list[Judged]) -> None:
+    cluster_id, unchecked = seen.swarm.cluster_id, not_checked(seen)
+    count = len(seen.swarm.view.facts.services or ())
+    summary = f"{len(judged) or 'no'} problem{'s' * (len(judged) != 1)} in {count} service{'s' * (count != 1)}"
+    if unchecked:
+        more = f" and {len(unchecked) - _MOST_NAMES} more" if len(unchecked) > _MOST_NAMES else ""
+        summary += f"; data, ports and networks were not checked on {', '.join(unchecked[:_MOST_NAMES])}{more}"
+    plan.lines.append(f"{title}: {summary}")
+    plan.stats.not_checked.extend(unchecked)
+    for each in judged:
+        problem = each.problem
+        reason = f" ({each.reason})" if each.reason else ""
+        text = f"{problem.kind} ({problem.subject}): {problem.message}{reason}. {problem.remedy}"
+        plan.lines.append(f"{'FAILED' if each.fails else 'WARNING'} {text}")
+        plan.stats.problems.append(
+            Reported(
+                cluster_id, problem.kind, problem.subject, problem.service, problem.message, problem.remedy, each.fails
+            )
+        )
+        if each.fails:
+            _fail(plan, cluster_id, text)
+
+
+def _report_unseen(
+    plan: ApplicationsPlan, title: str, cluster_id: str, before: Observation | None, infos: HostInfos
+) -> None:
+    """A swarm that no manager describes. That is a failure if its managers answer, and have lost their quorum."""
+    own = {host: info for host, info in infos.items() if info.cluster_id == cluster_id}
+    states = f" ({describe_states(own)})" if own else ""
+    text = f"{title}: not checked, because no manager of this run could list the tasks{states}"
+    plan.stats.not_checked.append(cluster_id)
+    if _if_visible(before) and any(info.state == "quorum_lost" for info in own.values()):
+        text += ". The swarm had a quorum before this run. Run quorate.swarm.health"
+        _fail(plan, cluster_id, text)
+    plan.lines.append(text)
+
+
+def _fail(plan: ApplicationsPlan, cluster_id: str, text: str) -> None:
+    plan.failures.append(text)
+    plan.broken.setdefault(cluster_id, []).append(text)

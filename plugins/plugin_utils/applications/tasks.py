@@ -1,0 +1,110 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Services whose tasks do not run, and published ports that are closed."""
+
+from __future__ import annotations
+
+import collections
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.task_problems import TaskProblem
+from ansible_collections.quorate.swarm.plugins.module_utils.results.info import ServiceInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.problem import Problem
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health import task_causes
+
+BELOW_REPLICAS = "service_below_replicas"
+PORT_CLOSED = "published_port_closed"
+#: The protocols whose sockets swarm_info lists.
+_LISTED_PROTOCOLS = ("tcp", "udp")
+
+
+def problems(seen: Observation, unproven: t.Collection[Task] = ()) -> list[Problem]:
+    """Return the problems of the services. The tasks in C(unproven) do not count as running."""
+    return [*_missing_tasks(seen, unproven), *_closed_ports(seen)]
+
+
+def ended_unnoticed(seen: Observation) -> list[Task]:
+    """Return the tasks that the managers take for running, although their own host says that they do not run."""
+    if seen.applications is None:
+        return []
+    local: dict[str, set[str]] = {}
+    for node in seen.nodes:
+        info = seen.info_of(node)
+        if info and info.facts.applications:
+            local[node.id] = set(info.facts.applications.local_tasks)
+    # A task that has just started may be newer than the answer of its host.
+    steady = set(seen.applications.running).difference(seen.applications.on_probation)
+    return [
+        task
+        for task in seen.history
+        if task.id in steady
+        and task.service_id not in seen.applications.plugins
+        and task.node_id in local
+        and task.id not in local[task.node_id]
+    ]
+
+
+def on_probation(seen: Observation) -> list[Task]:
+    """Return the running tasks that have only just started."""
+    new = set(seen.applications.on_probation if seen.applications else ())
+    return [task for task in seen.history if task.id in new]
+
+
+def _missing_tasks(seen: Observation, unproven: t.Collection[Task]) -> t.Iterator[Problem]:
+    causes: dict[str, list[TaskProblem]] = collections.defaultdict(list)
+    for cause in seen.swarm.view.facts.task_problems or ():
+        causes[cause.service_id].append(cause)
+    discounted = collections.Counter(task.service_id for task in (*ended_unnoticed(seen), *unproven))
+    for service in seen.swarm.view.facts.services or ():
+        running = (service.running or 0) - discounted[service.id]
+        if not service.is_job and running < (service.desired or 0):
+            yield _below_replicas(seen, service, running, causes[service.id])
+
+
+def _below_replicas(seen: Observation, service: ServiceInfo, running: int, causes: list[TaskProblem]) -> Problem:
+    message = f"{running} of {service.desired} tasks are running"
+    if causes:
+        message += f"; {task_causes.describe(t.cast(t.Any, seen), causes)}"
+    return Problem(
+        BELOW_REPLICAS,
+        service.name,
+        message,
+        task_causes.remedy(t.cast(t.Any, seen), service, next(iter(causes), None)),
+        severity="warning" if running else "error",
+        service=service.name,
+        broken=(service.desired or 0) - running,
+        working=running,
+    )
+
+
+def _closed_ports(seen: Observation) -> t.Iterator[Problem]:
+    """Every engine binds the ports of the routing mesh as long as their service has a task (moby libnetwork)."""
+    serving = {service.id: service.name for service in seen.swarm.view.facts.services or () if service.running}
+    listening: dict[str, set[str]] = {}
+    for node in seen.nodes:
+        info = seen.info_of(node)
+        ports = info.facts.applications.listening if info and info.facts.applications else None
+        if ports is not None and node.state == "ready":
+            listening[seen.name_of(node)] = set(ports)
+    for published in seen.applications.published if seen.applications else ():
+        if published.mode != "ingress" or published.protocol not in _LISTED_PROTOCOLS:
+            continue
+        if published.service_id not in serving:
+            continue
+        port, name = f"{published.port}/{published.protocol}", serving[published.service_id]
+        closed = sorted(host for host, ports in listening.items() if port not in ports)
+        if closed:
+            yield Problem(
+                PORT_CLOSED,
+                f"{name} {port}",
+                f"the published port is closed on {', '.join(closed)}",
+                "Fix any problem of the overlay networks first. Then read the engine's messages there: "
+                "journalctl -u docker --grep ingress",
+                severity="warning" if len(closed) < len(listening) else "error",
+                service=name,
+                hosts=tuple(closed),
+                broken=len(closed),
+            )

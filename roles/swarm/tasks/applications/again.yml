@@ -1,0 +1,25 @@
+---
+# Only a swarm that was disturbed comes here.
+- name: "Watch the tasks for up to {{ __swarm_applications.seconds }} s"
+  # noqa name[template] -- the callback shows this name during the wait
+  quorate.swarm.swarm_info:
+    gather: []
+    await_services: "{{ __swarm_applications.steps[item].services }}"
+    ended_tasks: "{{ __swarm_applications.steps[item].ended_tasks }}"
+    settle_timeout: "{{ __swarm_applications.seconds }}"
+  loop: "{{ __swarm_applications.steps | list }}"
+  delegate_to: "{{ item }}"
+  run_once: true
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- the second inspection decides
+
+- name: Inspect the applications again
+  ansible.builtin.import_tasks: applications/look.yml
+
+- name: Judge the applications
+  quorate.swarm.swarm_plan:
+    operation: "{{ swarm_operation }}"
+    phase: applications_again
+    seen: "{{ swarm_seen + ['__swarm_now_running', '__swarm_applications'] }}"
+  register: __swarm_applications
+  run_once: true

@@ -1,0 +1,25 @@
+---
+# Compares the applications with their state before the operation, and registers the verdict in __swarm_applications.
+# It never fails, and does nothing in a run that is not confirmed or in check mode.
+#   swarm_operation  the operation's name
+#   swarm_seen       the result of its first swarm_info, which gathered nodes, identity, applications and overlay;
+#                    then the results that its planner's expected_applications needs
+- name: Check the applications after a change
+  when:
+    - not ansible_check_mode
+    - lookup('quorate.swarm.setting', swarm_operation ~ '_confirmed', default=true) | bool
+  block:
+    - name: Inspect the applications
+      ansible.builtin.import_tasks: applications/look.yml
+
+    - name: Judge the applications
+      quorate.swarm.swarm_plan:
+        operation: "{{ swarm_operation }}"
+        phase: applications
+        seen: "{{ swarm_seen + ['__swarm_now_running'] }}"
+      register: __swarm_applications
+      run_once: true
+
+    - name: Give the applications time
+      ansible.builtin.include_tasks: applications/again.yml
+      when: __swarm_applications.steps | length > 0

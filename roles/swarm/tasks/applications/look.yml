@@ -1,0 +1,19 @@
+---
+- name: Inspect the applications on every host
+  quorate.swarm.swarm_info: &look
+    gather: [nodes, identity, applications, overlay]
+  register: __swarm_now_running
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- the verdict names the hosts that were not checked
+  when: not (hostvars[inventory_hostname][swarm_seen[0]] | default({})).unreachable | default(false)
+
+- name: Inspect the applications on the hosts outside the play
+  quorate.swarm.swarm_info: *look
+  register: __swarm_now_running_delegated
+  loop: "{{ __swarm_delegates | default([]) }}"
+  loop_control:
+    loop_var: swarm_delegate
+  delegate_to: "{{ swarm_delegate }}"
+  run_once: true
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- likewise

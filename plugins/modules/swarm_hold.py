@@ -24,7 +24,15 @@ options:
   node:
     description: The node, by ID or by unique host name. With O(state=absent), also the ID of a node that was removed.
     type: str
-    required: true
+  after_outage:
+    description:
+      - Instead of O(node), act on all nodes of a swarm that is getting its quorum back, as after a power failure.
+      - With O(state=present), wait up to O(wait_timeout) for the quorum, and hold each task where it last ran. Tasks that cannot
+        be held are named in RV(impact).
+      - With O(state=absent), release those holds where the node is back. The others are named in RV(waiting).
+    type: bool
+    default: false
+    version_added: 1.1.0
   state:
     description:
       - V(present) holds the tasks. It refuses before any change when a task with local data cannot be held.
@@ -34,7 +42,7 @@ options:
     default: present
   force:
     description:
-      - With O(state=absent), release the tasks at once. Those that do not run may start on another node, without their data.
+      - With O(state=absent) and O(node), release the tasks at once. Those that do not run may start on another node, without their data.
     type: bool
     default: false
 notes:
@@ -72,6 +80,12 @@ impact:
   returned: success
   type: list
   elements: str
+waiting:
+  description: With O(after_outage=true) and O(state=absent), why services stay held, as sentences.
+  returned: success
+  type: list
+  elements: str
+  version_added: 1.1.0
 """
 
 import typing as t
@@ -85,16 +99,30 @@ from ..module_utils.errors import Refused
 from ..module_utils.module import Host, run
 from ..module_utils.operations.nodes.rules import find_node
 from ..module_utils.operations.workloads.hold import Held, hold, release
+from ..module_utils.operations.workloads.outage_hold import hold_after_outage, release_after_outage
 from ..module_utils.results.hold import HoldResult
 
 ARGUMENTS: dict[str, t.Any] = {
-    "node": {"type": "str", "required": True},
+    "node": {"type": "str"},
+    "after_outage": {"type": "bool", "default": False},
     "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
     "force": {"type": "bool", "default": False},
 }
 
 
 def change(host: Host) -> HoldResult:
+    return _change_after_outage(host) if host.params["after_outage"] else _change_node(host)
+
+
+def _change_after_outage(host: Host) -> HoldResult:
+    engine, policy, timeout = host.engine, Policy.from_options(host.params), host.params["wait_timeout"]
+    survey(engine, timeout=timeout).require_manager()
+    if host.params["state"] == "present":
+        return hold_after_outage(engine, policy, check=host.check)
+    return release_after_outage(engine, policy, timeout=timeout, check=host.check)
+
+
+def _change_node(host: Host) -> HoldResult:
     engine, params = host.engine, host.params
     found = survey(engine)
     found.require_manager()
@@ -120,7 +148,12 @@ def change(host: Host) -> HoldResult:
 
 
 def main() -> None:
-    run(change, {**DOCKER, **WAIT, **VOLUMES, **ARGUMENTS})
+    run(
+        change,
+        {**DOCKER, **WAIT, **VOLUMES, **ARGUMENTS},
+        required_if=[("after_outage", False, ["node"])],
+        mutually_exclusive=[("node", "after_outage")],
+    )
 
 
 if __name__ == "__main__":

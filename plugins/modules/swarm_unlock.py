@@ -22,6 +22,7 @@ extends_documentation_fragment:
   - quorate.swarm.escrow.unlock_keys
   - quorate.swarm.timeouts.wait
   - quorate.swarm.timeouts.dead_man
+  - quorate.swarm.volumes
   - quorate.swarm.attributes
 requirements:
   - PyNaCl, to try the keys
@@ -31,6 +32,20 @@ attributes:
     details:
       - After RV(outcome=locked_again), the next run unlocks the manager again.
 options:
+  hold_tasks:
+    description:
+      - As soon as there is a quorum, hold the tasks with local data on the nodes where they last ran. Otherwise Swarm may start
+        them on other nodes, on empty volumes.
+      - Release them with O(quorate.swarm.swarm_hold#module:after_outage) of M(quorate.swarm.swarm_hold).
+    type: bool
+    default: false
+    version_added: 1.1.0
+  disposable_volumes:
+    version_added: 1.1.0
+  shared_volumes:
+    version_added: 1.1.0
+  allow_empty_volumes:
+    version_added: 1.1.0
   restart_if_stuck:
     description:
       - Restart the engine if there is no quorum after O(wait_timeout) and the unlock blocks the engine, see RV(stuck).
@@ -116,18 +131,19 @@ error: {description: "Kind of the error, see the notes.", returned: failure, typ
 error_details: {description: Facts about the error., returned: failure, type: dict}
 """
 
-from ..module_utils.argspec import DAEMON, DEAD_MAN, DOCKER, ESCROW, UNLOCK_KEYS
+from ..module_utils.argspec import DAEMON, DEAD_MAN, DOCKER, ESCROW, UNLOCK_KEYS, VOLUMES
 from ..module_utils.module import run
 from ..module_utils.operations.keys.unlock import unlock
 
 ARGUMENTS = {
+    "hold_tasks": {"type": "bool", "default": False},
     "restart_if_stuck": {"type": "bool", "default": False},
     "wait_timeout": {"type": "int", "default": 30},
 }
 
 
 def main() -> None:
-    run(unlock, {**DOCKER, **DAEMON, **ESCROW, **UNLOCK_KEYS, **DEAD_MAN, **ARGUMENTS})
+    run(unlock, {**DOCKER, **DAEMON, **ESCROW, **UNLOCK_KEYS, **DEAD_MAN, **VOLUMES, **ARGUMENTS})
 
 
 if __name__ == "__main__":

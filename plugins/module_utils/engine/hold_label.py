@@ -34,6 +34,9 @@ class Hold:
     constraints: tuple[str, ...] = ()  #: added to those of the service
     max_replicas: int = 0  #: the temporary limit of tasks per node; 0 leaves that of the service
     reviving: bool = False  #: whether the node is excluded for a moment, so that Swarm replaces its dead tasks
+    after_outage: bool = (
+        False  #: whether it was placed when a quorum returned, so that no operation is about to stop the node
+    )
 
     @classmethod
     def of(cls, labels: t.Mapping[str, str] | None) -> Hold | None:

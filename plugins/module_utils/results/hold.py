@@ -13,3 +13,4 @@ class HoldResult:
     changed: bool
     services: list[str]
     impact: list[str]
+    waiting: list[str] = dataclasses.field(default_factory=list)

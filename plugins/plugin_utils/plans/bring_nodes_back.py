@@ -35,6 +35,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.engine_star
     running_managers,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.joins import add_joins, lost_hosts
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage import has_outage_holds
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import (
     JoinsPlan,
     ManagersPlan,
@@ -64,6 +65,7 @@ def wake(play: Play) -> WakePlan:
     running = running_managers(infos, swarm.cluster_id, plan.start)
     if not swarm.host:
         plan.ask, plan.seconds = running, QUORUM_TIMEOUT
+        plan.holds_tasks = not play.check
     elif awaited := _returning_managers(play, swarm.view, running):
         plan.ask, plan.seconds = [swarm.host], options.return_timeout
         plan.awaited, plan.goal = awaited, _reconnecting(infos, awaited)
@@ -206,6 +208,7 @@ def workers(play: Play) -> WorkersPlan:
     view = after_wait if after_wait.nodes else play.everybody()[through.host]
     expected = [node.id for node in view.nodes if node.is_back or node.is_reachable]
     plan = WorkersPlan(through=through, expected=expected, wait_began=decided_at(play, "wait"))
+    plan.releases_tasks = has_outage_holds(view)
     add_joins(plan, play, "worker", view)
     _add_step_down(plan, play, after_wait.nodes)
     return plan

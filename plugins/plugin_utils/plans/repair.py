@@ -79,6 +79,7 @@ class RepairPlan(Plan):
     tidy: list[str] = dataclasses.field(default_factory=list)  #: hosts with leftovers of an interrupted run
     home: str = ""  #: a manager of the swarm once it is repaired
     replicates: bool = False  #: whether there is a rescue, the end of one, or a rejoin
+    holds_tasks: bool = False  #: whether the repair of the members may bring the quorum back
     acts: bool = False  #: whether there is work, outside check mode
 
 
@@ -194,6 +195,7 @@ def plan(play: Play) -> RepairPlan:
     if not any(found.damage for found in diagnoses.values()):
         return _without_damage(result, play, diagnoses)
     _apply_identity_refusals(result, play)
+    result.holds_tasks = not (choice.through or choice.alone or choice.stays_leaderless)
     result.lines += [*description.damage_lines(diagnoses), *description.action_lines(choice, diagnoses)]
     if choice.rescue:
         _add_rescue(result, play)

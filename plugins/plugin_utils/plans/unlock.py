@@ -20,6 +20,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import Hos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.unlock import UnlockOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage import has_outage_holds, hold_report
 from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import LEADERLESS, swarms_of
 
 #: Seconds to wait for a leader. With one of three managers missing, it took up to 34.
@@ -30,6 +31,7 @@ WAIT = 60
 class UnlockPlan(Plan):
     #: For each manager without a quorum, the cluster ID whose keys it gets from the escrow.
     steps: dict[str, str] = dataclasses.field(default_factory=dict)
+    hold_tasks: list[str]  #: the managers that hold the tasks with local data as soon as they have a quorum
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -41,6 +43,8 @@ class WaitPlan(Plan):
 class FollowUpPlan(Plan):
     restart: list[str]  #: the managers whose blocked engine is restarted
     inspect: list[str]  #: the managers that found a leader, and are checked for an unfinished restart
+    hold_tasks: list[str]  #: a manager of each swarm that has got its quorum back, for the tasks that are not held yet
+    release_tasks: list[str]  #: a manager of each swarm that may have such holds, also from an earlier run
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -58,6 +62,7 @@ class HostStatus:
     quorum: QuorumNumbers
     key_matches: bool = False  #: in check mode, the state is still C(locked)
     stuck: bool = False
+    lacks_key: bool = False
 
     @property
     def is_unlocked(self) -> bool:
@@ -69,6 +74,7 @@ class HostStatus:
 class SwarmStatus:
     cluster_id: str
     managers: dict[str, HostStatus]
+    left_out: list[str]  #: managers of the inventory that are outside this run, and may belong to this swarm
 
     @property
     def unlocked(self) -> list[HostStatus]:
@@ -76,7 +82,7 @@ class SwarmStatus:
 
     @property
     def has_leader(self) -> bool:
-        return any(status.state == "manager" for status in self.unlocked)
+        return bool(self.with_quorum)
 
     @property
     def quorum(self) -> QuorumNumbers:
@@ -86,7 +92,20 @@ class SwarmStatus:
 
     @property
     def can_have_quorum(self) -> bool:
-        return len(self.unlocked) >= (self.quorum.majority or 1)
+        return len(self.unlocked) + self.unseen >= (self.quorum.majority or 1)
+
+    @property
+    def unseen(self) -> int:
+        """How many of its managers may be running outside this run."""
+        if self.quorum.managers is None:
+            return len(self.left_out)
+        return min(len(self.left_out), max(0, self.quorum.managers - len(self.managers)))
+
+    @property
+    def with_quorum(self) -> list[str]:
+        return [
+            host for host, status in sorted(self.managers.items()) if status.state == "manager" and not status.error
+        ]
 
 
 def plan(play: Play) -> UnlockPlan:
@@ -96,7 +115,9 @@ def plan(play: Play) -> UnlockPlan:
     lines = [f"Will unlock {locked}"] if locked else []
     if play.options_for(UnlockOptions).restart_if_stuck:
         lines += [f"If its engine has to be restarted, {line}" for line in _restart_impact(selected)]
-    return UnlockPlan(lines=lines, steps={host: info.cluster_id for host, info in selected.items()})
+    steps = {host: info.cluster_id for host, info in selected.items()}
+    without_quorum = {swarm.cluster_id for swarm in swarms_of(play.infos) if not swarm.host}
+    return UnlockPlan(lines=lines, steps=steps, hold_tasks=[host for host in steps if steps[host] in without_quorum])
 
 
 def wait(play: Play) -> WaitPlan:
@@ -116,7 +137,16 @@ def follow_up(play: Play) -> FollowUpPlan:
     """Select the engines to restart and the managers to check, now that the wait is over."""
     tried, waited = _unlock_statuses(play, "tried"), _unlock_statuses(play, "waited")
     may_restart = play.options_for(UnlockOptions).restart_if_stuck
+    before = {swarm.cluster_id: swarm for swarm in swarms_of(play.infos)}
+    hold_tasks, release_tasks = [], []
+    for swarm in _swarm_statuses(play, _host_statuses(play)):
+        if not before[swarm.cluster_id].host:
+            hold_tasks += swarm.with_quorum[:1]
+        elif has_outage_holds(before[swarm.cluster_id].view):
+            release_tasks += swarm.with_quorum[:1]
     return FollowUpPlan(
+        hold_tasks=hold_tasks,
+        release_tasks=[*hold_tasks, *release_tasks],
         restart=[host for host, status in waited.items() if status.stuck and may_restart],
         inspect=[host for host, status in {**tried, **waited}.items() if status.state == "manager"],
     )
@@ -137,6 +167,10 @@ def report(play: Play) -> Plan:
     for host, status in sorted(statuses.items()):
         lines.append(f"host {host}: {_describe_host(play, host, status, swarm_has_leader=host in with_leader)}")
     lines += [f"host {host}: {note}" for host in sorted(play.infos) for note in _describe_completion(play, host)]
+    for swarm in swarms:
+        lines += _key_advice(swarm)
+    holds = hold_report(play)
+    lines += [*holds.lines, *(f"FAILED: {failure}" for failure in holds.failures)]
     if not swarms:
         lines.append("FAILED: no swarm was found: no host of this play is a manager")
     if not any("FAILED: " in line for line in lines):
@@ -187,15 +221,17 @@ def _status_after_unlock(outcome: Outcome[UnlockResult]) -> HostStatus:
         quorum=facts.quorum if facts else QuorumNumbers(),
         key_matches=result is not None and result.outcome == "unlocked",
         stuck=result is not None and result.stuck,
+        lacks_key=outcome.failed and state == "locked",
     )
 
 
 def _swarm_statuses(play: Play, statuses: dict[str, HostStatus]) -> list[SwarmStatus]:
     swarms = []
+    left_out = [host for host in play.groups.get(play.site.swarm_managers_group, ()) if host not in play.hosts]
     for swarm in swarms_of(play.infos):
         hosts = [host for host, info in swarm.infos.items() if info.state not in ("worker", "unreachable")]
         if hosts:
-            swarms.append(SwarmStatus(swarm.cluster_id, {host: statuses[host] for host in hosts}))
+            swarms.append(SwarmStatus(swarm.cluster_id, {host: statuses[host] for host in hosts}, left_out))
     return swarms
 
 
@@ -204,12 +240,34 @@ def _describe_swarm(swarm: SwarmStatus, *, check: bool) -> str:
     if swarm.has_leader:
         return f"has a quorum, {quorum.reachable} of {quorum.managers} managers reachable"
     unlocked = f"{len(swarm.unlocked)} of {quorum.managers or 'its'} managers"
+    if swarm.unseen and swarm.can_have_quorum:
+        unknown = f"its quorum is unknown, because this run leaves out {', '.join(swarm.left_out)}"
+        if check or not swarm.unlocked:
+            return unknown
+        return f"FAILED: no leader was found, and {unknown}. Run again without --limit"
     if check and swarm.can_have_quorum:
         return f"{unlocked} would be unlocked"
     failure = f"FAILED: no quorum: {unlocked} known to be unlocked, {quorum.majority or 'a majority'} needed"
     if swarm.can_have_quorum:
         return f"{failure}. They have elected no leader yet: run again, and then quorate.swarm.health to find the cause"
     return failure
+
+
+def _key_advice(swarm: SwarmStatus) -> list[str]:
+    """Say where the unlock key can still be read. The engine gives it out only while there is a quorum."""
+    locked = [host for host, status in sorted(swarm.managers.items()) if status.lacks_key]
+    if not locked:
+        return []
+    if swarm.has_leader:
+        where = f"The swarm still has its current key: run docker swarm unlock-key on {swarm.with_quorum[0]}"
+    elif swarm.unseen and swarm.can_have_quorum:
+        where = f"If the other managers have a quorum, run docker swarm unlock-key on {' or '.join(swarm.left_out[:3])}"
+    else:
+        return []
+    return [
+        f"FAILED: no key for {', '.join(locked)}. {where}, save the key, and run again with it in swarm_unlock_keys. "
+        "Do not restart another manager before the key is saved: without a quorum, it cannot be read"
+    ]
 
 
 def _describe_host(play: Play, host: str, status: HostStatus, *, swarm_has_leader: bool) -> str:

@@ -28,6 +28,7 @@ class WakePlan(Plan):
     awaited: list[str] = dataclasses.field(default_factory=list)  #: node IDs
     seconds: int = 0  #: limit of the wait
     transient_states: list[str] = dataclasses.field(default_factory=list)  #: states in which a host is polled again
+    holds_tasks: bool = False  #: whether tasks with local data are held as soon as the quorum returns
     goal: str = "a quorum"  #: for the name of the waiting task
 
 
@@ -65,6 +66,7 @@ class WorkersPlan(JoinsPlan):
     wait_began: float | None
     leader: str = ""  #: the node ID of a leader that steps down first
     steps_down_on: str = ""  #: the host that makes it step down
+    releases_tasks: bool = False  #: whether tasks were held when the quorum returned
 
 
 @dataclasses.dataclass(kw_only=True)

@@ -13,6 +13,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.member impor
 from ansible_collections.quorate.swarm.plugins.plugin_utils import fencing, host_names, joining, parking
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import NO_ANSWER, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage import hold_report
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import ManagersPlan, WorkersPlan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import Baseline, status_lines
 
@@ -49,6 +50,9 @@ def report_rejoins(play: Play, before: Baseline, lost: t.Sequence[str] = ()) -> 
         )
     lines, report.failures = joining.outcome(play)
     report.lines += [*lines, *parking.report_lines(play)]
+    holds = hold_report(play)
+    report.lines += holds.lines
+    report.failures += holds.failures
     if workers:
         report.failures += _missing_workers(play, workers)
     if absent.missing:

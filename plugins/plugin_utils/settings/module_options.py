@@ -17,7 +17,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs impor
 KEY_OPTIONS = ("unlock_keys", "known_keys")
 #: The modules that stop or move tasks.
 _WITH_VOLUMES = frozenset(
-    "backup bring_back hold maintenance move node rebalance recover repair restore unpark".split()
+    "backup bring_back hold maintenance move node rebalance recover repair restore unlock unpark".split()
 )
 #: Options of modules that a site sets once: the variable, and the modules that have the option.
 SITE_OPTIONS: dict[str, tuple[str, frozenset[str]]] = {

@@ -18,5 +18,5 @@
     operation: bring_nodes_back
     phase: report
     seen: [__swarm_info, __swarm_later, __swarm_managers, __swarm_workers, __swarm_joined, __swarm_replaced,
-           __swarm_released, __swarm_after, __swarm_unparked]
+           __swarm_released, __swarm_after, __swarm_unparked, __swarm_outage_released]
   run_once: true

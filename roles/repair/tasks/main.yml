@@ -36,7 +36,7 @@
         operation: repair
         phase: report
         seen: [__swarm_info, __swarm_later, __swarm_managers, __swarm_joined, __swarm_after, __swarm_wake,
-               __swarm_workers, __swarm_replaced, __swarm_released, __swarm_unparked,
+               __swarm_workers, __swarm_replaced, __swarm_released, __swarm_unparked, __swarm_outage_released,
                __repair_plan, __repair_alone, __repair_checked]
       register: __repair_report
       run_once: true

@@ -35,6 +35,16 @@
   ignore_errors: true # noqa ignore-errors -- the planner handles failures
   when: inventory_hostname in __repair_plan.choice.members
 
+- name: Hold the tasks with local data if the quorum has returned
+  quorate.swarm.swarm_hold:
+    after_outage: true
+    wait_timeout: 10
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- the quorum may need managers that are started later
+  when:
+    - __repair_plan.holds_tasks
+    - inventory_hostname in __repair_plan.choice.members
+
 - name: Stop the engine of each other manager
   quorate.swarm.swarm_engine:
     state: stopped

@@ -117,6 +117,16 @@
   ignore_errors: true # noqa ignore-errors -- the report has what is left
   when: inventory_hostname == __swarm_managers.through.host
 
+- name: Release the tasks that were held when the quorum returned
+  quorate.swarm.swarm_hold:
+    after_outage: true
+    state: absent
+  register: __swarm_outage_released
+  ignore_errors: true # noqa ignore-errors -- the report fails
+  when:
+    - inventory_hostname == __swarm_managers.through.host
+    - __swarm_workers.releases_tasks
+
 - name: Release parked services
   ansible.builtin.include_tasks: unpark.yml
 

@@ -40,6 +40,7 @@
   quorate.swarm.swarm_unlock:
     escrow_cluster_id: "{{ __swarm_wake.cluster_id }}"
     wait_timeout: 10
+    hold_tasks: "{{ __swarm_wake.holds_tasks }}"
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- likewise
   when: inventory_hostname in __swarm_wake.unlock
@@ -47,6 +48,16 @@
 - name: Start and unlock the hosts outside the play
   ansible.builtin.include_tasks: delegated/wake.yml
   when: __swarm_delegates | default([]) | length > 0
+
+- name: Hold the tasks with local data as soon as the quorum returns
+  quorate.swarm.swarm_hold:
+    after_outage: true
+    wait_timeout: 30
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- the next plan handles a missing quorum
+  when:
+    - __swarm_wake.holds_tasks
+    - inventory_hostname in __swarm_wake.ask
 
 - name: "Wait up to {{ __swarm_wake.seconds }} s for {{ __swarm_wake.goal }}"
   # noqa name[template] -- the callback shows this name during the wait

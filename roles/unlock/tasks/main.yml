@@ -1,7 +1,7 @@
 ---
 - name: Gather the state of every manager
   quorate.swarm.swarm_info:
-    gather: [nodes, identity, containers]
+    gather: [nodes, identity, containers, workloads]
     settle_timeout: 0
   register: __unlock_info
   ignore_unreachable: true
@@ -25,6 +25,7 @@
   quorate.swarm.swarm_unlock:
     escrow_cluster_id: "{{ __unlock_plan.steps[inventory_hostname] }}"
     wait_timeout: 3
+    hold_tasks: "{{ inventory_hostname in __unlock_plan.hold_tasks }}"
   register: __unlock_tried
   timeout: 60 # a frozen host lets an old connection hang
   ignore_unreachable: true
@@ -42,6 +43,7 @@
 - name: Wait for the quorum
   quorate.swarm.swarm_unlock:
     wait_timeout: "{{ __unlock_wait.steps[inventory_hostname] }}"
+    hold_tasks: "{{ inventory_hostname in __unlock_plan.hold_tasks }}"
   register: __unlock_waited
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- likewise
@@ -51,9 +53,16 @@
   quorate.swarm.swarm_plan:
     operation: unlock
     phase: follow_up
-    seen: [__unlock_tried, __unlock_waited]
+    seen: [__unlock_info, __unlock_tried, __unlock_waited]
   register: __unlock_follow_up
   run_once: true
+
+- name: Hold the remaining tasks with local data on their nodes
+  quorate.swarm.swarm_hold:
+    after_outage: true
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- the check of the applications names a task that has moved
+  when: inventory_hostname in __unlock_follow_up.hold_tasks
 
 - name: Restart engines that are blocked by the unlock
   quorate.swarm.swarm_engine:
@@ -90,9 +99,19 @@
   ignore_errors: true # noqa ignore-errors -- likewise
   when: inventory_hostname in __unlock_completion.hosts
 
+- name: Wait for the held tasks, and release them
+  quorate.swarm.swarm_hold:
+    after_outage: true
+    state: absent
+  register: __unlock_outage_released
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- the report fails
+  when: inventory_hostname in __unlock_follow_up.release_tasks
+
 - name: Report the result for each swarm and host
   quorate.swarm.swarm_plan:
     operation: unlock
     phase: report
-    seen: [__unlock_info, __unlock_tried, __unlock_waited, __unlock_restarted, __unlock_checked, __unlock_completed]
+    seen: [__unlock_info, __unlock_tried, __unlock_waited, __unlock_restarted, __unlock_checked, __unlock_completed,
+           __unlock_outage_released]
   run_once: true

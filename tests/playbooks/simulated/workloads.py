@@ -41,6 +41,8 @@ def workload_facts(call: Call):
 
 def swarm_hold(call: Call):
     call.require_manager()
+    if call.options["after_outage"]:  # simulated tasks never move
+        return encode(HoldResult(changed=False, services=[], impact=[]))
     swarm, wanted = call.world.swarm(call.name), call.options["state"] == "present"
     node, entry = call.node(call.options["node"])
     if wanted and entry is None:

@@ -10,6 +10,7 @@ import time
 from ...engine.client import PATIENT, QUICK
 from ...engine.model import LocalState
 from ...engine.quorum import QuorumHealth, majority
+from ...engine.storage import Policy
 from ...engine.survey import DECISIVE, survey
 from ...errors import EngineError, NotAManager, Refused, SwarmError, Unreachable, Unsettled, WrongKey
 from ...file_names import NODE_KEY
@@ -22,6 +23,7 @@ from ...wait import wait_for
 from ..hosts.restart import restart_engine
 from ..hosts.standalone import start_containers
 from ..hosts.startable import require_startable
+from ..workloads.outage_hold import hold_after_outage
 
 _UNLOCK = "unlock this manager"
 #: States of a manager that is unlocked, and whose swarm has no leader that is known to it.
@@ -75,6 +77,7 @@ def _unlock_and_wait(host: Host, steps: Steps, facts: UnlockFacts) -> UnlockResu
             _submit_key(host, node_keys.unlock_key_text(key))
     with steps.step("wait for a quorum"):
         found = survey(host.engine, timeout=max(0.0, end - time.monotonic()))
+    has_held = found.state == "manager" and host.params["hold_tasks"] and _hold_tasks(host)
     facts.state = found.state
     if found.health is not None:
         facts.quorum = quorum_numbers(found.health)
@@ -86,9 +89,19 @@ def _unlock_and_wait(host: Host, steps: Steps, facts: UnlockFacts) -> UnlockResu
         _restart(host, facts)
         return UnlockResult(**vars(facts), changed=True, outcome="locked_again", stuck=host.check)
     if key is None:
-        return UnlockResult(**vars(facts), changed=False, outcome="already_unlocked", stuck=stuck)
+        return UnlockResult(**vars(facts), changed=has_held, outcome="already_unlocked", stuck=stuck)
     outcome = "unlocked_without_quorum" if waits else "unlocked"
     return UnlockResult(**vars(facts), changed=True, outcome=outcome, stuck=stuck)
+
+
+def _hold_tasks(host: Host) -> bool:
+    """Keep the tasks with their data. Returns whether that changed a service. The unlock stands even if it fails."""
+    try:
+        with host.steps.step("hold tasks"):
+            return hold_after_outage(host.engine, Policy.from_options(host.params), check=host.check).changed
+    except SwarmError as error:
+        host.warn(str(error))
+        return False
 
 
 def _restart(host: Host, facts: UnlockFacts) -> None:

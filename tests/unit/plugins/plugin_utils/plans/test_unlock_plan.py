@@ -189,3 +189,36 @@ def test_strict_parsing_accepts_failures_without_facts() -> None:
     scene = seen({}, tried={"m1": {"failed": True, "msg": "the escrow is gone"}, "m2": UNREACHABLE})
     lines = told(unlock.report(dataclasses.replace(scene, partial=False)))
     assert (lines["m1"], lines["m2"]) == ("FAILED: the escrow is gone", "skipped, it cannot be reached")
+
+
+def limited_to_m3(**said: dict[str, Any]) -> Play:
+    return dataclasses.replace(seen(locked("m3"), **said), groups={"swarm_managers": ["m1", "m2", "m3"]})
+
+
+def test_a_missing_key_is_asked_of_a_manager_that_has_the_quorum() -> None:
+    answer = unlock.report(seen({"m1": led("m1"), **locked("m3")}, tried={"m3": failed()}))
+    assert "run docker swarm unlock-key on m1" in answer.failures[-1]
+    without_quorum = unlock.report(seen(locked("m1", "m3"), tried={"m1": failed(), "m3": failed()}))
+    assert "unlock-key" not in " ".join(without_quorum.lines)
+
+
+def test_managers_outside_the_run_may_have_a_quorum_and_the_key() -> None:
+    failures = " ".join(unlock.report(limited_to_m3(tried={"m3": failed()})).failures)
+    assert "no quorum" not in failures and "run docker swarm unlock-key on m1 or m2" in failures
+    alone = {"m3": tried("pending", "unlocked_without_quorum")}
+    assert unlock.wait(limited_to_m3(tried=alone)).steps == {"m3": 60}
+    assert unlock.report(limited_to_m3(tried=alone, waited=alone)).failures
+
+
+def test_tasks_are_held_only_where_the_run_brings_the_quorum_back() -> None:
+    infos = {**locked("m1"), "m2": led("m2"), "r1": info("r1", "locked", of="red")}
+    assert unlock.plan(seen(infos)).hold_tasks == ["r1"]
+    assert unlock.follow_up(seen(infos, tried={"m1": tried(), "r1": tried()})).hold_tasks == ["r1"]
+
+
+def test_services_that_wait_for_their_node_are_named_and_a_failed_release_fails() -> None:
+    said = {"tried": {"m1": tried()}, "outage_released": {"m1": {"services": ["a"], "waiting": ["db: held on w1"]}}}
+    answer = unlock.report(seen(locked("m1"), **said))
+    assert not answer.failures and any("db: held on w1" in line for line in answer.lines)
+    said["outage_released"] = {"m1": {"failed": True, "msg": "no leader"}}
+    assert "no leader" in unlock.report(seen(locked("m1"), **said)).failures[0]

@@ -1,0 +1,170 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Keep tasks with their local data when a swarm gets its quorum back, and release them once their nodes are back.
+
+Nothing can be written before the quorum. After it, Swarm starts the replacement of a task that has died after the restart
+delay (5 s by default), and replaces the tasks of a node that stays away after 30 s. A hold within that time prevents the move.
+"""
+
+from __future__ import annotations
+
+import collections
+import dataclasses
+import functools
+import time
+import typing as t
+
+from ...engine.client import Engine
+from ...engine.hold_label import HOLD, Hold, with_hold
+from ...engine.impact import Effect, Event, Fate, impact_of
+from ...engine.model import Json, Task
+from ...engine.parking import PARKED
+from ...engine.placement import ENDED, REPLACED, qualifies
+from ...engine.storage import Policy
+from ...engine.workload import Workloads, read_workloads, shared_storage
+from ...errors import ELECTION_ERRORS, TimedOut
+from ...moment import moment_text
+from ...results.hold import HoldResult
+from ...wait import wait_for, watch
+from .hold import REPORTED, Held, release
+from .place import PLACING
+
+#: States of a task whose container has been started.
+_STARTED = frozenset(("starting", "running", "complete", "shutdown", "failed", "orphaned"))
+#: Seconds after which a new leader lists every node as ready or down, with a margin.
+_NODES_KNOWN_IN = 45
+#: Seconds for which a request is repeated while the managers elect a leader.
+_ELECTION = 30
+
+
+class _AlreadyHeld(Exception):
+    """Another manager was faster."""
+
+
+def endangered(workloads: Workloads) -> list[Effect]:
+    """The tasks that Swarm may now start without their data. Each has a hold, or the obstacle to one. Pure."""
+    history = collections.defaultdict(list)
+    for task in workloads.tasks:
+        history[task.service_id].append(task)
+    effects: list[Effect] = []
+    for service in workloads.services:
+        if "Replicated" in service["Spec"]["Mode"] and not _is_controlled(service["Spec"]):
+            effects += _effects_on(workloads, service, history[service["ID"]])
+    return effects
+
+
+def _is_controlled(spec: Json) -> bool:
+    """Whether an operation already decides where the tasks of a service start."""
+    return not {HOLD, PARKED, PLACING}.isdisjoint(spec.get("Labels") or {})
+
+
+def _effects_on(workloads: Workloads, service: Json, history: t.Iterable[Task]) -> list[Effect]:
+    template = service["Spec"]["TaskTemplate"]
+    allowed = {place.node.id for place in workloads.places if qualifies(place, template)}
+    tasks = [task for task in _last_started(history) if task.node_id in allowed]
+    nodes = {task.node_id for task in tasks}
+    if len(nodes) > 1:  # a hold serves one node, so spend it on the node that needs it
+        nodes = {task.node_id for task in tasks if _has_stopped(task) or workloads.nodes[task.node_id].state != "ready"}
+    as_before = [dataclasses.replace(task, state="running", desired="running") for task in tasks]
+    impact = impact_of(dataclasses.replace(workloads, services=[service], tasks=as_before), nodes, Event.RESTART)
+    return impact.with_fate(Fate.KEPT, Fate.LEAVES_DATA)
+
+
+def _last_started(history: t.Iterable[Task]) -> list[Task]:
+    """For each slot that should run, the newest task that has been started."""
+    ordered = sorted(history, key=lambda task: task.created)
+    wanted = {task.slot for task in ordered if task.desired not in REPLACED}
+    return list({task.slot: task for task in ordered if task.slot in wanted and task.state in _STARTED}.values())
+
+
+def _has_stopped(task: Task) -> bool:
+    return task.state in ENDED or task.desired in REPLACED
+
+
+def _read_endangered(engine: Engine, policy: Policy) -> list[Effect]:
+    """The other nodes cannot be asked in time, so what is shared storage on this manager counts as shared on all."""
+    workloads = read_workloads(engine, policy)
+    shared = dict.fromkeys(workloads.nodes, shared_storage(engine))
+    return endangered(dataclasses.replace(workloads, shared=shared))
+
+
+def hold_after_outage(engine: Engine, policy: Policy, *, check: bool = False) -> HoldResult:
+    """Hold every task with local data on the node where it last ran. Several managers may do this at once."""
+    written: list[str] = []
+
+    def attempt() -> list[Effect]:
+        effects = _read_endangered(engine, policy)
+        for effect in effects:
+            if effect.hold and (check or _write_once(engine, effect, effect.hold)):
+                written.append(effect.service)
+        return effects
+
+    attempted = "hold the tasks with local data"
+    effects = wait_for(attempt, lambda dummy: True, attempted=attempted, timeout=_ELECTION, tolerate=ELECTION_ERRORS)
+    unheld = [f"{effect.where}, and cannot be held there: {effect.obstacle}" for effect in effects if not effect.hold]
+    return HoldResult(changed=bool(written), services=sorted(written), impact=unheld)
+
+
+def _write_once(engine: Engine, effect: Effect, wanted: Hold) -> bool:
+    """Write a hold unless the service has one. A second write would keep a pending task pending (previous_spec.py)."""
+
+    def change(spec: Json) -> dict[str, t.Any]:
+        if _is_controlled(spec):
+            raise _AlreadyHeld
+        return with_hold(spec, dataclasses.replace(wanted, since=moment_text(), after_outage=True))
+
+    try:
+        engine.update_service(effect.service_id, change, attempted=f"hold service {effect.service}")
+    except _AlreadyHeld:
+        return False
+    return True
+
+
+def release_after_outage(engine: Engine, policy: Policy, *, timeout: float, check: bool = False) -> HoldResult:
+    """Release the holds of an outage where the node is back and the tasks run. The result explains the others."""
+    if not check:
+        # Tasks that could not be held are awaited too, so that the caller sees whether they have moved.
+        probe = functools.partial(_has_unknown_nodes, engine, policy)
+        watch(probe, lambda found: not found, first=True, timeout=_NODES_KNOWN_IN, tolerate=ELECTION_ERRORS)
+    reported_at = time.monotonic() + REPORTED
+    released: list[str] = []
+    waiting = []
+    for node_id in _held_nodes(engine):
+        held = Held(engine, node_id)
+        if held.node is None or (held.node.state, held.node.availability) != ("ready", "active"):
+            waiting.append(_describe_wait(held))
+            continue
+        try:
+            if not check:
+                release(engine, node_id, timeout=timeout, grace=max(0.0, reported_at - time.monotonic()))
+            released += held.names
+        except TimedOut as error:
+            released += set(held.names).difference(Held(engine, node_id).names)
+            waiting.append(str(error).rstrip("."))
+    return HoldResult(changed=bool(released), services=sorted(released), impact=[], waiting=waiting)
+
+
+def _held_nodes(engine: Engine) -> list[str]:
+    holds = (Hold.of(service["Spec"].get("Labels")) for service in engine.services())
+    return sorted({each.node for each in holds if each and each.after_outage})
+
+
+def _has_unknown_nodes(engine: Engine, policy: Policy) -> bool:
+    unknown = {node.id for node in engine.nodes() if node.state == "unknown"}
+    if not unknown:
+        return False
+    return not unknown.isdisjoint([*_held_nodes(engine), *(each.node_id for each in _read_endangered(engine, policy))])
+
+
+def _describe_wait(held: Held) -> str:
+    if held.node is None:
+        node, state = held.node_id, "has been removed"
+    elif held.node.state == "ready":
+        node, state = held.node.name, f"has the availability {held.node.availability}"
+    else:
+        node, state = held.node.name, f"is {held.node.state}"
+    return (
+        f"{', '.join(held.names)}: held on {node}, which has the data and {state}. Swarm will start the tasks when that "
+        "node is back. Then release the hold: ansible-playbook quorate.swarm.bring_nodes_back"
+    )

@@ -7,7 +7,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help demo test lint unit integration long soak faults docs bench size matrix update generate lab lab-down build clean
+.PHONY: help demo test lint unit integration long soak kernel faults docs bench size matrix update generate lab lab-down build clean
 .PHONY: checks-ready demo-ready lab-ready scenarios-ready
 
 PYTHON := .venv/bin/python
@@ -41,6 +41,10 @@ long: scenarios-ready ## run those tests on real hosts that take too long for "m
 
 soak: scenarios-ready ## test the promises with random histories on real hosts, resumable; ARGS="--seeds 1-30"
 	@$(ROOT) $(PYTHON) tests/soak $(ARGS)
+
+kernel: scenarios-ready ## test the routing mesh, cgroup v2 and NFS on hosts with their own kernel; ARGS="-k restore"
+	@tools/setup tests/kernel/packages.txt
+	@$(ROOT) $(PYTHON) -m pytest -p no:cacheprovider tests/kernel $(ARGS)
 
 faults: scenarios-ready ## hit every operation with faults at its steps, for two hours, and write docs/faults.md; ARGS="--list"
 	@$(ROOT) $(PYTHON) tests/faults $(ARGS)

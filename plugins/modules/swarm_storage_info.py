@@ -64,6 +64,24 @@ storage:
           C(created) in seconds since 1970.
       type: list
       elements: dict
+    copies:
+      description:
+        - What tells the current copy of a task's data from others, for each local volume, each of O(paths), and each path that
+          a task has mounted or a backup has stored.
+        - Times are in seconds since 1970, and V(0) if they are unknown.
+      type: list
+      elements: dict
+      version_added: 1.1.0
+      contains:
+        kind: {description: V(volume) or V(bind mount)., type: str}
+        source: {description: "The name of the volume, or the path.", type: str}
+        is_empty: {description: Whether it has no data., type: bool}
+        created: {description: When the engine created the volume., type: int}
+        filled: {description: The earliest change time of the entries at its top level., type: int}
+        written: {description: The latest change time of those entries., type: int}
+        lineage: {description: Identifies the data in recovery points. Empty if it was never backed up or restored., type: str}
+        replaced: {description: The lineages that restores have set aside here., type: list, elements: str}
+        chosen: {description: "When it was restored, or when another copy was given up for it.", type: int}
 """
 
 import dataclasses

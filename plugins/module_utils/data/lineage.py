@@ -13,6 +13,8 @@ from __future__ import annotations
 import dataclasses
 import hashlib
 import json
+import os
+import time
 import typing as t
 from pathlib import Path
 
@@ -37,27 +39,54 @@ class Lineage:
     id: str
     replaced: list[str] = dataclasses.field(default_factory=list)  #: the lineages that restores have set aside here
     mount: str = ""  #: the mount point above a path
+    chosen: int = 0  #: when a restore or the user made this copy the current one, in seconds since 1970
 
     @property
     def data(self) -> LocalData:
         return LocalData(self.kind, self.source)
 
 
-def write_lineage(volumes: Volumes, location: Location, lineage: str, *, is_restore: bool = False) -> None:
-    """Record the lineage of existing data. After a restore, the previous one is noted as replaced. Raises OSError."""
-    before = _current(volumes.root, location)
-    if before and before.id == lineage:
+def write_lineage(
+    volumes: Volumes, location: Location, lineage: str, *, is_restore: bool = False, is_chosen: bool = False
+) -> None:
+    """Record the lineage of existing data. Raises OSError.
+
+    Args:
+        is_restore: Note the previous lineage as replaced, and this copy as the current one.
+        is_chosen: Note this copy as the current one, because the user has given up another.
+    """
+    before, chosen = _current(volumes.root, location), int(time.time()) if is_restore or is_chosen else 0
+    if before and before.id == lineage and not chosen:
         return
-    replaced = {*before.replaced, before.id} - {lineage} if before and is_restore else set()
-    data, mounts = location.data, trees.mount_points()
+    replaced = {*before.replaced, before.id} - {lineage} if before and chosen else set()
+    record = Lineage(location.data.kind, location.data.source, lineage, sorted(replaced), _mount_of(location), chosen)
+    content = json.dumps({"version": _VERSION, **dataclasses.asdict(record)}).encode()
+    replace_record(lineage_file(volumes, location), content)
+
+
+def lineage_file(volumes: Volumes, location: Location) -> Path:
+    """Where the record of a volume or a path is written."""
     if location.is_in_data_root:
-        mount, file = "", volumes.root / "volumes" / data.source / _OF_VOLUME
-    else:
-        mount = str(next((each for each in (location.path, *location.path.parents) if each in mounts), ""))
-        file = volumes.root / _OF_PATHS / f"{_digest(str(data))}-{_digest(mount)}.json"
-    record = Lineage(data.kind, data.source, lineage, sorted(replaced), mount)
+        return volumes.root / "volumes" / location.data.source / _OF_VOLUME
+    return volumes.root / _OF_PATHS / f"{_digest(str(location.data))}-{_digest(_mount_of(location))}.json"
+
+
+def replace_record(file: Path, content: bytes | None) -> None:
+    """Write or remove a record. Its directory keeps its time, which shows when the engine created a volume."""
     file.parent.mkdir(mode=0o700, exist_ok=True)
-    replace_file(file, json.dumps({"version": _VERSION, **dataclasses.asdict(record)}).encode())
+    directory = file.parent.stat()
+    if content is None:
+        file.unlink(missing_ok=True)
+    else:
+        replace_file(file, content)
+    os.utime(file.parent, ns=(directory.st_atime_ns, directory.st_mtime_ns))
+
+
+def _mount_of(location: Location) -> str:
+    if location.is_in_data_root:
+        return ""
+    mounts = trees.mount_points()
+    return str(next((each for each in (location.path, *location.path.parents) if each in mounts), ""))
 
 
 def read_lineage(volumes: Volumes, location: Location) -> str:
@@ -95,6 +124,8 @@ def _read(file: Path) -> Lineage | None:
         if fields["version"] != _VERSION:
             return None
         kind, source, identifier, mount = (str(fields[name]) for name in ("kind", "source", "id", "mount"))
-        return Lineage(kind, source, identifier, list(map(str, fields["replaced"])), mount)
+        return Lineage(
+            kind, source, identifier, list(map(str, fields["replaced"])), mount, int(fields.get("chosen", 0))
+        )
     except (FileNotFoundError, ValueError, TypeError, KeyError):
         return None

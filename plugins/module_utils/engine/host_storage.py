@@ -6,11 +6,13 @@
 from __future__ import annotations
 
 import dataclasses
+import functools
+import posixpath
 import typing as t
 
 from ..errors import Refused
 from .model import Json
-from .storage import LocalData
+from .storage import LocalData, is_named
 
 #: The option by which a module learns what other hosts have.
 HOST_STORAGE: dict[str, t.Any] = {"host_storage": {"type": "list", "elements": "dict", "default": []}}
@@ -29,6 +31,26 @@ class TaskContainer:
 
 
 @dataclasses.dataclass(frozen=True)
+class DataCopy:
+    """A volume or the source of a bind mount on one host. Times are in seconds since 1970, and 0 if they are unknown."""
+
+    kind: str
+    source: str
+    is_empty: bool = False
+    created: int = 0  #: only of a volume in the data root
+    filled: int = 0  #: it has had content at least since then
+    written: int = 0  #: the last change of its top level
+    lineage: str = ""  #: see data/lineage.py, also for the next two
+    replaced: t.Sequence[str] = ()
+    chosen: int = 0
+
+    @property
+    def since(self) -> int:
+        """It has existed at least since then."""
+        return self.created or self.filled
+
+
+@dataclasses.dataclass(frozen=True)
 class HostStorage:
     """What swarm_storage_info returns."""
 
@@ -39,11 +61,15 @@ class HostStorage:
     shared: t.Sequence[str] = ()  #: volumes and directories on shared storage
     tasks: t.Sequence[TaskContainer] = ()
     containers: t.Sequence[str] = ()  #: names of the running standalone containers
+    #: Its local volumes, and the paths that were requested, are bound by a task's container or have a lineage.
+    copies: t.Sequence[DataCopy] = ()
 
     @classmethod
     def from_facts(cls, facts: Json) -> HostStorage:
         try:
-            return cls(**{**facts, "tasks": [TaskContainer(**task) for task in facts["tasks"]]})
+            tasks = [TaskContainer(**task) for task in facts["tasks"]]
+            copies = [DataCopy(**copy) for copy in facts.get("copies") or ()]
+            return cls(**{**facts, "tasks": tasks, "copies": copies})
         except (KeyError, TypeError) as error:
             remedy = "Pass the value 'storage' that swarm_storage_info returns for each host"
             raise Refused("read host_storage", f"an entry has the wrong form ({error})", remedy) from error
@@ -53,3 +79,28 @@ class HostStorage:
 
     def has(self, data: t.Iterable[LocalData]) -> bool:
         return all(each.source in (self.volumes if each.kind == "volume" else self.paths) for each in data)
+
+    @property
+    def former_ids(self) -> set[str]:
+        """The node IDs under which it has run tasks."""
+        return {each.node for each in self.tasks}
+
+    @functools.cached_property
+    def stored(self) -> dict[LocalData, DataCopy]:
+        """Its volumes, and the paths that were inspected."""
+        listed = [DataCopy("volume", name) for name in self.volumes]
+        listed += [DataCopy("bind mount", path) for path in self.paths]
+        return {LocalData(each.kind, posixpath.normpath(each.source)): each for each in (*listed, *self.copies)}
+
+    def copy_of(self, data: LocalData) -> DataCopy | None:
+        return self.stored.get(LocalData(data.kind, posixpath.normpath(data.source)))
+
+    def holds(self, data: LocalData) -> bool | None:
+        """Whether it has a volume, or content at a path. None for a path that was not inspected, or a template."""
+        copy = self.copy_of(data)
+        if copy is not None:
+            return data.kind == "volume" or not copy.is_empty
+        return False if data.kind == "volume" and "{{" not in data.source else None
+
+    def is_shared(self, data: LocalData) -> bool:
+        return is_named(data.source, self.shared)

@@ -23,12 +23,16 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage impor
     local_data,
     paths_overlap,
 )
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.successors import Successors, constraint_changes
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads.lasting import lasting_spec
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads.place import (
     recorded_slots,
 )
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_constraints import (
+    carried_over,
+    constraint_changes,
+)
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import NodeMap
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import Target, name_on
@@ -204,7 +208,7 @@ class LiveRestore:
     def _own_spec(self, service: Service) -> tuple[Json, list[str] | None]:
         """The spec as the user wrote it, and its constraints if they have to name the nodes that replace lost ones."""
         spec = lasting_spec(service.spec)
-        carried = self._successors.carry_over(spec)[0]
+        carried = carried_over(spec, self._successors)[0]
         # An exclusion of the lost node must not become one of its replacement.
         pairs = [(old, old if "!=" in old else new) for old, new in zip(constraints_of(spec), constraints_of(carried))]
         changes = constraint_changes(service.name, pairs)
@@ -213,11 +217,11 @@ class LiveRestore:
         return with_constraints(spec, constraints), constraints if changes else None
 
     @functools.cached_property
-    def _successors(self) -> Successors:
+    def _successors(self) -> NodeMap:
         hostnames = {node.id: node.hostname for node in self._point.nodes}
         moved = {key: node for key in {each.copy.node_id for each in self.targets} if (node := self._moved_to(key))}
         renamed = {hostnames[key]: node.hostname for key, node in moved.items()}
-        return Successors(hostnames, list(self._swarm.nodes.values()), renamed)
+        return NodeMap(hostnames, list(self._swarm.nodes.values()), renamed)
 
     def _moved_to(self, node_id: str) -> Node | None:
         """The node that the user has named in place of one of the point."""

@@ -11,7 +11,6 @@ from __future__ import annotations
 import copy
 import dataclasses
 import functools
-import re
 import shlex
 import typing as t
 
@@ -22,9 +21,7 @@ from ...engine.parking import PARKED
 from ...engine.placement import constraints_of, is_active
 from ...errors import ELECTION_ERRORS
 from ...wait import watch
-
-#: Swarm ignores case, and white space around the key and the value (moby/swarmkit manager/constraint).
-_ON_NODE_ID = re.compile(r"(\s*node\.id\s*[=!]=\s*)(\S+)(\s*)", re.IGNORECASE)
+from ...workloads.node_constraints import NodeReference, with_node
 
 
 @dataclasses.dataclass(frozen=True)
@@ -50,7 +47,7 @@ class NodeConstraint:
 
     def outcome(self, new_id: str) -> str:
         """What has happened to it, and what the user still has to do."""
-        new = _with_id(self.text, new_id)
+        new = with_node(self.text, new_id)
         if not self.obstacle:
             return f"service {self.service}: changed {self.text} to {new}. Change it in your stack file too"
         options = shlex.join(["--constraint-rm", self.text, "--constraint-add", new, self.service])
@@ -64,7 +61,7 @@ def constraints_on(
     found = []
     for service in sorted(services, key=lambda service: service["Spec"]["Name"]):
         spec = without_hold(service["Spec"])
-        texts = [text for text in constraints_of(spec) if _node_id(text) in node_ids]
+        texts = [text for text in constraints_of(spec) if NodeReference.of(text).node_id in node_ids]
         if texts:
             obstacle = _obstacle(service, tasks, is_pinned=any("==" in text for text in texts))
             found += [NodeConstraint(service["ID"], spec["Name"], text, is_job(spec), obstacle) for text in texts]
@@ -88,7 +85,9 @@ def _obstacle(service: Json, tasks: t.Iterable[Task], *, is_pinned: bool) -> str
 def with_node_replaced(spec: Json, old_ids: t.Collection[str], new_id: str) -> dict[str, t.Any]:
     """The spec of a service with the new node ID in its constraints and in its hold. Pure."""
     changed = copy.deepcopy(dict(spec))
-    constraints = [_with_id(text, new_id) if _node_id(text) in old_ids else text for text in constraints_of(spec)]
+    constraints = [
+        with_node(text, new_id) if NodeReference.of(text).node_id in old_ids else text for text in constraints_of(spec)
+    ]
     if constraints:
         changed["TaskTemplate"]["Placement"]["Constraints"] = constraints
     if Hold.of(spec.get("Labels")):
@@ -141,12 +140,3 @@ def _wait_until_given_up(
         timeout=timeout,
         tolerate=ELECTION_ERRORS,
     )
-
-
-def _node_id(constraint: str) -> str | None:
-    match = _ON_NODE_ID.fullmatch(constraint)
-    return match[2].lower() if match else None
-
-
-def _with_id(constraint: str, node_id: str) -> str:
-    return _ON_NODE_ID.sub(rf"\g<1>{node_id}\g<3>", constraint)

@@ -24,12 +24,10 @@ from ...engine.creation import (
     with_created,
     with_ids,
 )
-from ...engine.homes import Homes, Site, Whereabouts, find_homes
 from ...engine.model import Node
 from ...engine.placement import Place, may_run, qualifies
 from ...engine.restoring_label import restored_point
 from ...engine.storage import Policy, local_data, mounts_of
-from ...engine.successors import Successors
 from ...engine.workload import volumes_of
 from ...errors import Refused, SwarmError, UpdateFailed
 from ...module import Host
@@ -37,6 +35,9 @@ from ...parsing.object_names import parse_object_names
 from ...raft.lookup import Lookup
 from ...raft.past import KINDS, PastObject
 from ...results.bring_back import Entry, LeftOut, SelectionPart, SourcePart, SuccessPart, SwarmObject
+from ...workloads.homes import Homes, Site, Whereabouts, find_homes
+from ...workloads.node_constraints import carried_over
+from ...workloads.node_map import NodeMap
 from ..workloads.lasting import lasting_spec
 from ..workloads.place import is_paused_here, occupied_slots, recorded_slots, resume_nodes, resumed
 from .former_swarm import Json, Objects, former_swarm, look_up_here, read_objects
@@ -165,9 +166,9 @@ class BringBack:
         return self.archived or self.here
 
     @functools.cached_property
-    def successors(self) -> Successors:
+    def successors(self) -> NodeMap:
         nodes = [Node.from_api(node) for node in self.live["nodes"]]
-        return Successors({**self.here.hostnames, **self.source.hostnames}, nodes, self.params["nodes"])
+        return NodeMap({**self.here.hostnames, **self.source.hostnames}, nodes, self.params["nodes"])
 
     @functools.cached_property
     def answers(self) -> dict[str, Json]:
@@ -178,7 +179,7 @@ class BringBack:
         """The body that recreates an object, and what is substituted in it."""
         answer = self.answers[past.id]
         if past.kind == "services":
-            return self.successors.carry_over(lasting_spec(answer["Spec"]))
+            return carried_over(lasting_spec(answer["Spec"]), self.successors)
         if past.kind == "networks":
             # NetworkSpec{driver_config=2{options=2}}: only the spec shows that somebody chose them.
             has_vxlan_ids = any(option.part(1).text() == VXLAN_IDS for option in past.spec.part(2).parts(2))

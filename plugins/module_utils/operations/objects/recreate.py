@@ -10,12 +10,12 @@ import typing as t
 
 from ...engine.client import Engine
 from ...engine.creation import VXLAN_IDS, body_of, differences, id_of, is_restarted, name_of, with_ids
-from ...engine.homes import Homes
 from ...engine.model import Task
 from ...errors import EngineError, SwarmError, TimedOut, Unsettled, UpdateFailed
 from ...raft.past import KINDS
 from ...results.bring_back import Entry
 from ...wait import wait_for, watch
+from ...workloads.homes import Homes
 from ..workloads.place import Placer, confined, write_spec
 from .former_swarm import Json, read_objects
 

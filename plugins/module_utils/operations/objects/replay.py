@@ -13,13 +13,13 @@ import typing as t
 
 from ...engine.creation import differences, name_of, with_ids
 from ...engine.hold_label import without_hold
-from ...engine.homes import Homes
 from ...engine.model import Node
-from ...engine.successors import Successors
 from ...module import Host
 from ...parsing.object_names import parse_object_names
 from ...raft.past import PastObject
 from ...results.bring_back import Entry, ReplayedNode, SettingsPart
+from ...workloads.homes import Homes
+from ...workloads.node_map import NodeMap
 from ..nodes.merging import OWN_LABELS, NodeSettings, merged_settings
 from ..nodes.rules import changed_spec
 from ..workloads.lasting import lasting_spec
@@ -59,7 +59,7 @@ def node_settings(then: Json, now: Json) -> Json:
     return {name: changed[name] for name in ("Labels", "Availability")}
 
 
-def former_specs(former: t.Iterable[Json], successors: Successors) -> dict[str, Json]:
+def former_specs(former: t.Iterable[Json], successors: NodeMap) -> dict[str, Json]:
     """The merged specs of its predecessors for each node that has any, by ID. Raises Refused if their labels conflict.
 
     Of several with one host name, the newest that was not down counts.

@@ -11,10 +11,12 @@ import socket
 import typing as t
 from pathlib import Path
 
-from ...data.locations import content_path, obstacle_of
+from ...data.copy_ages import read_copies
+from ...data.locations import content_path, obstacle_of, service_of
 from ...data.restore_records import RestoreRecords
 from ...engine.client import PATIENT, Engine
 from ...engine.host_storage import HostStorage, TaskContainer
+from ...engine.model import Json
 from ...engine.workload import shared_storage, volumes_of
 from ...errors import Unreachable, Unsettled
 from ...module import Host
@@ -28,35 +30,56 @@ def read_storage(host: Host, paths: t.Iterable[str] = ()) -> HostStorage:
 
     An empty volume whose restore has failed is left out, so that its service does not start on it.
     """
-    engine, root = host.engine, host.state.path.parent
+    engine, root, paths = host.engine, host.state.path.parent, list(paths)
     records = RestoreRecords(root)
     filled = [path for path in paths if records.has_data(Path(path))]
     try:
         local = engine.local_state(timeout=PATIENT)
     except (Unreachable, Unsettled):
-        volumes = sorted(path.parent.name for path in root.glob("volumes/*/_data") if not records.awaits_data(path))
-        return HostStorage(socket.gethostname(), volumes=volumes, paths=filled, tasks=list(_stored_containers(root)))
+        contents = {path.parent.name: path for path in root.glob("volumes/*/_data") if not records.awaits_data(path)}
+        # The content of a volume with options may be elsewhere.
+        plain = {name: path for name, path in contents.items() if not path.with_name("opts.json").exists()}
+        return HostStorage(
+            socket.gethostname(),
+            volumes=sorted(contents),
+            paths=filled,
+            tasks=list(_stored_containers(root)),
+            copies=read_copies(root, plain, paths, ()),
+        )
     listed = [
         each for each in volumes_of(engine) if obstacle_of(each, ()) or not records.awaits_data(content_path(each))
     ]
+    shared, containers = shared_storage(engine), engine.containers()
+    contents = {each["Name"]: content_path(each) for each in listed if not obstacle_of(each, shared)}
     return HostStorage(
         hostname=local.hostname,
         node_id=local.node_id,
         volumes=sorted(volume["Name"] for volume in listed),
         paths=filled,
-        shared=shared_storage(engine),
-        tasks=task_containers(engine),
+        shared=shared,
+        tasks=_task_containers(containers),
         containers=engine.plain_containers(),
+        copies=read_copies(root, contents, [*paths, *_bound_by_tasks(containers)], shared),
     )
 
 
 def task_containers(engine: Engine) -> list[TaskContainer]:
+    return _task_containers(engine.containers())
+
+
+def _task_containers(containers: t.Iterable[Json]) -> list[TaskContainer]:
     found = (
         _container(each.get("Labels") or {}, each["Created"], running=each["State"] in ("running", "paused"))
-        for each in engine.containers()
+        for each in containers
         if each["State"] != "created"
     )
     return [each for each in found if each is not None]
+
+
+def _bound_by_tasks(containers: t.Iterable[Json]) -> list[str]:
+    """The paths that tasks can write to, or could before they ended."""
+    mounts = (mount for each in containers if service_of(each) for mount in each.get("Mounts") or ())
+    return [each["Source"] for each in mounts if each["Type"] == "bind" and each.get("RW")]
 
 
 def _stored_containers(root: Path) -> t.Iterator[TaskContainer]:

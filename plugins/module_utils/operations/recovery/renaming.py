@@ -9,10 +9,11 @@ import dataclasses
 import typing as t
 
 from ...engine.placement import constraints_of
-from ...engine.successors import Successors, constraint_changes
 from ...raft import edits
 from ...raft.protobuf import Region
 from ...raft.workloads import StoredWorkloads, api_node, api_service
+from ...workloads.node_constraints import carried_over, constraint_changes
+from ...workloads.node_map import NodeMap
 
 
 @dataclasses.dataclass(frozen=True)
@@ -28,13 +29,13 @@ class Renaming:
         """C(hostnames) has the new names by node ID."""
         known = {key: name for key, name in hostnames.items() if key in stored.nodes}
         nodes = {key: edits.renamed_node(stored.nodes[key], name) for key, name in known.items()}
-        successors = Successors(
+        successors = NodeMap(
             {}, [], {api_node(stored.nodes[key])["Description"]["Hostname"]: known[key] for key in known}
         )
         services, lines = {}, []
         for key, service in stored.services.items() if known else ():
             before = api_service(service)["Spec"]
-            after = successors.carry_over(before)[0]
+            after = carried_over(before, successors)[0]
             changes = constraint_changes(before["Name"], zip(constraints_of(before), constraints_of(after)))
             if changes:
                 spec = edits.changed_spec(service, labels=after["Labels"], placement=after["TaskTemplate"]["Placement"])

@@ -16,7 +16,6 @@ import typing as t
 from ...engine.hold_label import HOLD, Hold, with_hold, without_hold
 from ...engine.host_storage import HostStorage
 from ...engine.model import Json, Node
-from ...engine.parked_service import ParkedService, State, Verdict
 from ...engine.parking import GATE, Parking, without_parking
 from ...engine.placement import REPLACED
 from ...engine.previous_spec import forget_previous_spec
@@ -27,6 +26,7 @@ from ...module import Host
 from ...moment import moment_text
 from ...results.unpark import Replica, UnparkResult
 from ...wait import wait_for, watch
+from ...workloads.parked_service import ParkedService, State, Verdict
 from ..workloads.hold import REPORTED, release_leftovers
 from .park import bind_paths
 from .read_storage import read_storage

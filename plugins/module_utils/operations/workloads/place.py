@@ -20,36 +20,22 @@ import typing as t
 from ...engine.client import Engine
 from ...engine.creation import is_restarted
 from ...engine.model import Task
-from ...engine.record_label import record_in
 from ...errors import OutOfSequence, Unsettled, UpdateFailed
 from ...wait import wait_for
+from ...workloads.placing_label import PLACING, VERSION, placing_record, recorded_slots
 from ..nodes.rules import changed_spec
 
 Json = t.Dict[str, t.Any]
 #: The ID of a node for each slot.
 Slots = t.Mapping[int, str]
 
-#: Service label, JSON: C(version), the C(replicas) and C(placement) of the final spec, and C(nodes), a node ID for each slot.
-PLACING = "quorate.swarm.placing"
 #: Label of a node that was active before it was paused here. Its value is the version.
 PAUSED = "quorate.swarm.placing-paused"
-_VERSION = 1
-
-
-def _record_of(spec: Json) -> Json | None:
-    keys = {"replicas", "placement", "nodes"}
-    return record_in(spec, PLACING, version=_VERSION, keys=keys, damaged="the service's replicas and constraints")
-
-
-def recorded_slots(spec: Json) -> dict[int, str]:
-    """Where an unfinished run was placing the tasks of a service; empty when none was."""
-    record = _record_of(spec)
-    return {int(slot): node for slot, node in record["nodes"].items()} if record else {}
 
 
 def without_placing(spec: Json) -> Json:
     """A spec without the temporary changes of an unfinished run."""
-    record = _record_of(spec)
+    record = placing_record(spec)
     if record is None:
         return spec
     labels = {name: value for name, value in spec["Labels"].items() if name != PLACING}
@@ -65,7 +51,7 @@ def confined(spec: Json, slots: Slots, placed: Slots, node_ids: t.Iterable[str],
         per_node: The limit of replicas per node; by default what C(placed) needs.
     """
     placement = spec["TaskTemplate"].get("Placement") or {}
-    record = {"version": _VERSION, "replicas": len(slots), "placement": placement, "nodes": slots}
+    record = {"version": VERSION, "replicas": len(slots), "placement": placement, "nodes": slots}
     counts = collections.Counter(placed.values())
     added = [f"node.id!={node_id}" for node_id in sorted(node_ids) if counts and node_id not in counts]
     temporary = {
@@ -137,7 +123,7 @@ def resumed(spec: Json) -> Json:
 def _paused(spec: Json) -> Json:
     if spec["Availability"] != "active":
         return spec
-    return changed_spec(spec, availability="pause", labels={PAUSED: str(_VERSION)})
+    return changed_spec(spec, availability="pause", labels={PAUSED: str(VERSION)})
 
 
 def resume_nodes(engine: Engine) -> None:

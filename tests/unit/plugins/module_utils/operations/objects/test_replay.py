@@ -10,7 +10,6 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.successors import Successors
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.objects.replay import (
     HELD,
@@ -19,6 +18,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.operations.objects.r
     node_settings,
     swarm_settings,
 )
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import NodeMap
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_node
 
 
@@ -55,7 +55,7 @@ def archived_node(name: str, created: str = "2026-01-01", state: str = "ready", 
 def specs_on_w3(former: list[dict[str, Any]], **labels: str) -> dict[str, Any]:
     hostnames = {node["ID"]: node["ID"].partition("-")[0] for node in former}
     w3 = Node.from_api(api_node("w3", labels=labels))
-    return former_specs(former, Successors(hostnames, [w3], {"w1": "w3", "w2": "w3"}))[w3.id]
+    return former_specs(former, NodeMap(hostnames, [w3], {"w1": "w3", "w2": "w3"}))[w3.id]
 
 
 def test_a_node_that_replaces_two_gets_the_labels_of_the_newest_entry_of_each() -> None:

@@ -12,10 +12,10 @@ import collections
 import dataclasses
 import typing as t
 
+from ..engine.placement import Place, may_run, most_per_node
+from ..engine.storage import LocalData, Policy, local_data
 from ..raft.lookup import PastTask
-from .placement import Place, may_run, most_per_node
-from .storage import LocalData, Policy, local_data
-from .successors import Successors
+from .node_map import NodeMap
 
 Json = t.Mapping[str, t.Any]
 
@@ -31,7 +31,7 @@ class Site:
 
     places: t.Mapping[str, Place]
     volumes: t.Mapping[str, t.Collection[str]]
-    successors: Successors
+    successors: NodeMap
     policy: Policy
 
 

@@ -11,13 +11,13 @@ import enum
 import functools
 import typing as t
 
-from .hold_label import Hold
-from .host_storage import HostStorage
-from .model import Json, Node, Task
-from .parking import Parking, Slot, without_parking
-from .placement import ENDED, REPLACED, may_run
-from .storage import LocalData
-from .workload import Workloads
+from ..engine.hold_label import Hold
+from ..engine.host_storage import HostStorage
+from ..engine.model import Json, Node, Task
+from ..engine.parking import Parking, Slot, without_parking
+from ..engine.placement import ENDED, REPLACED, may_run
+from ..engine.storage import LocalData
+from ..engine.workload import Workloads
 
 
 class State(enum.Enum):

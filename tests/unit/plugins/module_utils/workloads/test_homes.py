@@ -7,11 +7,11 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.homes import Site, Whereabouts, find_homes
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import Place
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import Policy
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.successors import Successors
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.lookup import PastTask
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.homes import Site, Whereabouts, find_homes
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import NodeMap
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_node
 
 PER_SLOT = "db{{.Task.Slot}}"
@@ -26,9 +26,7 @@ def service(*sources, replicas=1, mode=None, constraints=()):
 def homes(spec, ran, volumes, *, b=None, expects_data=True, **options):
     """On the nodes a, b and c. Volumes of None stand for a node that was not inspected."""
     places = {node["ID"]: Place.from_api(node) for node in (api_node("a"), api_node("b", **(b or {})), api_node("c"))}
-    successors = Successors(
-        {f"id-{name}": name for name in ran.values()}, [place.node for place in places.values()], {}
-    )
+    successors = NodeMap({f"id-{name}": name for name in ran.values()}, [place.node for place in places.values()], {})
     listed = {f"id-{name}": volumes.get(name, []) for name in "abc" if volumes.get(name, []) is not None}
     was = Whereabouts({slot: f"id-{name}" for slot, name in ran.items()}, ran)
     return find_homes(spec, Site(places, listed, successors, Policy()), was, expects_data=expects_data, **options)

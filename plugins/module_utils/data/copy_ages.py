@@ -1,0 +1,75 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read how old the volumes and bind mounts of this host are, to tell the current copy of a task's data from others."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import itertools
+import os
+import typing as t
+from pathlib import Path
+
+from ..engine.host_storage import DataCopy
+from ..engine.storage import LocalData, is_named, is_system_path
+from .lineage import read_lineages
+from .restore_records import RestoreRecords
+
+#: How many entries of a directory are read.
+_SAMPLE = 100
+
+
+def read_copies(
+    root: Path, volumes: t.Mapping[str, Path], paths: t.Iterable[str], shared: t.Collection[str]
+) -> list[DataCopy]:
+    """Describe these volumes and paths, and the paths that have a lineage. Shared storage is not touched: it may hang.
+
+    Args:
+        root: The engine's data root.
+        volumes: Where the content of each volume is, by name.
+    """
+    records, lineages = RestoreRecords(root), {}
+    with contextlib.suppress(OSError):
+        lineages = {each.data: each for each in read_lineages(root)}
+    sources = {*map(os.path.normpath, paths), *(data.source for data in lineages if data.kind != "volume")}
+    contents = {LocalData("volume", name): path for name, path in volumes.items()}
+    for source in sources:
+        if not is_system_path(source) and not is_named(source, shared):
+            contents[LocalData("bind mount", source)] = Path(source)
+    copies = []
+    for data, path in sorted(contents.items()):
+        copy = DataCopy(data.kind, data.source)
+        with contextlib.suppress(OSError):  # what cannot be read may have data, of unknown age
+            copy = _with_ages(copy, path, records)
+        if record := lineages.get(data):
+            copy = dataclasses.replace(copy, lineage=record.id, replaced=record.replaced, chosen=record.chosen)
+        copies.append(copy)
+    return copies
+
+
+def _with_ages(copy: DataCopy, path: Path, records: RestoreRecords) -> DataCopy:
+    """Change times are used because copying cannot preserve them.
+
+    The API's CreatedAt is a change time too (moby volume/local), so it moves when a lineage is recorded.
+    """
+    is_in_data_root = copy.kind == "volume" and (path.parent.name, path.name) == (copy.source, "_data")
+    created = int(path.parent.stat().st_mtime) if is_in_data_root else 0
+    if not records.has_data(path):
+        return dataclasses.replace(copy, is_empty=True, created=created)
+    times = _change_times(path)
+    return dataclasses.replace(copy, created=created, filled=min(times), written=max(times))
+
+
+def _change_times(path: Path) -> list[int]:
+    """Of a path and its entries. That of a directory is when its last entry came or went."""
+    times = [int(path.stat().st_ctime)]
+    if not path.is_dir():
+        return times
+    with os.scandir(path) as entries:
+        for entry in itertools.islice(entries, _SAMPLE):
+            with contextlib.suppress(FileNotFoundError):
+                if entry.name != "lost+found":
+                    times.append(int(entry.stat(follow_symlinks=False).st_ctime))
+    return times

@@ -1,0 +1,178 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide which of the copies of one volume or bind mount is the current one. Pure.
+
+Swarm gives a task that it moves a new, empty volume, so the place where a task runs proves nothing. In order of precedence:
+
+1. The copy that was chosen last: by a restore, by a backup that gave up the other one, or by a label on its node.
+2. The copy on which the history of the task begins. A later one replaces it only if the earlier one is gone or empty,
+   if the later one is the original to which the task has returned, or if it was filled before the task arrived.
+3. An older copy that was last written before the task came to that one. Swarm keeps five tasks of a slot by default, and none
+   after scaling to 0, so the move may be missing from the history. This is only a suspicion.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ..engine.host_storage import DataCopy
+
+#: Seconds by which the engine may create a volume before its container, unless it pulls an image in between.
+_BEFORE_CONTAINER = 2
+#: Seconds for which a task may still write after its successor was created: the default grace period, and a margin.
+_STOPPING = 15
+
+
+@dataclasses.dataclass(frozen=True)
+class Stay:
+    """A task that was started on a node. Times are in seconds since 1970, and 0 if they are unknown."""
+
+    node_id: str
+    created: int = 0  #: of the task, by the clock of the leader
+    container_created: int = 0  #: by the clock of the node
+
+
+@dataclasses.dataclass(frozen=True)
+class Evidence:
+    """What is known of one volume or bind mount of one slot. Keys are the IDs of present nodes."""
+
+    stays: t.Sequence[Stay]  #: oldest first
+    copies: t.Mapping[str, DataCopy]  #: on the nodes that are known to have it
+    #: Of the nodes in the history or with a label, those of which that is unknown, with whether they are down.
+    unknown: t.Mapping[str, bool] = dataclasses.field(default_factory=dict)
+    labelled: t.Mapping[str, int] = dataclasses.field(default_factory=dict)  #: when a label chose a node for this slot
+    of_others: t.Container[str] = ()  #: the nodes on which other tasks have used a copy of that name
+
+
+@dataclasses.dataclass(frozen=True)
+class Choice:
+    """The node with the current copy; empty if no node has one, or nothing tells the C(candidates) apart."""
+
+    node_id: str = ""
+    is_certain: bool = True
+    candidates: tuple[str, ...] = ()
+
+
+def current_copy(evidence: Evidence) -> Choice:
+    chosen_at, choice = _last_chosen(evidence)
+    for position, stay in enumerate(evidence.stays):
+        after = _after_stay(evidence, choice, position, chosen_at) if choice.node_id else Choice(stay.node_id)
+        choice = after if choice.is_certain or after.node_id != choice.node_id else choice
+    if evidence.stays and evidence.stays[-1].node_id == choice.node_id:
+        choice = Choice(choice.node_id)
+    if chosen_at and choice.node_id:
+        return choice
+    if not choice.node_id or not _may_have(evidence, choice.node_id):
+        return _without_history(evidence, choice)
+    return _older_than_history(evidence, choice)
+
+
+def _may_have(evidence: Evidence, node_id: str) -> bool:
+    return node_id in evidence.copies or node_id in evidence.unknown
+
+
+def _has_content(evidence: Evidence, node_id: str) -> bool:
+    return node_id in evidence.copies and not evidence.copies[node_id].is_empty
+
+
+def _last_chosen(evidence: Evidence) -> tuple[int, Choice]:
+    """The latest decision, and its time; 0 if there is none."""
+    visited = {stay.node_id for stay in evidence.stays}
+    own = [copy for node_id, copy in evidence.copies.items() if node_id in visited]
+    decisions = [(time, Choice(key)) for key, time in evidence.labelled.items() if _may_have(evidence, key)]
+    for node_id, copy in evidence.copies.items():
+        if not copy.chosen:
+            continue
+        if node_id in visited:
+            decisions.append((copy.chosen, Choice(node_id)))
+        elif node_id not in evidence.of_others:
+            # A copy of another lineage may belong to a replica that has been scaled away.
+            is_certain = all(each.lineage in ("", copy.lineage) for each in own)
+            decisions.append((copy.chosen, Choice(node_id, is_certain)))
+    return max(decisions, key=lambda decision: decision[0], default=(0, Choice()))
+
+
+def _after_stay(evidence: Evidence, home: Choice, position: int, chosen_at: int) -> Choice:
+    """Where the current copy is after one more task of the history."""
+    stay = evidence.stays[position]
+    if stay.node_id == home.node_id:
+        return Choice(home.node_id)
+    if stay.created < chosen_at:
+        return home
+    old, new = evidence.copies.get(home.node_id), evidence.copies.get(stay.node_id)
+    if not _may_have(evidence, home.node_id) or (old and old.is_empty):
+        return Choice(stay.node_id)
+    if stay.node_id in evidence.of_others or any(each.node_id == stay.node_id for each in evidence.stays[:position]):
+        return home
+    if new and position and new.since > chosen_at and _was_prepared(new, evidence.stays[position - 1], stay):
+        if new.filled < stay.container_created:
+            return Choice(stay.node_id)
+        return Choice(home.node_id, is_certain=False)  # copied by hand and rewritten since, or only created in advance
+    if chosen_at:
+        return home
+    if old is None:
+        arrived = min(each.created for each in evidence.stays if each.node_id == home.node_id)
+        may_have_returned = new is not None and not new.is_empty and 0 < new.since < arrived
+        return Choice(home.node_id, evidence.unknown[home.node_id] and not may_have_returned)
+    if new is None:
+        return Choice(home.node_id, evidence.unknown.get(stay.node_id, True))
+    return _between(evidence, home.node_id, stay.node_id)
+
+
+def _was_prepared(copy: DataCopy, previous: Stay, stay: Stay) -> bool:
+    """Whether a copy with content appeared during the previous task, and before this one. Then Swarm has not made it."""
+    latest = min(stay.created, stay.container_created - _BEFORE_CONTAINER)
+    return not copy.is_empty and previous.created < copy.since <= latest
+
+
+def _between(evidence: Evidence, old_id: str, new_id: str) -> Choice:
+    """Choose between the copy that a task had, which has content, and the one that it went to."""
+    old, new = evidence.copies[old_id], evidence.copies[new_id]
+    if new.is_empty:
+        return Choice(old_id)
+    if new.lineage and (old.lineage in ("", new.lineage) or old.lineage in new.replaced):
+        return Choice(new_id)  # it was backed up before the other one existed, or restored by release 1.0.0
+    if not 0 < new.since < old.since:
+        return Choice(old_id)
+    if new.filled < old.filled:
+        return Choice(new_id)
+    return Choice(old_id, is_certain=False)  # the original with all files rewritten, or a volume created in advance
+
+
+def _unclaimed(evidence: Evidence) -> list[str]:
+    """The nodes with a copy that no known task has used."""
+    visited = {stay.node_id for stay in evidence.stays}
+    return sorted(key for key in evidence.copies if key not in visited and key not in evidence.of_others)
+
+
+def _without_history(evidence: Evidence, last: Choice) -> Choice:
+    """No task has run, or the copy of the last one is gone. A single other copy may be the data, moved by hand."""
+    others = _unclaimed(evidence)
+    others = [node_id for node_id in others if _has_content(evidence, node_id)] or others
+    if len(others) == 1:
+        return Choice(others[0], is_certain=not last.node_id)
+    return Choice(candidates=tuple(others))
+
+
+def _older_than_history(evidence: Evidence, choice: Choice) -> Choice:
+    """The copy that the task may have left before its history begins."""
+    copy = evidence.copies.get(choice.node_id)
+    if copy is None:
+        return choice
+    arrived = min((stay.created for stay in evidence.stays if stay.node_id == choice.node_id), default=0)
+    older = [node_id for node_id in _unclaimed(evidence) if _precedes(evidence.copies[node_id], copy, arrived)]
+    if not older:
+        return choice
+    return Choice(min(older, key=lambda node_id: evidence.copies[node_id].since), is_certain=False)
+
+
+def _precedes(old: DataCopy, new: DataCopy, arrived: int) -> bool:
+    """Whether a copy is older than another, and was out of use when the task arrived on that one."""
+    if old.is_empty or (old.lineage and (old.lineage == new.lineage or old.lineage in new.replaced)):
+        return False
+    if new.is_empty or (old.lineage and not new.lineage):
+        return True
+    # The files of a bind mount show only when they were last changed, which is no sign of its age.
+    return 0 < old.created < new.created and old.written <= max(new.created, arrived) + _STOPPING

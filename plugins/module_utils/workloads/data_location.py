@@ -1,0 +1,276 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Where the local data of each task is, and whether the task has left it. Pure.
+
+This file collects the evidence from the task history, the labels and the hosts; current_copy.py weighs it.
+"""
+
+from __future__ import annotations
+
+import collections
+import contextlib
+import dataclasses
+import enum
+import posixpath
+import typing as t
+
+from ..engine.host_storage import DataCopy, HostStorage
+from ..engine.model import Json, Node, Task
+from ..engine.parking import Parking
+from ..engine.placement import REPLACED, is_active
+from ..engine.storage import LocalData, Policy, local_data
+from ..engine.workload import Workloads
+from ..errors import Refused
+from ..moment import moment
+from .current_copy import Choice, Evidence, Stay, current_copy
+from .node_map import Match, NodeMap
+from .placing_label import recorded_slots
+
+#: States of a task that has had a container with its volumes.
+_HAS_STARTED = ("starting", "running", "complete", "shutdown", "failed", "orphaned")
+
+
+class Status(enum.Enum):
+    AT_HOME = "at home"  #: its task is on the node with its current data
+    LEFT = "left"  #: its task is on another node
+    NO_TASK = "no task"  #: it has no task on any node
+
+
+@dataclasses.dataclass(frozen=True)
+class TaskData:
+    """The local data of one slot of a replicated service."""
+
+    service_id: str
+    service: str
+    slot: int  #: 0 if the service has no task at all
+    data: tuple[LocalData, ...]  #: as it is named on the node that has it
+    node: str  #: ID of the node of its task; empty if it has none
+    home: str  #: ID of the node with its current data, which may be down; empty if that is unknown
+    is_certain: bool = True  #: False if only the age of the copies suggests it, or a ready node was not inspected
+    candidates: tuple[str, ...] = ()  #: the nodes with a copy, if nothing shows which one is current
+    stays_behind: tuple[LocalData, ...] = ()  #: data of the task whose current copy is on another node than home
+
+    @property
+    def name(self) -> str:
+        return f"{self.service}.{self.slot}" if self.slot else self.service
+
+    @property
+    def status(self) -> Status:
+        if not self.node:
+            return Status.NO_TASK
+        return Status.AT_HOME if self.home in ("", self.node) else Status.LEFT
+
+
+def data_label(service: str, slot: int) -> str:
+    """The node label that declares the data of a slot on that node to be current. Its value is the time of that decision."""
+    return f"quorate.swarm.data.{service}.{slot}"
+
+
+def has_started(task: Task) -> bool:
+    return bool(task.node_id) and task.state in _HAS_STARTED
+
+
+def data_on(service: Json, slot: int, node_id: str, hostname: str, policy: Policy) -> tuple[LocalData, ...]:
+    """The local data of a slot, as it is named on a node. Templates stay where a value is empty.
+
+    In a global service, the node's ID stands for the slot (moby/swarmkit template/context.go).
+    """
+    values = {
+        "Service.ID": service.get("ID"),
+        "Task.Slot": str(slot or node_id),
+        "Node.ID": node_id,
+        "Node.Hostname": hostname,
+    }
+    return local_data(service["Spec"], policy, values={name: text for name, text in values.items() if text})
+
+
+def recorded_nodes(spec: Json) -> dict[int, str]:
+    """The node of each slot of a service that an unfinished run has stopped or parked. Raises Refused."""
+    parking = Parking.of(spec)
+    parked = {slot.number: "" if slot.replaced else slot.node for slot in parking.slots} if parking else {}
+    return recorded_slots(spec) or parked
+
+
+def locate_data(workloads: Workloads, hosts: t.Mapping[str, HostStorage]) -> list[TaskData]:
+    """Locate the data of every replicated service. That of a global service belongs to its node, and a job has no home.
+
+    Args:
+        workloads: With the ended tasks.
+        hosts: What each host that has answered stores, by node ID.
+    """
+    locator, tasks = DataLocator(workloads, hosts), collections.defaultdict(list)
+    for task in workloads.tasks:
+        tasks[task.service_id].append(task)
+    services = sorted(workloads.services, key=lambda service: service["Spec"]["Name"])
+    replicated = [service for service in services if "Replicated" in service["Spec"]["Mode"]]
+    return [each for service in replicated for each in locator.of_service(service, tasks[service["ID"]])]
+
+
+class DataLocator:
+    """The nodes of a swarm with their copies of data. C(hosts) lacks the nodes that were not inspected."""
+
+    def __init__(self, workloads: Workloads, hosts: t.Mapping[str, HostStorage]) -> None:
+        self._workloads, self._nodes = workloads, workloads.nodes
+        self._hosts = {node_id: host for node_id, host in hosts.items() if node_id in self._nodes}
+        self._map = NodeMap({}, self._nodes.values(), {}, {key: host.former_ids for key, host in self._hosts.items()})
+        self._containers = {each.task: each.created for host in self._hosts.values() for each in host.tasks}
+        self._holders: dict[LocalData, list[str]] = collections.defaultdict(list)
+        for node_id, host in self._hosts.items():
+            for data in host.stored:
+                self._holders[data].append(node_id)
+        self._labelled: dict[str, dict[str, int]] = collections.defaultdict(dict)
+        for node in self._nodes.values():
+            for label, value in node.labels.items():
+                if label.startswith("quorate.swarm.data.") and _seconds(value):
+                    self._labelled[label][node.id] = _seconds(value)
+        #: The services whose tasks use each copy now.
+        self._users: dict[tuple[str, LocalData], set[str]] = collections.defaultdict(set)
+        for service in workloads.services:
+            for task in workloads.active_tasks[service["ID"]]:
+                for data in self._data(service, task.slot, task.node_id):
+                    self._users[task.node_id, data].add(service["ID"])
+
+    def of_service(self, service: Json, tasks: t.Iterable[Task]) -> list[TaskData]:
+        if not self._data(service, 1, ""):
+            return []
+        slots = collections.defaultdict(list)
+        for task in sorted(tasks, key=lambda task: (task.desired not in REPLACED, task.created)):
+            if task.desired != "remove":
+                slots[task.slot].append(task)
+        stays = self._stays(service, slots) or {0: []}
+        visitors = collections.defaultdict(set)
+        for slot, own in stays.items():
+            for stay in own:
+                for data in self._data(service, slot, stay.node_id):
+                    visitors[stay.node_id, data].add(slot)
+        found = []
+        for slot in sorted(stays):
+            node = next((task.node_id for task in reversed(slots[slot]) if is_active(task)), "")
+            found.append(self._of_slot(service, slot, self._present(node), stays[slot], visitors))
+        return self._without_exchanges(service, [each for each in found if each.data])
+
+    def _data(self, service: Json, slot: int, node_id: str) -> tuple[LocalData, ...]:
+        """Without a task, the first slot stands for the service."""
+        hostname = self._nodes[node_id].hostname if node_id in self._nodes else ""
+        named = data_on(service, slot or 1, node_id, hostname, self._workloads.policy)
+        return tuple(LocalData(data.kind, posixpath.normpath(data.source)) for data in named)
+
+    def _present(self, node_id: str) -> str:
+        """The ID that the host of a node has now. A mere namesake of a listed node may be another machine."""
+        node = self._map.of(node_id, Match.ADDRESS) if node_id else None
+        return node.id if node else ""
+
+    def _stays(self, service: Json, slots: t.Mapping[int, t.Sequence[Task]]) -> dict[int, list[Stay]]:
+        """The history of each slot, without the nodes that have been removed."""
+        recorded: dict[int, str] = {}
+        with contextlib.suppress(Refused):  # the run that needs a damaged label reports it
+            recorded = recorded_nodes(service["Spec"])
+        found = {}
+        for slot in {*slots, *recorded}:
+            started = filter(has_started, slots.get(slot, ()))
+            stays = [Stay(task.node_id, _seconds(task.created), self._containers.get(task.id, 0)) for task in started]
+            stays = stays or [Stay(recorded.get(slot, ""))]
+            moved = (dataclasses.replace(stay, node_id=self._present(stay.node_id)) for stay in stays)
+            found[slot] = [stay for stay in moved if stay.node_id]
+        return found
+
+    def _of_slot(
+        self,
+        service: Json,
+        slot: int,
+        node_id: str,
+        stays: t.Sequence[Stay],
+        visitors: t.Mapping[tuple[str, LocalData], t.AbstractSet[int]],
+    ) -> TaskData:
+        choices: dict[int, Choice] = {}
+        for position in range(len(self._data(service, slot, ""))):
+            evidence = self._evidence(service, slot, position, stays, visitors)
+            if evidence:
+                choices[position] = current_copy(evidence)
+
+        def weight(choice: Choice) -> tuple[bool, bool, bool]:
+            return bool(choice.node_id), choice.node_id != node_id, choice.is_certain
+
+        best = max(choices.values(), key=weight, default=Choice())
+        data, behind = [], []
+        for position, choice in choices.items():
+            named = self._data(service, slot, choice.node_id)[position]
+            if choice.node_id in ("", best.node_id):
+                data.append(named)
+            elif self._has_content(choice.node_id, named):
+                behind.append(named)
+        name = service["Spec"]["Name"]
+        return TaskData(
+            service["ID"],
+            name,
+            slot,
+            tuple(data),
+            node_id,
+            best.node_id,
+            best.is_certain,
+            best.candidates,
+            tuple(behind),
+        )
+
+    def _has_content(self, node_id: str, data: LocalData) -> bool:
+        copy = self._hosts[node_id].copy_of(data) if node_id in self._hosts else None
+        return copy is None or not copy.is_empty
+
+    def _evidence(
+        self,
+        service: Json,
+        slot: int,
+        position: int,
+        stays: t.Sequence[Stay],
+        visitors: t.Mapping[tuple[str, LocalData], t.AbstractSet[int]],
+    ) -> Evidence | None:
+        """On one of the mounts of a slot. None if a node has found it to be shared storage."""
+        labelled = self._labelled.get(data_label(service["Spec"]["Name"], slot or 1), {})
+        named = {*(stay.node_id for stay in stays), *labelled}
+        anywhere = self._data(service, slot, "")[position]
+        is_per_node = "{{" in anywhere.source
+        copies: dict[str, DataCopy] = {}
+        unknown, of_others = {}, set()
+        for node_id in sorted({*named, *(self._hosts if is_per_node else self._holders.get(anywhere, ()))}):
+            data = self._data(service, slot, node_id)[position] if is_per_node else anywhere
+            host = self._hosts.get(node_id)
+            if host and host.is_shared(data):
+                return None
+            copy = host.copy_of(data) if host else None
+            if copy:
+                copies[node_id] = copy
+            elif node_id in named and (host is None or host.holds(data) is None):
+                unknown[node_id] = _is_down(self._nodes[node_id])
+            other_slots = visitors.get((node_id, data), frozenset()) - {slot}
+            if other_slots or self._users.get((node_id, data), set()) - {service["ID"]}:
+                of_others.add(node_id)
+        return Evidence(stays, copies, unknown, labelled, of_others)
+
+    def _without_exchanges(self, service: Json, found: t.Sequence[TaskData]) -> list[TaskData]:
+        """Replicas with one volume name are interchangeable: a copy is not left while another replica stays on it."""
+        left = {each.slot: each for each in found if each.status is Status.LEFT}
+        users = collections.defaultdict(set)
+        for each in found:
+            users[each.node, self._data(service, each.slot, each.node)].add(each.slot)
+        heirs = {slot: users[each.home, self._data(service, slot, each.home)] for slot, each in left.items()}
+        leaving: set[int] = set()
+        while more := {slot for slot in left.keys() - leaving if heirs[slot] <= leaving}:
+            leaving |= more
+        return [self._settled(service, each) if each.slot in left.keys() - leaving else each for each in found]
+
+    def _settled(self, service: Json, task: TaskData) -> TaskData:
+        data = self._data(service, task.slot, task.node)
+        return TaskData(task.service_id, task.service, task.slot, data, task.node, task.node)
+
+
+def _is_down(node: Node) -> bool:
+    return node.state != "ready"
+
+
+def _seconds(timestamp: str) -> int:
+    """Seconds since 1970 of a time in UTC, as tasks and our labels have it; 0 if it is invalid."""
+    try:
+        return int(moment(f"{timestamp[:19]}Z"))
+    except ValueError:
+        return 0

@@ -137,6 +137,13 @@ engine:
     api_version: {description: The newest API version that it supports., type: str}
     root_dir: {description: Data root directory., type: str}
     hostname: {description: Host name., type: str}
+    active_units:
+      description:
+        - While the engine does not respond, the active systemd units that run it or can start it, such as
+          C(docker.socket). Otherwise empty.
+      type: list
+      elements: str
+      version_added: 1.1.0
 cluster:
   description: The cluster object; null unless RV(state=manager).
   returned: success
@@ -424,6 +431,20 @@ engine_error:
   returned: success
   type: str
   sample: "panic: invalid freelist page: 0, page type is unknown<00>"
+unused_states:
+  description: Swarm state directories in other usual data roots than the one that the engine uses, with O(gather=errors).
+  returned: success
+  type: list
+  elements: str
+  sample: [/var/lib/docker/swarm]
+  version_added: 1.1.0
+unattached_containers:
+  description:
+    - The engine's error for each standalone container on an overlay network that its restart policy has failed to start,
+      by name, with O(gather=errors).
+  returned: success
+  type: dict
+  version_added: 1.1.0
 task_problems:
   description:
     - Why tasks do not run, with O(gather=errors). Covers services that lack tasks or have an unfinished update, with at

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Detect that a connection to the Engine API would start the engine (systemd socket activation)."""
+"""Detect what can start a stopped engine: a connection to its socket (systemd socket activation), or another unit."""
 
 from __future__ import annotations
 
@@ -31,6 +31,16 @@ def would_start_engine(run: daemon.Runner, service: str, docker_host: str) -> bo
     listened = re.findall(r"^Listen=(/.*) \(Stream\)", shown, re.MULTILINE)
     is_dormant = len(states) == 2 and states[0] == "active" and states[1] in _STOPPED
     return is_dormant and path in map(os.path.realpath, listened)
+
+
+def active_units(run: daemon.Runner, service: str) -> list[str]:
+    """The systemd units that run the engine, are about to, or can start it. Empty without systemd."""
+    if not daemon.has_systemd():
+        return []
+    units = [f"{service}.socket", f"{service}.service", f"{daemon.STARTER}.timer", f"{daemon.SWITCH}.service"]
+    shown = run(["systemctl", "show", "--property=ActiveState", *units])[1]
+    states = re.findall(r"^ActiveState=(.*)", shown, re.MULTILINE)
+    return [unit for unit, state in zip(units, states) if state not in ("inactive", "failed")]
 
 
 def _is_running() -> bool:

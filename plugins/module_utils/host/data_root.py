@@ -12,12 +12,15 @@ import typing as t
 from pathlib import Path
 
 from ..errors import Refused
+from ..file_names import DOCKER_STATE
 from .unsupported import unsupported_engine
 
 #: Where the engine looks for its configuration unless it was started with another one (Docker docs, dockerd).
 DAEMON_JSON = Path("/etc/docker/daemon.json")
 #: The engine's data root unless it is configured (Docker docs, dockerd).
 DEFAULT_DATA_ROOT = "/var/lib/docker"
+#: That of an engine from the snap store, which is often installed beside another one.
+_SNAP_DATA_ROOT = "/var/snap/docker/common/var-lib-docker"
 
 
 def state_directory(
@@ -41,6 +44,16 @@ def state_directory(
     return Path(_configured(definition()), "swarm")
 
 
+def unused_states(in_use: Path) -> list[str]:
+    """The state directories with a swarm in the usual data roots, other than the one that the engine uses."""
+    found = {os.path.realpath(in_use): ""}
+    for root in (DEFAULT_DATA_ROOT, _SNAP_DATA_ROOT, _configured("")):
+        directory = os.path.join(root, "swarm")
+        if os.path.exists(os.path.join(directory, DOCKER_STATE)):
+            found.setdefault(os.path.realpath(directory), directory)
+    return [directory for directory in found.values() if directory]
+
+
 def _configured(definition: str) -> str:
     """The data root of an engine that is started so. It refuses to start with one here and another in its file."""
     root = _option(definition, "--data-root|--graph|-g")
@@ -50,7 +63,7 @@ def _configured(definition: str) -> str:
         configuration = json.loads(
             Path(_option(definition, "--config-file") or DAEMON_JSON).read_text(encoding="utf-8")
         )
-        return configuration["data-root"]
+        return str(configuration["data-root"])
     except (OSError, ValueError, KeyError, TypeError):
         return DEFAULT_DATA_ROOT
 

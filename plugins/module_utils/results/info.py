@@ -55,6 +55,7 @@ class EngineInfo:
     api_version: str | None = None
     root_dir: str | None = None
     hostname: str | None = None
+    active_units: list[str] = dataclasses.field(default_factory=list)  #: only while it is down
 
 
 @dataclasses.dataclass(frozen=True)
@@ -320,6 +321,8 @@ class SwarmInfo:
     packages: PackageInfo | None = None
     reboot_required: bool | None = None
     engine_error: str | None = None
+    unused_states: list[str] | None = None
+    unattached_containers: dict[str, str] | None = None
     task_problems: list[TaskProblem] | None = None
     ports: PortsInfo | None = None
     clock: ClockInfo | None = None

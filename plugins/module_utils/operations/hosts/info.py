@@ -17,6 +17,8 @@ from ...engine.storage import Policy
 from ...engine.survey import Survey, survey
 from ...engine.workload import Workloads, read_workloads, shared_storage, volumes_of
 from ...errors import MissingLibrary, SwarmError
+from ...host.activation import active_units
+from ...host.data_root import unused_states
 from ...host.packages import package_manager
 from ...module import Host
 from ...raft.store import RaftPosition
@@ -49,7 +51,7 @@ from .applications import Services, application_facts, await_services
 from .forwarding import own_addresses
 from .ports import port_facts
 from .reported_errors import engine_error, service_problems
-from .standalone import stopped_containers
+from .standalone import stopped_containers, unattached_containers
 from .startable import start_problems
 
 T = t.TypeVar("T")
@@ -104,6 +106,8 @@ def report(host: Host) -> SwarmInfo:
         packages=from_host("packages", lambda: package_facts(host)),
         reboot_required=from_host("reboot", lambda: package_manager(host.run).wants_reboot()),
         engine_error=from_host("errors", lambda: engine_error(host, found)),
+        unused_states=from_engine("errors", lambda: unused_states(host.state.path)),
+        unattached_containers=from_engine("errors", lambda: unattached_containers(engine)),
         task_problems=from_swarm(
             "applications" if "applications" in gather else "errors", lambda: service_problems(host, services.listed)
         ),
@@ -124,7 +128,7 @@ def attempt(host: Host, read: t.Callable[[], T]) -> T | None:
 
 def engine_facts(host: Host, local: LocalState | None) -> EngineInfo:
     if local is None:
-        return EngineInfo()
+        return EngineInfo(active_units=active_units(host.run, host.params["service_name"]))
     return EngineInfo(
         version=local.engine_version,
         api_version=attempt(host, lambda: host.engine.version().get("ApiVersion")),

@@ -23,6 +23,7 @@ from ...errors import EngineError, Refused, SwarmError, Unreachable, Unsettled
 from ...host.disk import replace_file
 from ...host.files import told_as
 from ...module import Host
+from ...redaction import redacted
 from ...results.engine import ContainerStarts
 from ...wait import watch
 
@@ -75,6 +76,24 @@ def remember_containers(host: Host) -> list[Container]:
 def stopped_containers(host: Host) -> list[Container]:
     """The recorded containers that exist and have not run since they were stopped."""
     return [each for each in _interrupted(host) if _is_left_stopped(each, _inspect(host.engine, each.id))]
+
+
+def unattached_containers(engine: Engine) -> dict[str, str]:
+    """The error of each container on an overlay network that its restart policy has failed to start, by name.
+
+    An engine tries once, when it starts. That fails on a node that is up before its managers.
+    """
+    params = {"all": "true", "filters": json.dumps({"status": ["exited"]})}
+    errors = {}
+    for listed in engine.call("GET", "/containers/json", attempted="list the containers", params=params):
+        if _is_task(listed) or not _needs_swarm(listed):
+            continue
+        found = _inspect(engine, listed["Id"])
+        if found is None or found["HostConfig"]["RestartPolicy"]["Name"] in ("", "no"):
+            continue
+        if found["State"].get("Error"):
+            errors[found["Name"].lstrip("/")] = redacted(found["State"]["Error"])
+    return errors
 
 
 def start_containers(host: Host, *, drained: bool = False) -> ContainerStarts:
@@ -150,16 +169,14 @@ def _running(host: Host) -> list[Container]:
     engine, containers = host.engine, []
     instance = functools.lru_cache(host.daemon.instance)
     for listed in engine.call("GET", "/containers/json", attempted="list the containers"):
-        is_task = "com.docker.swarm.task.id" in (listed.get("Labels") or {})
-        found = None if is_task else _inspect(engine, listed["Id"])
+        found = None if _is_task(listed) else _inspect(engine, listed["Id"])
         if found is not None:
-            networks = (found["NetworkSettings"].get("Networks") or {}).values()
             containers.append(
                 Container(
                     id=found["Id"],
                     name=found["Name"].lstrip("/"),
                     started_at=found["State"]["StartedAt"],
-                    needs_swarm=any(_is_swarm_id(network.get("NetworkID") or "") for network in networks),
+                    needs_swarm=_needs_swarm(found),
                     auto_remove=bool(found["HostConfig"].get("AutoRemove")),
                     engine_instance=instance(),
                 )
@@ -167,9 +184,14 @@ def _running(host: Host) -> list[Container]:
     return containers
 
 
-def _is_swarm_id(network_id: str) -> bool:
+def _is_task(listed: Json) -> bool:
+    return "com.docker.swarm.task.id" in (listed.get("Labels") or {})
+
+
+def _needs_swarm(container: Json) -> bool:
     """A swarm's IDs have 25 characters, an engine's own 64. Listing the networks would hang without a quorum."""
-    return len(network_id) == 25
+    networks = (container.get("NetworkSettings") or {}).get("Networks") or {}
+    return any(len(network.get("NetworkID") or "") == 25 for network in networks.values())
 
 
 def _inspect(engine: Engine, container: str) -> Json | None:

@@ -188,11 +188,13 @@ def test_containers_are_told_when_they_are_asked_for(api: FakeApi, run_module: R
     assert info(run_module, gather=["containers"])["containers"] == ["registry"]
 
 
-def test_the_engine_is_down(api: FakeApi, run_module: RunModule) -> None:
+def test_the_engine_is_down(api: FakeApi, run_module: RunModule, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("ansible_collections.quorate.swarm.plugins.module_utils.host.daemon.has_systemd", lambda: False)
     api.answers["/info"] = DOWN
     result = info(run_module)
     assert result["state"] == "daemon_down"
     assert "no engine answers at unix:///var/run/docker.sock" in result["node"]["error"]
+    assert result["engine"].pop("active_units") == []
     assert set(result["engine"].values()) == {None}
     assert result["node"]["id"] is None
 

@@ -9,13 +9,16 @@ Two old managers that keep running beside the new one form a second swarm with t
 from __future__ import annotations
 
 import dataclasses
+import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.address import host_of
 from ansible_collections.quorate.swarm.plugins.module_utils.argspec import DEAD_MAN
+from ansible_collections.quorate.swarm.plugins.module_utils.host.daemon import SWITCH
 from ansible_collections.quorate.swarm.plugins.plugin_utils import host_names
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.engine_starts import has_damaged_store
 
 _IF_LOST = "if it is permanently powered off or wiped, name"
 
@@ -89,6 +92,8 @@ def fence_plan(
             unverified.append(_Unverified(aliases[host], f"{host}: {info.why}; {_IF_LOST} it in {variable}"))
         elif _runs_no_manager(info) or info.cluster_id not in ("", cluster_id):
             fence.stopped.append(host)
+        elif info.state == "daemon_down" and not (may_stop and _may_start_again(info)):
+            fence.reasons.append(_startable_reason(host, info.facts.engine.active_units))
         elif may_stop and info.cluster_id:
             fence.running.append(host)
         else:
@@ -122,7 +127,27 @@ def stop_failures(hosts: t.Iterable[str], outcomes: t.Mapping[str, Outcome[objec
 def _runs_no_manager(info: HostInfo) -> bool:
     if info.state in ("pending", "error"):  # also the states of a worker that cannot reach its swarm
         return info.state_directory.role == "worker"
-    return info.state in ("daemon_down", "inactive", "worker")
+    if info.state == "daemon_down" and info.facts.engine.active_units:
+        stored = info.state_directory
+        was_read = bool(stored.path)
+        return stored.role == "worker" or (was_read and not stored.exists)
+    return info.state in ("inactive", "worker", "daemon_down")
+
+
+def _may_start_again(info: HostInfo) -> bool:
+    """An engine that a recovery stops is started afterwards, which would cut a damaged raft log short."""
+    return bool(info.cluster_id) and not has_damaged_store(info)
+
+
+def _startable_reason(host: str, units: t.Sequence[str]) -> str:
+    """An engine does not answer while it starts, between two crashes, and while the activation guard avoids its socket."""
+    if f"{SWITCH}.service" in units:
+        return f"{host}: another operation has stopped its engine, and will start it again; wait until that has ended"
+    stop = shlex.quote(shlex.join(["systemctl", "stop", *units]))
+    return (
+        f"{host}: its engine does not answer, but {' and '.join(units)} can start it at any time; "
+        f"run: ansible {shlex.quote(host)} --become -a {stop}"
+    )
 
 
 def _unverified_outsiders(

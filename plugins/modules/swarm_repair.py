@@ -121,7 +121,9 @@ damage:
   elements: dict
   contains:
     kind:
-      description: V(raft_log), V(snapshot), V(task_database), V(state_file), V(certificate), V(key) or V(engine).
+      description:
+        - V(raft_log), V(snapshot), V(task_database), V(state_file), V(certificate), V(key) or V(engine).
+        - Since 1.1.0 also V(rolled_back), for an intact raft log that lacks entries which this manager has acknowledged.
       type: str
     message: {description: What is wrong., type: str}
     repair: {description: What a repair does about it; empty if it cannot., type: str}

@@ -15,6 +15,7 @@ if t.TYPE_CHECKING:
 
 _ROUTINE = re.compile(r'level(=|":")(trace|debug|info|warn)')
 _FATAL = re.compile(r'^(panic:|fatal error:|failed to |unable to )|level(=|":")(fatal|panic)')
+_PANIC = re.compile(r'level(=|":")panic')
 _ERROR = re.compile(r'level(=|":")error')
 #: Limits the time that a search takes in the journal of an engine that has run for months.
 _MOST_LINES = 10000
@@ -34,9 +35,15 @@ def last_failure(run: Runner, unit: str) -> str:
     invocation = re.search(r"^_SYSTEMD_INVOCATION_ID=\w+$", newest, re.MULTILINE)
     lines = _lines(run, unit, invocation[0]) if invocation else []
     fatal = [line for line in lines if _FATAL.search(line)]
-    crashes = [line for line in fatal if line.startswith(("panic:", "fatal error:"))]
+    # Go prints a panic that was logged once more, but only as a pointer to the log entry.
+    crashes = [line for line in fatal if _PANIC.search(line) or line.startswith(("panic:", "fatal error:"))]
     unformatted = [line for line in lines[-1:] if not re.search(r'level(=|":")|^\d{4}/', line)]  # such as a bad flag
     return next(map(message_of, [*crashes, *reversed(fatal), *unformatted]), "")
+
+
+def panics(run: Runner, unit: str) -> list[str]:
+    """The messages of level panic in the newest lines of all runs, oldest first."""
+    return [message_of(line) for line in _lines(run, unit) if _PANIC.search(line)]
 
 
 def recent_lines(run: Runner, unit: str, *, seconds: float) -> list[str]:
@@ -56,6 +63,6 @@ def message_of(line: str) -> str:
     return redacted(": ".join(parts) if re.search(r'level(=|":")', line) and parts else line)
 
 
-def _lines(run: Runner, unit: str, selection: str) -> list[str]:
-    argv = ["journalctl", f"_SYSTEMD_UNIT={unit}", selection, f"--lines={_MOST_LINES}", "--output=cat", "--quiet"]
+def _lines(run: Runner, unit: str, *selection: str) -> list[str]:
+    argv = ["journalctl", f"_SYSTEMD_UNIT={unit}", *selection, f"--lines={_MOST_LINES}", "--output=cat", "--quiet"]
     return [line for line in run(argv)[1].splitlines() if line.strip()]

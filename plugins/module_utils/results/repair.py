@@ -11,7 +11,9 @@ import typing as t
 from .backup_info import RaftMember
 from .steps import Step
 
-DamageKind = t.Literal["raft_log", "snapshot", "task_database", "state_file", "certificate", "key", "engine"]
+DamageKind = t.Literal[
+    "raft_log", "snapshot", "rolled_back", "task_database", "state_file", "certificate", "key", "engine"
+]
 #: C(none): nothing is damaged. C(in_place): files are replaced while the engine runs. C(restart): likewise, then the
 #: engine restarts. C(alone): a repaired copy is swapped in, and leads the swarm alone. C(replicate): the raft store must
 #: be sent again by another manager.
@@ -28,8 +30,8 @@ class Damage:
 
     @property
     def is_in_store(self) -> bool:
-        """Whether it keeps the engine from reading all of its raft store."""
-        return self.kind in ("raft_log", "snapshot", "key")
+        """Whether the engine cannot get all that its raft store once had."""
+        return self.kind in ("raft_log", "snapshot", "rolled_back", "key")
 
 
 @dataclasses.dataclass(frozen=True)

@@ -49,7 +49,7 @@ class RepairAlone(ForceNewCluster):
                 require_down(facts, self.peers_of(facts), down=self.params["down_managers"])
             self.plan_workloads(copy, facts)
             boot(self.host, copy, facts)
-        # A repair keeps the address. Whether that still leads to this host is a question for quorate.swarm.health.
+        # A repair keeps the address. The role warns if that no longer leads to this host.
         self.lone.addresses = {*self.lone.addresses, host_of(facts.address or "")}
         try:
             return self.replace_state()[1].quarantine

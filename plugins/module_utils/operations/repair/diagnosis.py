@@ -18,13 +18,13 @@ from ...module import Host
 from ...raft import store as raft_store
 from ...raft import wal
 from ...results.backup_info import RaftMember
-from ...results.repair import Damage, IdentityRequest, LogEnd, Method, Obstacle, RepairResult
+from ...results.repair import Damage, IdentityRequest, LogEnd, Loss, Method, Obstacle, RepairResult
 from ...state import node_keys
 from ...state.network_settings import NetworkSettings
 from ...state.suspension import current_state, suspended_quarantines
 from ...state.task_database import task_database_damage
 from ..hosts.startable import ADDRESS, CONFIGURATION, start_problems
-from . import files
+from . import crashes, files
 from .loss import loss_of
 from .stored import ATTEMPTED, StoredState
 
@@ -68,6 +68,7 @@ class Diagnosis:
         damage: What is wrong.
         refusal: Why it cannot be repaired from this disk; None if it can.
         replacements: The small files to write. Empty for a worker that still needs its identity.
+        discards_tasks: Whether the task database is set aside.
     """
 
     def __init__(self, host: Host) -> None:
@@ -77,13 +78,17 @@ class Diagnosis:
         self.damage: list[Damage] = []
         self.refusal: SwarmError | None = None
         self.replacements: files.Replacements = {}
+        self.discards_tasks = False
         self._position: raft_store.RaftPosition | None = None
+        self._rollback: crashes.Rollback | None = None
         if not self.stored.role:
             return
         self.damage = [*files.file_damage(self.stored), *self._task_database_damage(), *self._key_damage()]
         if self.stored.role == "manager":
-            self.damage += self._store_damage()
-        self.damage = self.damage or list(self._engine_damage())
+            self.damage += self._store_damage() or self._rollback_damage()
+        self.discards_tasks = any(damage.kind == "task_database" for damage in self.damage)
+        if not self.damage:
+            self._add_engine_damage()
         try:
             self._prepare()
         except MissingLibrary:
@@ -120,7 +125,7 @@ class Diagnosis:
         if not self.damage:
             return "none"
         if is_manager and self.has_damaged_store:
-            return "alone" if is_alone and not self.is_loaded else "replicate"
+            return "alone" if is_alone and not self.is_loaded and not self._rollback else "replicate"
         if self.state == "manager" or (self.is_loaded and not files.is_expired(self.stored)):
             return "in_place"
         return "alone" if is_manager and is_alone else "restart"
@@ -181,14 +186,31 @@ class Diagnosis:
                 return []
             time.sleep(_CONFIRM)
 
-    def _engine_damage(self) -> t.Iterator[Damage]:
+    def _rollback_damage(self) -> list[Damage]:
+        if self.state != "manager" and self._position is not None:
+            self._rollback = crashes.logged_rollback(self._host, self._position.last_index)
+        if self._rollback is None:
+            return []
+        message = (
+            "its raft log lacks entries that it has acknowledged, as after a rollback to a snapshot of the machine "
+            f'(the engine panics with "{self._rollback.message}")'
+        )
+        return [Damage("rolled_back", message, _REBUILD)]
+
+    def _add_engine_damage(self) -> None:
         """A swarm that does not start although its files are intact, as after a disk that was full."""
         if self.state == "error":
-            yield Damage("engine", f"the swarm did not start: {self._engine_error}", "restart the engine")
+            message, self.discards_tasks = f"the swarm did not start: {self._engine_error}", True
         elif self.state == "inactive":
-            yield Damage("engine", "the engine has not loaded its swarm state", "restart the engine")
+            message, self.discards_tasks = "the engine has not loaded its swarm state", True
         elif self.state == "daemon_down" and self._host.daemon.has_failed():
-            yield Damage("engine", "the engine has crashed", "start it without its task database")
+            crash = crashes.last_crash(self._host)
+            message = f'the engine has crashed with "{crash}"' if crash else "the engine has crashed"
+            self.discards_tasks = not crash or crashes.is_of_swarm(crash)
+        else:
+            return
+        repair = "restart the engine without its task database" if self.discards_tasks else "restart the engine"
+        self.damage.append(Damage("engine", message, repair))
 
     def _has_swarm(self) -> bool:
         return self.is_decoded and self.stored.cluster_object is not None
@@ -258,9 +280,16 @@ class Diagnosis:
             unfinished=bool(suspended_quarantines(self._host.state.path)),
             managers=[RaftMember(node, host_of(address)) for node, address in sorted(self.managers.items())],
             log_end=self._log_end(),
-            loss=loss_of(stored) if has_swarm and self.has_damaged_store else None,
+            loss=self._loss() if has_swarm and self.has_damaged_store else None,
             identity_request=self._identity_request(),
         )
+
+    def _loss(self) -> Loss:
+        if self._rollback is None:
+            return loss_of(self.stored)
+        entries = self._rollback.missing_entries
+        summary = f"At least {entries} committed entries are lost, because they were written after the snapshot"
+        return Loss(entries, may_be_more=True, drops_committed=False, readable=[], summary=[summary])
 
     def _obstacle(self) -> Obstacle:
         if self.refusal is None:

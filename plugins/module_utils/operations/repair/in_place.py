@@ -21,6 +21,7 @@ from ...state import node_keys, suspension
 from ...state.directory import utc_stamp
 from ..hosts.restart import restart_engine
 from ..hosts.standalone import start_containers
+from .crashes import last_crash
 from .diagnosis import Diagnosis, engine_state
 from .protection import protected
 from .trial import boot, trial_copy
@@ -47,7 +48,7 @@ def _replace_files(directory: Path, diagnosis: Diagnosis) -> Path | None:
         if name in diagnosis.replacements and original.exists and original.content != diagnosis.replacements[name]:
             replace_file(_place_in(quarantine, name), original.content)
     tasks = directory / TASK_DATABASE
-    if tasks.exists() and any(damage.kind in ("task_database", "engine") for damage in diagnosis.damage):
+    if tasks.exists() and diagnosis.discards_tasks:
         shutil.move(str(tasks), _place_in(quarantine, TASK_DATABASE))
         sync_directory(tasks.parent)
     if quarantine.exists():
@@ -72,7 +73,10 @@ def _restart(host: Host, diagnosis: Diagnosis) -> None:
     text = node_keys.unlock_key_text(key) if key else ""
     restart_engine(host, unlock_key=text, timeout=host.params["wait_timeout"])
     state, message = engine_state(host)
+    if state == "daemon_down":
+        message = last_crash(host)
     if state in ("error", "inactive", "daemon_down"):
         cause = f"its files are repaired, but its state is {state}{f': {message}' if message else ''}"
-        raise EngineError("start the swarm on this node", cause, host.daemon.see_journal)
+        remedy = f"{host.daemon.see_journal}, and run quorate.swarm.health for the remaining options"
+        raise EngineError("start the swarm on this node", cause, remedy)
     start_containers(host, drained=state not in ("manager", "worker"))

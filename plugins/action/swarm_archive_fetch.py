@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import dataclasses
 import os
+import shlex
 import typing as t
 
 from ansible.plugins.action import ActionBase
@@ -19,7 +20,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.archive.choice impor
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import ENCRYPTED, cluster_of_name
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.places import names_place
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations import parse_directory
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import unquoted
@@ -60,6 +61,9 @@ class ActionModule(ActionBase):
             options["folder"] = stage() if here == "localhost" else self._make_tmp_path()
         answer: Json = self._execute_module(module_args=options, task_vars=task_vars)
         answer.pop("invocation", None)  # since ansible-core 2.22 it has the passwords
+        has_searched = options.get("directory") or (is_path(archive) and is_latest(os.path.basename(archive)))
+        if has_searched and answer.get("error") == CopyFailed.kind:
+            answer["msg"] = f"{answer['msg']} {_where_it_looked(here, to)}"
         if not archive or answer.get("failed"):
             return {**result, **answer}
         found = decode(FetchedArchive, answer)
@@ -91,6 +95,15 @@ class ActionModule(ActionBase):
         if restic := settings.get("swarm_archive_restic"):
             return {**options, **source_options(restic, "use swarm_archive_restic")}
         return {**options, "directory": settings.get("swarm_backup_directory") or "/var/backups/quorate-swarm"}
+
+
+def _where_it_looked(here: str, to: str) -> str:
+    """Backups are written on the managers, but by default an archive is taken from the controller."""
+    if here != "localhost":
+        return f"That directory is on {here}."
+    if to in ("", "localhost"):
+        return "That directory is on the controller."
+    return f"That directory is on the controller. To look on {to}, add -e swarm_archive_on={shlex.quote(to)}"
 
 
 def _with_controller_paths(options: Json, archive: str) -> Json:

@@ -1,14 +1,40 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Select from the archives of one swarm."""
+"""Read the listings of archives, and select from those of one swarm."""
 
 from __future__ import annotations
 
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import has_come
-from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchiveInfo
+from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchiveInfo, BackupInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import BadResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.options.health import HealthOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.advice import Archive
+
+
+def listed_archives(outcome: Outcome[BackupInfo]) -> list[ArchiveInfo]:
+    """A failed listing may still have archives. With C(failed_when: false), only its message shows the failure."""
+    try:
+        return outcome.read_as(BackupInfo).archives
+    except BadResult:
+        if outcome.succeeded and not outcome.message:
+            raise
+        return []
+
+
+def stored_archives(play: Play) -> list[Archive]:
+    """The good archives of all swarms, each with the host that has it."""
+    archives_on = play.options_for(HealthOptions).archives_on
+    return [
+        Archive(archives_on or host, archive.path, archive.manifest)
+        for host, outcome in play.outcomes("archives", BackupInfo).items()
+        for archive in listed_archives(outcome)
+        if archive.good and archive.manifest
+    ]
 
 
 def created_at(archive: ArchiveInfo) -> str:

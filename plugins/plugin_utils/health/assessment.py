@@ -45,6 +45,7 @@ CHECKS: tuple[t.Callable[[Context], Findings], ...] = (
     consensus.check_agreement,
     engines.check_startable,
     engines.check_stopped_containers,
+    engines.check_unattached_containers,
     clocks.check_skew,
     clocks.check_certificates_valid,
     network.check_ports,
@@ -72,6 +73,7 @@ CHECKS: tuple[t.Callable[[Context], Findings], ...] = (
     unlock_keys.check_escrowed,
     certificates.check_root_ca_age,
     unlock_keys.check_age,
+    backups.check_replaced_swarm,
     backups.check_archives,
     expectations.check_expectations,
 )

@@ -6,11 +6,13 @@
 from __future__ import annotations
 
 import dataclasses
-import re
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.repair.crashes import is_of_swarm
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import StartProblem
 from ansible_collections.quorate.swarm.plugins.module_utils.results.repair import RepairResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.archives import stored_archives
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.commands import rejoin_command
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import (
     Finding,
     Findings,
@@ -27,13 +29,13 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.diagnosing im
     has_wrong_clock,
     swarms_of_keys,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import api_host
 
 CANNOT_START, FAILED = "engine_cannot_start", "engine_failed"
-_FAILING = ("daemon_down", "pending", "error", "unsettled")
+#: With autolock, an engine that has crashed is locked after its restart.
+_FAILING = ("daemon_down", "pending", "error", "unsettled", "locked")
 #: Start problems that lie outside the state directory, so that a repair refuses until they are fixed.
 _OF_HOST = ("configuration", "address")
-#: A crash with another message has nothing to do with the swarm state.
-_OF_SWARM = re.compile(r"^panic|^fatal error|cluster|swarm")
 
 
 def hosts_to_diagnose(play: Play) -> dict[str, str]:
@@ -85,10 +87,16 @@ class Troubles:
         found = self.findings(host) if host in self.infos else ()
         return next((finding for finding in found if finding.id in (CANNOT_START, FAILED)), None)
 
+    def has_damaged_store(self, host: str) -> bool:
+        diagnosis = self._diagnosis(host)
+        return diagnosis is not None and diagnosis.has_damaged_store
+
     def findings(self, host: str) -> Findings:
+        yield from self._other_data_root(host)
         info, diagnosis, problems = self.infos[host], self._diagnosis(host), self._start_problems(host)
         message = info.facts.engine_error
-        state = f'{info.why}, and Docker says "{message}"' if message else info.why
+        is_quoted = not message or any(message in problem.message for problem in problems)
+        state = info.why if is_quoted else f'{info.why}, and Docker says "{message}"'
         if diagnosis and diagnosis.start_hazard:
             yield Finding(
                 "start_would_lose_data", "error", diagnosis.start_hazard, host, remedy=self._keep_from_starting(host)
@@ -105,6 +113,24 @@ class Troubles:
             what = f"{state}. No damage was found on disk{self._gap(host)}"
             yield Finding(FAILED, "error", what, host, remedy=self._remedy_without_damage(host))
 
+    def _other_data_root(self, host: str) -> Findings:
+        facts = self.infos[host].facts
+        if facts.state != "inactive" or not facts.unused_states:
+            return
+        what = (
+            f"its engine uses the data root {facts.engine.root_dir}, but there is swarm state in "
+            f"{' and '.join(facts.unused_states)}"
+        )
+        remedy = (
+            "If that state is obsolete, move it away. Otherwise correct data-root in daemon.json or on the command line "
+            "of dockerd, or remove a second installation of Docker. Then run: "
+            f"{module_command(host, 'swarm_engine', 'state=restarted')}"
+        )
+        yield Finding("other_data_root", "error", what, host, remedy=remedy)
+
+    def _repair_remedy(self, host: str) -> str:
+        return remedy_for(host, self.infos, self.diagnoses, stored_archives(self.play))
+
     def _start_problems(self, host: str) -> list[StartProblem]:
         """A diagnosis replaces what swarm_info found in the state directory: it sees more, and knows the remedy."""
         found, diagnosis = self.infos[host].facts.start_problems or [], self._diagnosis(host)
@@ -119,7 +145,7 @@ class Troubles:
         elif of_host:
             remedy = f"After the other remedy for {host}, run: {REPAIR}"
         else:
-            remedy = remedy_for(host, self.infos, self.diagnoses)
+            remedy = self._repair_remedy(host)
         return [*of_host, *(StartProblem(each.kind, each.message, remedy) for each in damage)]
 
     def _gap(self, host: str) -> str:
@@ -128,9 +154,12 @@ class Troubles:
 
     def _remedy_without_damage(self, host: str) -> str:
         info, diagnosis = self.infos[host], self._diagnosis(host)
-        is_of_swarm = info.state in ("error", "inactive") or _OF_SWARM.search(info.facts.engine_error or "")
-        if is_of_swarm and diagnosis and diagnosis.damage:
-            return remedy_for(host, self.infos, self.diagnoses)
+        swarm_has_failed = info.state in ("error", "inactive") or is_of_swarm(info.facts.engine_error or "")
+        if swarm_has_failed and diagnosis and diagnosis.damage:
+            remedy = self._repair_remedy(host)
+            if diagnosis.role == "manager" and api_host(self.infos, diagnosis.cluster_id):
+                return f"{remedy}. If it fails again, replace its state from the other managers: {rejoin_command(host)}"
+            return remedy
         state = "started" if info.state == "daemon_down" else "restarted"
         return f"Remove the cause, then run: {module_command(host, 'swarm_engine', f'state={state}')}"
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 import collections
 import dataclasses
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import OMIT_NONE
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import QuorumHealth
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.releases import Profile
@@ -122,6 +123,7 @@ class StrayHost:
     host: str
     state: str
     problem: str  #: empty if that is harmless
+    data_root: str | None = dataclasses.field(default=None, metadata=OMIT_NONE)  #: of an engine that answers
 
 
 @dataclasses.dataclass(frozen=True)

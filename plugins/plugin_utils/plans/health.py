@@ -15,8 +15,8 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchiveInfo, BackupInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.repair import RepairResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock_key import UnlockKeyResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import BadResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.expectation import unmet_expectations
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.archives import listed_archives
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.assessment import assess
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks.network import check_ports
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context, EscrowCheck
@@ -36,7 +36,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.settling import unsettled_reasons
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.health import HealthOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.choice import swarm_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import LEADERLESS, Swarm, strays, swarms_of
@@ -174,19 +173,9 @@ def _archives_by_cluster(play: Play) -> collections.defaultdict[str | None, list
     """Group the archives of all hosts. Those without a readable manifest have the key None."""
     archives: collections.defaultdict[str | None, list[ArchiveInfo]] = collections.defaultdict(list)
     for outcome in play.outcomes("archives", BackupInfo).values():
-        for archive in _listed_archives(outcome):
+        for archive in listed_archives(outcome):
             archives[archive.manifest.cluster.id if archive.manifest else None].append(archive)
     return archives
-
-
-def _listed_archives(outcome: Outcome[BackupInfo]) -> list[ArchiveInfo]:
-    """A failed listing may still have archives. With C(failed_when: false), only its message shows the failure."""
-    try:
-        return outcome.read_as(BackupInfo).archives
-    except BadResult:
-        if outcome.succeeded and not outcome.message:
-            raise
-        return []
 
 
 def _escrow_check(play: Play, swarm: Swarm) -> EscrowCheck | None:
@@ -201,11 +190,11 @@ def _escrow_check(play: Play, swarm: Swarm) -> EscrowCheck | None:
 def _stray_host(host: str, troubles: Troubles, problem: str) -> StrayHost:
     """Add the findings about its engine, because a damaged certificate may be why the host's swarm is unknown."""
     info = troubles.infos[host]
-    has_swarm = info.state != "inactive" or host in troubles.diagnoses
+    has_swarm = info.state != "inactive" or host in troubles.diagnoses or info.facts.unused_states
     findings = [_describe(finding) for finding in troubles.findings(host)] if has_swarm else []
     if findings:
         problem = f"{info.why}, and its swarm is unknown. {' '.join(findings)}"
-    return StrayHost(host, info.state, problem)
+    return StrayHost(host, info.state, problem, info.facts.engine.root_dir)
 
 
 def report(play: Play) -> HealthResult:
@@ -231,7 +220,8 @@ def _report_lines(result: HealthResult) -> list[str]:
     for other in result.others:
         if not other.problem:
             reason = "it is a worker" if other.state == "worker" else "it is in no swarm"
-            lines.append(f"host {other.host}: nothing to check, {reason}")
+            data_root = f" (data root {other.data_root})" if other.data_root and other.state == "inactive" else ""
+            lines.append(f"host {other.host}: nothing to check, {reason}{data_root}")
     return lines
 
 

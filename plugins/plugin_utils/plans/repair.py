@@ -80,6 +80,7 @@ class RepairPlan(Plan):
     home: str = ""  #: a manager of the swarm once it is repaired
     replicates: bool = False  #: whether there is a rescue, the end of one, or a rejoin
     holds_tasks: bool = False  #: whether the repair of the members may bring the quorum back
+    address_warnings: list[str] = dataclasses.field(default_factory=list)  #: repeated in the report
     acts: bool = False  #: whether there is work, outside check mode
 
 
@@ -203,6 +204,8 @@ def plan(play: Play) -> RepairPlan:
         _add_fencing(result, play, diagnoses)
     if choice.alone:
         _add_loss(result, play, diagnoses)
+    result.address_warnings = description.address_warnings(play, choice, diagnoses)
+    result.lines += result.address_warnings
     result.intent, result.acts = _intent(result), not play.check
     return result
 
@@ -428,4 +431,4 @@ def report(play: Play) -> RepairReport:
         lost_entries=alone.loss.entries if alone and alone.loss else 0,
         parked=parking.still_parked(play),
     )
-    return RepairReport(lines=rejoins.lines, failures=failures, stats=stats)
+    return RepairReport(lines=[*rejoins.lines, *planned.address_warnings], failures=failures, stats=stats)

@@ -5,9 +5,14 @@
 
 from __future__ import annotations
 
+import dataclasses
+import shlex
+import typing as t
+
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import RaftMember
+from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest import Manifest
 from ansible_collections.quorate.swarm.plugins.module_utils.results.repair import LogEnd, RepairResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.choice import (
@@ -22,13 +27,30 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.rescue import
 REPAIR = "ansible-playbook quorate.swarm.repair"
 
 
-def remedy_for(host: str, infos: HostInfos, diagnoses: Diagnoses) -> str:
+@dataclasses.dataclass(frozen=True)
+class Archive:
+    host: str  #: the one that stores it
+    path: str
+    manifest: Manifest
+
+    def command(self, restore_host: str) -> str:
+        return restore_command(restore_host, shlex.quote(self.path), self.host)
+
+
+def newest_of(archives: t.Iterable[Archive], cluster_id: str = "") -> Archive | None:
+    """The newest archive of a swarm. Without a cluster ID, that of any swarm."""
+    own = [archive for archive in archives if cluster_id in ("", archive.manifest.cluster.id)]
+    return max(own, key=lambda archive: archive.manifest.created, default=None)
+
+
+def remedy_for(host: str, infos: HostInfos, diagnoses: Diagnoses, archives: t.Iterable[Archive]) -> str:
     """What to do about a host that has a diagnosis; empty if that found no damage.
 
     Args:
         host: The host.
         infos: All hosts of the play.
         diagnoses: The results of swarm_repair in check mode. Hosts without one count as undamaged.
+        archives: Those that a restore could use.
     """
     found = diagnoses[host]
     if not found.damage:
@@ -41,7 +63,12 @@ def remedy_for(host: str, infos: HostInfos, diagnoses: Diagnoses) -> str:
     try:
         return _command(choose(cluster_id, infos, own), infos, own)
     except BeyondRepair as error:
-        return f"It cannot be repaired ({error.cause}). Restore a backup: {restore_command(host, 'latest')}"
+        archive = newest_of(archives, cluster_id)
+        if archive:
+            restore = f"Restore the backup of {archive.manifest.created}: {archive.command(host)}"
+        else:
+            restore = f"No archive was found. If you have a copy elsewhere, run: {restore_command(host, 'FILE')}"
+        return f"It cannot be repaired ({error.cause}). {restore}"
     except Refused as error:
         return (
             f"{error.cause}. {error.remedy}" if found.obstacle != "unlock_key" else f"{error.remedy}, and run: {REPAIR}"
@@ -54,6 +81,11 @@ def restore_command(host: str, archive: str, archive_on: str = "") -> str:
         f"ansible-playbook quorate.swarm.restore -e restore_host={host} -e swarm_archive={archive}{source} "
         "-e restore_replace_state=true"
     )
+
+
+def move_command(host: str) -> str:
+    options = f"-e move_manager_hosts={shlex.quote(host)} -e move_manager_confirmed=true"
+    return f"ansible-playbook quorate.swarm.move_manager {options}"
 
 
 def _command(choice: Choice, infos: HostInfos, diagnoses: Diagnoses) -> str:

@@ -5,25 +5,18 @@
 
 from __future__ import annotations
 
-import dataclasses
-import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import BackupInfo
-from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest import Manifest
+from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_addresses import kind_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.advice import restore_command
+from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.advice import (
+    Archive,
+    move_command,
+    newest_of,
+    restore_command,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.choice import Choice, Diagnoses
-
-
-@dataclasses.dataclass(frozen=True)
-class Archive:
-    host: str
-    path: str
-    manifest: Manifest
-
-    def command(self, restore_host: str) -> str:
-        return restore_command(restore_host, shlex.quote(self.path), self.host)
 
 
 def newest_archive(play: Play, cluster_id: str) -> Archive | None:
@@ -32,9 +25,9 @@ def newest_archive(play: Play, cluster_id: str) -> Archive | None:
         Archive(host, archive.path, archive.manifest)
         for host, outcome in play.outcomes("archives", BackupInfo).items()
         for archive in (outcome.value.archives if outcome.value else ())
-        if archive.good and archive.manifest and cluster_id in ("", archive.manifest.cluster.id)
+        if archive.good and archive.manifest
     ]
-    return max(archives, key=lambda archive: archive.manifest.created, default=None)
+    return newest_of(archives, cluster_id)
 
 
 def remaining_option(host: str, archive: Archive | None) -> str:
@@ -74,6 +67,20 @@ def action_lines(choice: Choice, diagnoses: Diagnoses) -> t.Iterator[str]:
             "WARNING: when the quorum returns, Swarm may start an unpinned service on another node, with an empty volume. "
             "Its data stays on the old node. Afterwards, check with 'docker service ps' where such services run"
         )
+
+
+def address_warnings(play: Play, choice: Choice, diagnoses: Diagnoses) -> list[str]:
+    """A repaired manager keeps its raft address, even if its host has another one by now."""
+    warnings = []
+    for host in filter(None, [*choice.members, choice.alone]):
+        info, found = play.infos[host], diagnoses[host]
+        address = next((manager.address for manager in found.managers if manager.id == found.node_id), "")
+        if info.facts.addresses is not None and kind_of(info, address, play.address_of(host)) == "none":
+            warnings.append(
+                f"WARNING: {host} keeps the raft address {address}, which the host does not have, so other nodes cannot "
+                f"reach it there. After the repair, run: {move_command(host)}"
+            )
+    return warnings
 
 
 def loss_lines(choice: Choice, diagnoses: Diagnoses, archive: Archive | None) -> t.Iterator[str]:

@@ -131,7 +131,7 @@ def _facts_after_a_role_change(host: Host) -> StateFacts:
 
 def _address_remedy(facts: StateFacts, listen_address: str) -> str:
     """A move changes the listen address along with the raft address. A separate one needs a new value."""
-    move = "quorate.swarm.move_manager -e move_manager_confirmed=true"
+    move = "ansible-playbook quorate.swarm.move_manager -e move_manager_confirmed=true"
     if len(facts.known_managers) != 1:
         return f"Add {listen_address} to this host again, or run quorate.swarm.move_manager"
     if listen_address == host_of(facts.address or ""):

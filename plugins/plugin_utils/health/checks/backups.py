@@ -10,9 +10,40 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.archives impo
     created_at,
     future_archives,
     newest_archive,
+    stored_archives,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.advice import newest_of
+
+
+def check_replaced_swarm(context: Context) -> Findings:
+    """Some installers run C(docker swarm leave --force) and C(docker swarm init). Only the archives show that."""
+    if context.cluster is None or not context.cluster.created:
+        return
+    created = f"{context.cluster.created[:19]}Z"  # without the fraction of a second, as in a manifest
+    hosts = {info.hostname: host for host, info in context.swarm.infos.items() if info.hostname}
+    in_use = {info.cluster_id for info in context.troubles.infos.values()}
+    former = newest_of(
+        archive
+        for archive in stored_archives(context.play)
+        if archive.manifest.cluster.id not in in_use
+        and archive.manifest.node.hostname in hosts
+        and archive.manifest.created <= created
+    )
+    if former is None:
+        return
+    host = hosts[former.manifest.node.hostname]
+    what = (
+        f"this swarm was created at {created}, and before that {host} was a manager of swarm "
+        f"{former.manifest.cluster.id}, whose newest archive is {former.path} on {former.host}"
+    )
+    remedy = (
+        "If the new swarm is intended, back it up. Otherwise, to see the plan for restoring the earlier one, run: "
+        f"{former.command(host)} -e restore_allow_other_cluster=true"
+    )
+    is_adopted = newest_archive(context.archives, context.play.now) is not None
+    yield Finding("swarm_replaced", "info" if is_adopted else "warning", what, host, remedy=remedy)
 
 
 def check_archives(context: Context) -> Findings:

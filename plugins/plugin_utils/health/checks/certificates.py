@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import days_since, moment
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.commands import removal_command
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings
 
@@ -49,8 +50,18 @@ def check_root_ca_expiry(context: Context) -> Findings:
 
 
 def check_root_rotation(context: Context) -> Findings:
-    if context.cluster and context.cluster.root_rotation_in_progress:
-        remedy = "Wait until all nodes have new certificates; a node that is down blocks the rotation"
+    """A rotation waits for every node of the list."""
+    if not context.cluster or not context.cluster.root_rotation_in_progress:
+        return
+    down = [node for node in context.nodes if node.state in ("down", "disconnected")]
+    for node in down:
+        what = (
+            f"a root CA rotation cannot finish while this node is {node.state}, and the old CA stays valid until then"
+        )
+        remedy = f"Bring the node back. If it is gone for good: {removal_command(node.id)}"
+        yield Finding("root_rotation_blocked", "warning", what, context.name_of(node), remedy=remedy)
+    if not down:
+        remedy = "Wait until all nodes have new certificates"
         yield Finding("root_rotation", "info", "a root CA rotation is in progress", remedy=remedy)
 
 

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import collections
+import shlex
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.releases import defects_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
@@ -25,6 +26,20 @@ def check_stopped_containers(context: Context) -> Findings:
             yield Finding("containers_left_stopped", "warning", what, host, remedy=remedy)
 
 
+def check_unattached_containers(context: Context) -> Findings:
+    for host, info in sorted(context.swarm.infos.items()):
+        errors = info.facts.unattached_containers or {}
+        names = sorted(set(errors).difference(info.facts.stopped_containers or ()))
+        if names:
+            quoted = "; ".join(f'{name}: "{errors[name]}"' for name in names)
+            what = (
+                f"standalone containers on overlay networks have not started, and Docker does not try again ({quoted})"
+            )
+            start = shlex.quote(shlex.join(["docker", "start", *names]))
+            remedy = f"Once the node is ready and active, run: ansible {host} --become -a {start}"
+            yield Finding("container_not_attached", "warning", what, host, remedy=remedy)
+
+
 def check_versions(context: Context) -> Findings:
     versions = collections.defaultdict(list)
     for node in context.nodes:
@@ -32,7 +47,7 @@ def check_versions(context: Context) -> Findings:
             versions[node.engine_version].append(node.hostname or node.id)
     if len(versions) > 1:
         what = "; ".join(f"engine {version} on {', '.join(names)}" for version, names in sorted(versions.items()))
-        remedy = "Upgrade all nodes to one version: quorate.swarm.maintain -e maintain_engine_version=newest"
+        remedy = "Upgrade all nodes to one version: ansible-playbook quorate.swarm.maintain -e maintain_engine_version=newest"
         yield Finding("engines_mixed", "warning", what, remedy=remedy)
 
 

@@ -6,13 +6,16 @@
 from __future__ import annotations
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import quorum
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.commands import rejoin_command, removal_command
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
-from ansible_collections.quorate.swarm.plugins.plugin_utils.health.engine_trouble import described_state
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.engine_trouble import CANNOT_START, described_state
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings, from_reasons
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_addresses import addresses_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.advice import move_command
 
-_RESTART = "quorate.swarm.health -e health_remedy=restart -e health_confirmed=true"
+_UNLOCK = "ansible-playbook quorate.swarm.unlock"
+_RESTART = "ansible-playbook quorate.swarm.health -e health_remedy=restart -e health_confirmed=true"
 
 
 def check_reachable(context: Context) -> Findings:
@@ -27,23 +30,38 @@ def check_reachable(context: Context) -> Findings:
 
 
 def _unreachable_remedy(name: str, info: HostInfo | None) -> str:
-    if info is None or info.state == "unreachable":
-        first = "Check that the host is running and can reach the other managers" if info else "Start its host"
-        remove = f"quorate.swarm.remove_node -e remove_node_node={name} -e remove_node_confirmed=true"
-        return f"{first}. If it is gone for good: {remove}"
     first = {
-        "daemon_down": f"Start its engine: {_RESTART}",
+        None: "Start its host",
+        "unreachable": "Check that the host is running and can reach the other managers",
         "failed": "Find out why the host does not answer; a frozen host needs a reboot",
-    }.get(info.state, "Check that it can reach the other managers on TCP port 2377")
-    rejoin = f"quorate.swarm.rejoin_manager -e rejoin_manager_host={name} -e rejoin_manager_confirmed=true"
-    return f"{first}. If it is broken for good: {rejoin}"
+        "daemon_down": f"Start its engine: {_RESTART}",
+    }.get(info.state if info else None, "Check that it can reach the other managers on TCP port 2377")
+    if info is None or info.is_silent:  # only the host itself can leave and join
+        return f"{first}. If it is gone for good: {removal_command(name)}"
+    return f"{first}. If it is broken for good: {rejoin_command(name)}"
 
 
 def check_locked(context: Context) -> Findings:
     for host, info in sorted(context.swarm.infos.items()):
         if info.state == "locked":
-            remedy = f"Run quorate.swarm.unlock --limit {host}, with the key or the escrow"
+            remedy = _locked_remedy(context, host)
             yield Finding("manager_locked", "error", "the manager is locked (autolock)", host, remedy=remedy)
+
+
+def _locked_remedy(context: Context, host: str) -> str:
+    """Running managers have the key in memory, but Docker gives it out only while they have a quorum."""
+    if context.troubles.has_damaged_store(host):
+        return f"Fix {CANNOT_START} first: an unlock will not help"
+    remedy = f"With the key in swarm_unlock_keys or in the escrow, run: {_UNLOCK}"
+    if context.key and context.key.current_entry:
+        return remedy
+    if context.swarm.host:
+        return (
+            f"If you do not have the key, get it now with 'docker swarm unlock-key' on {context.swarm.host}, and restart "
+            f"no other manager before you have stored it. {remedy}"
+        )
+    running = [name for name, info in sorted(context.swarm.infos.items()) if info.state == "quorum_lost"]
+    return f"Do not restart {', '.join(running)}, which would be locked too. {remedy}" if running else remedy
 
 
 def check_all_queried(context: Context) -> Findings:
@@ -80,5 +98,6 @@ def check_addresses(context: Context) -> Findings:
             if reason.code == "address_dynamic":
                 yield from from_reasons([reason], "warning", host)
             else:
-                move = f"quorate.swarm.move_manager -e move_manager_hosts={host} -e move_manager_confirmed=true"
-                yield Finding(reason.code, "error", reason.message, host, remedy=f"{reason.remedy}: {move}")
+                yield Finding(
+                    reason.code, "error", reason.message, host, remedy=f"{reason.remedy}: {move_command(host)}"
+                )

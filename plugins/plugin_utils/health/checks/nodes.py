@@ -9,6 +9,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.blocked_links import cut_off_hosts
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.commands import removal_command
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.engine_trouble import described_state
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings, module_command
@@ -30,7 +31,9 @@ def check_states(context: Context) -> Findings:
             what = f"the manager can run tasks, because its availability is {node.availability}"
             yield Finding("manager_runs_tasks", "warning", what, name, remedy="Run quorate.swarm.drain_managers")
         if node.state == "unknown" and (node.is_reachable or not node.manager):  # otherwise it is manager_unreachable
-            remedy = "Check that its engine is running and can reach the managers, or remove it with quorate.swarm.remove_node"
+            remedy = (
+                f"Check that its engine is running and can reach the managers, or remove it: {removal_command(node.id)}"
+            )
             yield Finding("node_unknown", "warning", "the node is in state unknown", name, remedy=remedy)
         if node.state in ("down", "disconnected") and not node.manager:
             yield _down_node(context, node, is_replaced=node.hostname in live, cut_off=cut_off)
@@ -38,7 +41,7 @@ def check_states(context: Context) -> Findings:
 
 def _down_node(context: Context, node: Node, *, is_replaced: bool, cut_off: t.Container[str]) -> Finding:
     what = f"this {node.role} is {node.state}"
-    remove = f"quorate.swarm.remove_node -e remove_node_node={node.id} -e remove_node_confirmed=true"
+    remove = removal_command(node.id)
     if is_replaced or node.role == "manager":
         evidence = "another node has its host name now" if is_replaced else "it is not a member of the quorum"
         what = f"{what}, and {evidence}: the entry is stale"

@@ -23,7 +23,7 @@ def check_escrowed(context: Context) -> Findings:
         yield Finding("unlock_key_unchecked", "warning", what, remedy="Fix this, then run again")
     elif key.current_entry is None:
         what = f"the current unlock key {key.unlock_key_fingerprint} is not in the escrow: managers that restart may stay locked"
-        remedy = "Store it: quorate.swarm.rotate_unlock_key -e rotate_unlock_key_policy=never"
+        remedy = "Store it: ansible-playbook quorate.swarm.rotate_unlock_key -e rotate_unlock_key_policy=never"
         yield Finding("unlock_key_not_in_escrow", "error", what, remedy=remedy)
 
 

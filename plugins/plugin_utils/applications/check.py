@@ -12,6 +12,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.parking import PARKED
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.restoring_label import RESTORING
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import data, network, tasks
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.problem import Problem
@@ -19,6 +20,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.options.swarm import
 
 SERVICE_MISSING = "service_missing"
 SERVICE_STOPPED = "service_stopped"
+_LEFT_DATA = "task_left_data"
+FINISH_RESTORE = "An unfinished restore_data has stopped it: run quorate.swarm.restore_data again"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -27,8 +30,10 @@ class Expected:
 
     #: The short name of the result of swarm_info from before the first change. Empty if nothing ran before.
     before: str = "info"
+    hosts: t.Collection[str] | None = None  #: the hosts that were inspected afterwards; by default all
     swarms: t.Collection[str] | None = None  #: the cluster IDs to check; by default all
     services: t.Collection[str] = ()  #: the names of services that must exist and work, however they were before
+    may_have_no_replicas: bool = False  #: whether these services may be scaled to 0
     all_services: bool = False  #: whether every service that should have tasks must work
     kinds: t.Collection[str] = ()  #: kinds of problems that fail the operation even if they are old
     #: Problems that never fail the operation, by service name or by kind, each with the reason. This overrides the rest.
@@ -110,6 +115,8 @@ class Comparison:
         site: SwarmOptions = self.now.play.site
         if kind in site.swarm_accepted_findings:
             return "listed in swarm_accepted_findings"
+        if kind == _LEFT_DATA and site.swarm_allow_empty_volumes:
+            return "swarm_allow_empty_volumes is set"
         if service in self._parked and not self._running_before.get(service):
             return "parked"
         return self.expected.excused_kinds.get(kind) or self.expected.excused_services.get(service, "")
@@ -122,13 +129,16 @@ class Comparison:
     def _absent_services(self) -> t.Iterator[Problem]:
         """Services that were requested or ran before, and are gone or scaled to zero."""
         services = {service.name: service for service in self.now.swarm.view.facts.services or ()}
+        restoring = self._labelled(RESTORING)
         ran = [name for name, running in self._running_before.items() if running]
         for name in sorted({*self.expected.services, *ran}):
             service = services.get(name)
             if service is None:
                 remedy = "Deploy it again, or recreate it with quorate.swarm.bring_back"
                 yield Problem(SERVICE_MISSING, name, "the service does not exist", remedy, service=name)
-            elif service.mode == "replicated" and service.desired == 0:
+            elif name in restoring:
+                yield Problem(SERVICE_STOPPED, name, "the service is stopped", FINISH_RESTORE, service=name)
+            elif service.mode == "replicated" and service.desired == 0 and not self.expected.may_have_no_replicas:
                 remedy = f"Once its data is in place, run: docker service scale {shlex.quote(name)}=REPLICAS"
                 yield Problem(SERVICE_STOPPED, name, "the service is scaled to 0", remedy, service=name)
 
@@ -144,5 +154,9 @@ class Comparison:
 
     @functools.cached_property
     def _parked(self) -> set[str]:
+        return self._labelled(PARKED)
+
+    def _labelled(self, label: str) -> set[str]:
+        """The names of the services that have a label."""
         specs = (service["Spec"] for service in self.now.workloads.services)
-        return {spec["Name"] for spec in specs if PARKED in (spec.get("Labels") or {})}
+        return {spec["Name"] for spec in specs if label in (spec.get("Labels") or {})}

@@ -68,7 +68,10 @@ def decide(phase: str, play: Play, expected: Expected) -> ApplicationsPlan:
     """Judge the applications. The first phase asks for a wait instead if anything fails or has only just started."""
     if play.check:
         return ApplicationsPlan()
-    before, now = _observations(play, expected.before, expected), _observations(play, "now_running", expected)
+    infos = play.host_infos("now_running")
+    if expected.hosts is not None:  # the results of the other hosts are left from an earlier check
+        infos = {host: infos[host] for host in expected.hosts if host in infos}
+    before, now = _observations(play, play.host_infos(expected.before), expected), _observations(play, infos, expected)
     comparisons = {
         cluster_id: Comparison(seen, _if_visible(before.get(cluster_id)), expected)
         for cluster_id, seen in now.items()
@@ -85,16 +88,16 @@ def decide(phase: str, play: Play, expected: Expected) -> ApplicationsPlan:
             comparison = comparisons[cluster_id]
             _report(plan, title, comparison.now, comparison.judged(_still_unproven(play, comparison)))
         elif cluster_id in now or not _have_moved(before[cluster_id], now.values()):
-            _report_unseen(plan, title, cluster_id, before.get(cluster_id), play.host_infos("now_running"))
+            _report_unseen(plan, title, cluster_id, before.get(cluster_id), infos)
     if not before and not now:
         plan.lines.append("Applications: not checked, because no host of this run reported a swarm")
     return plan
 
 
-def _observations(play: Play, name: str, expected: Expected) -> dict[str, Observation]:
+def _observations(play: Play, infos: HostInfos, expected: Expected) -> dict[str, Observation]:
     return {
         swarm.cluster_id: Observation(play, swarm)
-        for swarm in swarms_of(play.host_infos(name))
+        for swarm in swarms_of(infos)
         if expected.swarms is None or swarm.cluster_id in expected.swarms
     }
 

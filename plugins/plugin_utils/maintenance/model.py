@@ -30,6 +30,7 @@ class NodeStep:
     together: list[str]  #: the IDs of the nodes that may be in maintenance at the same time
     through: str  #: the manager that drains it
     back_through: str  #: the manager that returns it to service
+    witnesses: list[str]  #: the managers that check the applications afterwards
     shared: list[str]  #: its volumes on shared storage
     before: str  #: the current engine version
     engine: str  #: the new engine version; empty if unchanged
@@ -44,6 +45,8 @@ class MaintainPlan(Plan):
     run: str  #: the start time, which also identifies the run in node labels
     work: str  #: a short description of the work, stored in a node label
     turns: dict[str, dict[str, list[int]]]  #: by turn and host, the rounds up to and including the host's own
+    #: Likewise the rounds that a host attends. A manager attends all of its swarm, to check the applications after each.
+    attends: dict[str, dict[str, list[int]]] = dataclasses.field(default_factory=lambda: {turn: {} for turn in TURNS})
     nodes: dict[str, NodeStep] = dataclasses.field(default_factory=dict)  #: by host
     managers: list[str] = dataclasses.field(default_factory=list)  #: the hosts that list the nodes at the end
     left_out: list[str] = dataclasses.field(default_factory=list)  #: an error for each skipped swarm or host
@@ -72,6 +75,22 @@ class StartPlan(Plan):
 @dataclasses.dataclass(kw_only=True)
 class RoundPlan(Plan):
     hosts: list[str]  #: the hosts whose maintenance may start
+
+
+@dataclasses.dataclass(kw_only=True)
+class InspectionPlan(Plan):
+    """The check of the applications after one round."""
+
+    nodes: list[str]  #: the hosts that have just been maintained
+    hosts: list[str]  #: these, and the managers of their swarms
+    swarms: list[str]  #: their cluster IDs
+
+
+@dataclasses.dataclass(frozen=True)
+class Checked:
+    """The verdict of that check, as the role records it on a maintained host."""
+
+    broken: dict[str, list[str]]  #: the failures, by cluster ID
 
 
 @dataclasses.dataclass(frozen=True)

@@ -11,7 +11,11 @@ from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import BackupInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.maintenance import MaintenanceResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backup_results import BackupReport, SwarmBackup
-from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.model import MaintainPlan, RehearsalPlan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.model import (
+    Checked,
+    MaintainPlan,
+    RehearsalPlan,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.maintain import MaintainOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
 
@@ -33,6 +37,7 @@ class NodeProgress:
         self._begun = play.outcome("begun", MaintenanceResult, host)
         self._ended = play.outcome("ended", MaintenanceResult, host)
         self._containers = play.outcome("containers", object, host)
+        self._checked = play.outcome("checked", Checked, host).value
 
     @property
     def has_started(self) -> bool:
@@ -41,6 +46,15 @@ class NodeProgress:
     @property
     def has_succeeded(self) -> bool:
         return self._ended.succeeded and not self._containers.cause
+
+    @property
+    def awaits_check(self) -> bool:
+        """Whether the host is back in service, and the applications have not been checked since."""
+        return self.has_succeeded and self._checked is None
+
+    def broken_applications(self, cluster_id: str) -> list[str]:
+        """What worked before the run, and not after the maintenance of this host."""
+        return self._checked.broken.get(cluster_id, []) if self._checked else []
 
     def failure(self) -> str:
         """Why the maintenance of the host failed."""

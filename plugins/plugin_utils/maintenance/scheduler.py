@@ -117,6 +117,8 @@ class SwarmScheduler:
                 host = self._hosts[node.id]
                 self._plan.lines += self._describe_node(node)
                 self._plan.turns[turn][host] = list(range(1, number + 1))
+                for attendee in (host, *self._managers):
+                    self._plan.attends[turn][attendee] = list(range(1, number + 1))
                 self._plan.nodes[host] = self._node_step(node, number, [*still_out, *nodes], workloads)
 
     def _node_step(self, node: Node, round_number: int, together: list[Node], workloads: Workloads) -> NodeStep:
@@ -132,6 +134,7 @@ class SwarmScheduler:
             together=[other.id for other in together],
             through=api_host,
             back_through=host if node.manager else api_host,
+            witnesses=self._managers,
             shared=shared_volumes(workloads, node.id),
             before=node.engine_version,
             engine=upgrade.engine,

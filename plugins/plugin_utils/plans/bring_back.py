@@ -7,6 +7,8 @@ from __future__ import annotations
 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.bring_back import BringBackResult, Entry
 from ansible_collections.quorate.swarm.plugins.plugin_utils import recreation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import expectations
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.bring_back import BringBackOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recreation import Preview, RecreationPlan, name_of
@@ -36,7 +38,8 @@ def ask(play: Play) -> Preview:
     if not intent:
         verdict = "Nothing will be created" if omissions else "All requested objects exist"
         lines.append(f"{verdict}. To revert a changed service, give its full name and set swarm_archive.")
-    return Preview(lines=lines, intent=intent, missing=bool(intent))
+        return Preview(lines=lines, failures=expectations.left_stopped_failures(found))
+    return Preview(lines=lines, intent=intent, missing=True)
 
 
 def _origin(entry: Entry) -> str:
@@ -74,3 +77,7 @@ def report(play: Play) -> Plan:
         remedy = f"Run again with bring_back={remaining}." if remaining else recreation.RUN_AGAIN
         summary.failures.append(f"{outcome.cause}. {remedy}")
     return summary
+
+
+def expected_applications(play: Play) -> Expected:
+    return expectations.after_recreation(play)

@@ -12,6 +12,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils import swarms
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import expectations
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.node_changes import NodeRef, node_refs
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.drain_managers import DrainManagersOptions
@@ -76,3 +78,8 @@ def _describe(node: Node, info: HostInfo) -> str:
     if containers:
         return f"{node.name} {action}; these standalone containers will stay: {', '.join(containers)}"
     return f"{node.name} {action}; it has no standalone containers"
+
+
+def expected_applications(play: Play) -> Expected:
+    drained = [node.id for nodes in play.required("plan", DrainPlan).steps.values() for node in nodes]
+    return expectations.after_drain(play, drained, allow_stranded=play.options_for(DrainManagersOptions).allow_stranded)

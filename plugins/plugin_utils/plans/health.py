@@ -15,6 +15,9 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchiveInfo, BackupInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.repair import RepairResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock_key import UnlockKeyResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import expectations
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import ApplicationsPlan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.expectation import unmet_expectations
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.archives import listed_archives
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.assessment import assess
@@ -201,7 +204,7 @@ def report(play: Play) -> HealthResult:
     """Add the printed report, the failures and the statistic to the result of judge()."""
     result = play.required("result", HealthResult)
     lines = _report_lines(result)
-    failures = _failures(result, _FATAL[play.options_for(HealthOptions).fail_on])
+    failures = _failures(result, _FATAL[play.options_for(HealthOptions).fail_on]) + _broken_by_remedy(play)
     swarms = [SwarmStats.of(swarm) for swarm in result.swarms]
     stats = HealthStats(swarms, result.worst, result.others, result.unsettled, lines, failures)
     return dataclasses.replace(result, lines=lines, failures=failures, stats=stats)
@@ -279,3 +282,15 @@ def delegated_recheck(play: Play) -> RecheckPlan:
     reachable = {manager.id for manager in managers if manager.reachability == "reachable"}
     steps = play.required("remedy", RepairPlan).steps[actor]
     return RecheckPlan(pending=[step.node_id for step in steps if step.node_id not in reachable])
+
+
+def expected_applications(play: Play) -> Expected:
+    return expectations.compared_with_health(play, "info", "again")
+
+
+def _broken_by_remedy(play: Play) -> list[str]:
+    """The failures of the check that follows the repairs."""
+    repairs = play.outcome("remedy", RepairPlan).value
+    if repairs is None or not repairs.steps:
+        return []
+    return play.required("applications", ApplicationsPlan).failures

@@ -5,16 +5,21 @@
 
 from __future__ import annotations
 
+import dataclasses
+
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.rules import Absence, Visit
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import expectations
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import HealthResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.model import (
     NEW_TURNS,
     TURNS,
     AbandonedNode,
     CleanupPlan,
+    InspectionPlan,
     MaintainPlan,
     MaintainReport,
     NodeStep,
@@ -78,7 +83,29 @@ def proceed(play: Play) -> RoundPlan:
         progress = NodeProgress(play, host)
         if progress.has_started and not progress.has_succeeded:
             stopped.add(step.cluster_id)
+        if progress.broken_applications(step.cluster_id):
+            stopped.add(step.cluster_id)
     return RoundPlan(hosts=[host for host, step in steps.items() if step.cluster_id not in stopped])
+
+
+def inspect(play: Play) -> InspectionPlan:
+    """Select the nodes that have just been maintained. They check the applications together with their managers."""
+    steps = play.required("plan", MaintainPlan).nodes
+    done = {host: step for host, step in steps.items() if NodeProgress(play, host).awaits_check}
+    return InspectionPlan(
+        nodes=list(done),
+        hosts=sorted({*done, *(manager for step in done.values() for manager in step.witnesses)}),
+        swarms=sorted({step.cluster_id for step in done.values()}),
+    )
+
+
+def expected_applications(play: Play) -> Expected:
+    """Compare with the start of the run: after a round on its hosts, and at the end on all."""
+    expected = expectations.compared_with_health(play, "health_info", "health_again")
+    if not play.has_result("inspection"):
+        return expected
+    inspection = play.required("inspection", InspectionPlan)
+    return dataclasses.replace(expected, hosts=inspection.hosts, swarms=inspection.swarms)
 
 
 def host_start(play: Play) -> StartPlan:
@@ -112,6 +139,8 @@ def report(play: Play) -> MaintainReport:
         progress = NodeProgress(play, host)
         if progress.has_succeeded:
             result.lines.append(_success_line(host, step, nodes.get(step.id), progress))
+            for broken in progress.broken_applications(step.cluster_id):
+                result.failures.append(f"Stopped after the maintenance of {host}: {broken}")
         elif step.id in out_of_service:
             remedy = "Repair it and run again to resume with this node"
             result.failures.append(f"{host} is out of service: {progress.failure()}. {remedy}.")

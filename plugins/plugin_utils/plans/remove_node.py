@@ -11,6 +11,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils import node_changes, swarms
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import expectations
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.node_steps import FinishPlan, NodeUpdate, delegated_info
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.remove_node import RemoveNodeOptions
@@ -159,3 +161,8 @@ def _intent(name: str, removal: RemovalPlan, infos: HostInfos) -> str:
         steps.append("its unreachable host left unchanged")
     summary = f"{name} will be removed from swarm {removal.cluster_id} by {removal.through}"
     return f"{summary}: {', '.join(steps)}, and its entry removed."
+
+
+def expected_applications(play: Play) -> Expected:
+    removed = [node.id for node in play.required("plan", RemovalPlan).nodes]
+    return expectations.after_drain(play, removed, allow_stranded=play.options_for(RemoveNodeOptions).allow_stranded)

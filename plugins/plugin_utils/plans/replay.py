@@ -18,6 +18,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.object_names
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import BackupInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.bring_back import BringBackResult, Entry
 from ansible_collections.quorate.swarm.plugins.plugin_utils import recreation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import expectations
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.commands import needs_service_environment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.lost_swarm import DataPlan, DataRestored, chosen_point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
@@ -110,6 +112,9 @@ def ask(play: Play) -> Preview:
     if data.has_work(play):
         preview.restore_data = not play.check
         preview.intent = f"{preview.intent} The data above will be restored first.".strip()
+    found = recreation.dry_run(play).value
+    if found and not preview.intent:
+        preview.failures += expectations.left_stopped_failures(found)
     return preview
 
 
@@ -200,3 +205,7 @@ def _object_report(play: Play, held_back: t.Container[str]) -> Plan:
         is_stuck = any(entry.cannot_run for entry in result.objects)
         summary.failures.append(f"{outcome.cause}. {_STUCK if is_stuck else recreation.RUN_AGAIN}")
     return summary
+
+
+def expected_applications(play: Play) -> Expected:
+    return expectations.after_recreation(play)

@@ -1,7 +1,7 @@
 ---
 - name: Inspect every host
   quorate.swarm.swarm_info:
-    gather: [nodes, identity, addresses, workloads, volumes, start]
+    gather: [nodes, identity, addresses, volumes, start, applications, overlay]
   register: __bootstrap_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the planner handles failures
@@ -80,3 +80,11 @@
         swarm_operation: bootstrap
         swarm_hosts: "{{ ansible_play_hosts_all }}"
         swarm_seen: [__bootstrap_plan]
+
+- name: Check the applications
+  ansible.builtin.include_role:
+    name: quorate.swarm.swarm
+    tasks_from: applications/after.yml
+  vars:
+    swarm_operation: bootstrap
+    swarm_seen: [__bootstrap_info]

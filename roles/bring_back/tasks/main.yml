@@ -8,3 +8,11 @@
     swarm_creation:
       objects: "{{ bring_back }}"
       allow_other_swarm: "{{ bring_back_allow_other_swarm }}"
+
+- name: Check the applications
+  ansible.builtin.include_role:
+    name: quorate.swarm.swarm
+    tasks_from: applications/after.yml
+  vars:
+    swarm_operation: bring_back
+    swarm_seen: [__swarm_info, __swarm_plan, __swarm_found, __swarm_made]

@@ -1,7 +1,7 @@
 ---
 - name: Inspect every manager
   quorate.swarm.swarm_info:
-    gather: [nodes, identity, containers, workloads]
+    gather: [nodes, identity, containers, applications, overlay]
   register: __drain_managers_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the planner handles failures
@@ -33,3 +33,11 @@
   loop: "{{ __drain_managers_targets }}"
   loop_control: *label
   vars: *targets
+
+- name: Check the applications
+  ansible.builtin.include_role:
+    name: quorate.swarm.swarm
+    tasks_from: applications/after.yml
+  vars:
+    swarm_operation: drain_managers
+    swarm_seen: [__drain_managers_info, __drain_managers_plan]

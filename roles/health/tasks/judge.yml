@@ -2,7 +2,7 @@
 - name: Gather swarm facts from every host
   quorate.swarm.swarm_info:
     gather: >-
-      {{ ['nodes', 'services', 'networks', 'disk', 'addresses', 'start', 'workloads', 'errors', 'ports', 'clock']
+      {{ ['nodes', 'disk', 'addresses', 'start', 'errors', 'ports', 'clock', 'applications', 'overlay']
          + (['tasks'] if health_managers_drained | bool else []) }}
     settle_timeout: "{{ [30, health_ask_timeout | int // 2] | min }}"
   vars:

@@ -13,7 +13,7 @@
 - name: Gather facts again where the managers disagreed
   quorate.swarm.swarm_info:
     gather: >-
-      {{ ['nodes', 'services', 'networks', 'disk', 'addresses', 'start', 'workloads', 'errors', 'ports', 'clock']
+      {{ ['nodes', 'disk', 'addresses', 'start', 'errors', 'ports', 'clock', 'applications', 'overlay']
          + (['tasks'] if health_managers_drained | bool else []) }}
     await_nodes: "{{ __health_plan.awaited }}"
     settle_timeout: "{{ __health_plan.settle_timeout }}"

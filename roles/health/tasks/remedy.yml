@@ -22,6 +22,15 @@
     loop_var: __health_lost
     label: "{{ __health_lost.name }}"
 
+- name: Check the applications
+  ansible.builtin.include_role:
+    name: quorate.swarm.swarm
+    tasks_from: applications/check.yml
+  vars:
+    swarm_operation: health
+    swarm_seen: [__health_info, __health_again]
+  when: __health_remedy.steps | length > 0
+
 - name: Check every swarm again
   ansible.builtin.include_tasks: judge.yml
   when: __health_remedy.steps | length > 0

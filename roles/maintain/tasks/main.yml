@@ -52,7 +52,9 @@
 
 - name: Resume the nodes that an earlier run left in maintenance
   ansible.builtin.include_tasks: round.yml
-  loop: "{{ __maintain_plan.turns.begun[inventory_hostname] | default([]) }}"
+  vars:
+    __maintain_group: begun
+  loop: "{{ __maintain_plan.attends.begun[inventory_hostname] | default([]) }}"
   loop_control: &round
     loop_var: __maintain_round
 
@@ -103,17 +105,23 @@
 
 - name: Maintain the followers, one at a time
   ansible.builtin.include_tasks: round.yml
-  loop: "{{ __maintain_plan.turns.followers[inventory_hostname] | default([]) }}"
+  vars:
+    __maintain_group: followers
+  loop: "{{ __maintain_plan.attends.followers[inventory_hostname] | default([]) }}"
   loop_control: *round
 
 - name: Maintain the leader
   ansible.builtin.include_tasks: round.yml
-  loop: "{{ __maintain_plan.turns.leader[inventory_hostname] | default([]) }}"
+  vars:
+    __maintain_group: leader
+  loop: "{{ __maintain_plan.attends.leader[inventory_hostname] | default([]) }}"
   loop_control: *round
 
 - name: Maintain the workers
   ansible.builtin.include_tasks: round.yml
-  loop: "{{ __maintain_plan.turns.workers[inventory_hostname] | default([]) }}"
+  vars:
+    __maintain_group: workers
+  loop: "{{ __maintain_plan.attends.workers[inventory_hostname] | default([]) }}"
   loop_control: *round
 
 - name: Read the final state of the nodes
@@ -158,6 +166,7 @@
       - __maintain_begun
       - __maintain_ended
       - __maintain_containers
+      - __maintain_checked
       - ansible_failed_result
       - ansible_failed_task
       - __maintain_now
@@ -172,3 +181,12 @@
     rebalance_services: ["*"]
   when: __maintain_report.rebalance
   run_once: "{{ not __maintain_report.rebalance }}" # skipped once, not for each host
+
+- name: Check the applications
+  ansible.builtin.include_role:
+    name: quorate.swarm.swarm
+    tasks_from: applications/after.yml
+  vars:
+    swarm_operation: maintain
+    swarm_seen: [__health_info, __health_again]
+  when: __maintain_plan.nodes | length > 0

@@ -11,7 +11,7 @@
 
 - name: Inspect every host
   quorate.swarm.swarm_info:
-    gather: [nodes, identity, addresses, workloads, volumes, start]
+    gather: [nodes, identity, addresses, volumes, start, applications, overlay]
   register: __move_manager_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the planner handles failures
@@ -85,3 +85,12 @@
   loop_control:
     loop_var: __move_manager_host
   when: not ansible_check_mode
+
+- name: Check the applications
+  ansible.builtin.include_role:
+    name: quorate.swarm.swarm
+    tasks_from: applications/after.yml
+  vars:
+    swarm_operation: move_manager
+    swarm_seen: [__move_manager_info]
+  when: __move_manager_plan.alone | length + __move_manager_plan.moves | length > 0

@@ -1,7 +1,7 @@
 ---
 - name: Inspect every manager
   quorate.swarm.swarm_info:
-    gather: [nodes, identity, addresses, workloads, volumes, start]
+    gather: [nodes, identity, addresses, volumes, start, applications, overlay]
   register: __rejoin_manager_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the planner handles failures
@@ -85,3 +85,12 @@
       delegate_to: "{{ __rejoin_manager_plan.through.host }}"
       run_once: true
       when: __swarm_finish.release | default('') | length > 0
+
+- name: Check the applications
+  ansible.builtin.include_role:
+    name: quorate.swarm.swarm
+    tasks_from: applications/after.yml
+  vars:
+    swarm_operation: rejoin_manager
+    swarm_seen: [__rejoin_manager_info]
+  when: __rejoin_manager_plan.joining | length > 0

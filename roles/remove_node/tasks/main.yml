@@ -1,7 +1,7 @@
 ---
 - name: Inspect every host
   quorate.swarm.swarm_info:
-    gather: [nodes, identity, workloads]
+    gather: [nodes, identity, applications, overlay]
   register: __remove_node_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the planner handles failures
@@ -85,3 +85,12 @@
         swarm_hosts: ["{{ __remove_node_plan.host }}"]
         swarm_seen: [__remove_node_plan, __remove_node_demoted, __remove_node_left]
       when: not ansible_check_mode
+
+- name: Check the applications
+  ansible.builtin.include_role:
+    name: quorate.swarm.swarm
+    tasks_from: applications/after.yml
+  vars:
+    swarm_operation: remove_node
+    swarm_seen: [__remove_node_info, __remove_node_plan]
+  when: __remove_node_plan.nodes | length > 0

@@ -1,7 +1,7 @@
 ---
 - name: Gather the state of every host
   quorate.swarm.swarm_info:
-    gather: [nodes, identity]
+    gather: [nodes, identity, applications, overlay]
     await_nodes: []
   register: __renew_trust_info
   ignore_unreachable: true
@@ -91,3 +91,11 @@
       ansible.builtin.include_role:
         name: quorate.swarm.backup
       when: __renew_trust_archives.backup
+
+- name: Check the applications
+  ansible.builtin.include_role:
+    name: quorate.swarm.swarm
+    tasks_from: applications/after.yml
+  vars:
+    swarm_operation: renew_trust
+    swarm_seen: [__renew_trust_info]

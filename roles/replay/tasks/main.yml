@@ -12,3 +12,11 @@
       but: "{{ lookup('quorate.swarm.setting', 'replay_except') }}"
       start: "{{ replay_start }}"
       with_data: true
+
+- name: Check the applications
+  ansible.builtin.include_role:
+    name: quorate.swarm.swarm
+    tasks_from: applications/after.yml
+  vars:
+    swarm_operation: replay
+    swarm_seen: [__swarm_info, __swarm_plan, __swarm_found, __swarm_made]

@@ -3,3 +3,13 @@
   ansible.builtin.include_role:
     name: quorate.swarm.swarm
     tasks_from: rotate
+  vars:
+    __swarm_also_gathered: [applications, overlay] # noqa var-naming[no-role-prefix]
+
+- name: Check the applications
+  ansible.builtin.include_role:
+    name: quorate.swarm.swarm
+    tasks_from: applications/after.yml
+  vars:
+    swarm_operation: rotate_unlock_key
+    swarm_seen: [__rotate_unlock_key_info]

@@ -9,7 +9,7 @@
 
 - name: Read the state and the volumes of every host
   quorate.swarm.swarm_info:
-    gather: [nodes, identity, volumes]
+    gather: [nodes, identity, volumes, applications, overlay]
   register: __swarm_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- one manager with a quorum is enough

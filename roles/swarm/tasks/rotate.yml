@@ -2,7 +2,7 @@
 # For a play with all managers of one or many swarms. The options are those of the role rotate_unlock_key.
 - name: Gather the state of every manager
   quorate.swarm.swarm_info:
-    gather: [nodes, identity]
+    gather: "{{ ['nodes', 'identity'] + __swarm_also_gathered | default([]) }}"
   register: __rotate_unlock_key_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- a host that cannot answer is reported at the end, with its swarm

@@ -30,8 +30,10 @@ from simulated.workloads import workload_facts
 
 def _services(call: Call) -> list[tuple[Json, Json]]:
     """The ID and name of each service, and how it runs."""
-    described = call.world.swarm(call.name).get("running", {})
-    return [(item, described.get(item["name"], {})) for item in items_of(call.world, call.host["cluster"], "services")]
+    swarm, items = call.world.swarm(call.name), items_of(call.world, call.host["cluster"], "services")
+    recreated = {word.removeprefix("service/") for word in swarm.get("brought_back", ()) if word.startswith("service/")}
+    items += [{"id": f"id-of-{name}", "name": name} for name in sorted(recreated.difference(swarm["services"]))]
+    return [(item, swarm.get("running", {}).get(item["name"], {})) for item in items]
 
 
 def _runs(call: Call, service: Json) -> bool:

@@ -23,6 +23,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.state.certificates i
 from ansible_collections.quorate.swarm.plugins.module_utils.state.directory import StateDir
 from ansible_collections.quorate.swarm.plugins.module_utils.state.facts import StateFacts
 from ansible_collections.quorate.swarm.plugins.modules import swarm_info
+from ansible_collections.quorate.swarm.tests.unit import fake_engine
 from ansible_collections.quorate.swarm.tests.unit.conftest import RunModule
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import (
     ENGINES,
@@ -30,7 +31,6 @@ from ansible_collections.quorate.swarm.tests.unit.fake_engine import (
     FakeApi,
     api_info,
     in_turn,
-    recorded,
 )
 from ansible_collections.quorate.swarm.tests.unit.plugins.conftest import Clock
 
@@ -68,6 +68,20 @@ def warnings(monkeypatch: pytest.MonkeyPatch) -> list[str]:
     found: list[str] = []
     monkeypatch.setattr(AnsibleModule, "warn", lambda dummy, text: found.append(text))
     return found
+
+
+def recorded(version: str, state: str) -> dict[str, Any]:
+    """The recorded answers, and one running task for each that Docker has counted."""
+    answers: dict[str, Any] = fake_engine.recorded(version, state)
+    leader: dict[str, Any] = fake_engine.recorded(version, "leader")
+    (services,) = (answer[1] for path, answer in leader.items() if path.partition("?")[0] == "/services")
+    running = {"NodeID": leader["/nodes"][1][0]["ID"], "DesiredState": "running", "Status": {"State": "running"}}
+    tasks = [
+        {"ID": f"{service['ID']}.{slot}", "ServiceID": service["ID"], "Slot": slot, **running}
+        for service in services
+        for slot in range(1, service["ServiceStatus"]["RunningTasks"] + 1)
+    ]
+    return {"/tasks": [200, tasks], **answers}
 
 
 def all_keys(value: Any) -> Iterator[str]:

@@ -1,0 +1,15 @@
+---
+# Runs on the nodes of one round and on their managers. The last check of the role inspects all hosts.
+- name: Check the applications
+  ansible.builtin.include_role:
+    name: quorate.swarm.swarm
+    tasks_from: applications/check.yml
+  vars:
+    swarm_operation: maintain
+    swarm_seen: [__health_info, __health_again, __maintain_inspection]
+
+- name: Record the verdict for the node
+  ansible.builtin.set_fact:
+    __maintain_checked:
+      broken: "{{ __swarm_applications.broken | default({}) }}"
+  when: inventory_hostname in __maintain_inspection.nodes

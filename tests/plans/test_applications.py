@@ -50,7 +50,8 @@ def test_every_playbook_that_changes_a_swarm_names_a_broken_service(tmp_path, op
     case = CASES[operation](site)
 
     def break_web(host, module):
-        for cluster in site.world.swarms:
+        for cluster, swarm in site.world.swarms.items():
+            swarm["services"] = swarm["services"] or ["web"]  # bootstrap has just created it
             run_web(site.world, cluster, state="failing")
 
     run = Run(site.world, operation, case.options, on_step=break_web)

@@ -32,7 +32,8 @@ def _services(call: Call) -> list[tuple[Json, Json]]:
     """The ID and name of each service, and how it runs."""
     swarm, items = call.world.swarm(call.name), items_of(call.world, call.host["cluster"], "services")
     recreated = {word.removeprefix("service/") for word in swarm.get("brought_back", ()) if word.startswith("service/")}
-    items += [{"id": f"id-of-{name}", "name": name} for name in sorted(recreated.difference(swarm["services"]))]
+    others = {*recreated, *swarm.get("applications", ())}.difference(swarm["services"])
+    items += [{"id": f"id-of-{name}", "name": name} for name in sorted(others)]
     return [(item, swarm.get("running", {}).get(item["name"], {})) for item in items]
 
 

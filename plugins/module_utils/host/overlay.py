@@ -1,17 +1,17 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Send ICMP echo requests through the ingress network, to test the overlay data path to other nodes.
+"""Send ICMP echo requests through an overlay network, to test the data path to other nodes.
 
-VXLAN never answers a datagram, so a UDP probe cannot tell an open port from a blocked one. But every node has an
-endpoint in the ingress network, and the kernel's tables name the node behind each endpoint.
+VXLAN never answers a datagram, so a UDP probe cannot tell an open port from a blocked one. But every node on an overlay
+network has a load balancer endpoint in it, and the kernel's tables name the node behind each endpoint.
 """
 
 from __future__ import annotations
 
 import collections
-import concurrent.futures
 import contextlib
+import fcntl
 import ipaddress
 import os
 import select
@@ -21,18 +21,23 @@ import time
 import typing as t
 from pathlib import Path
 
-#: The network namespaces of an engine with the default exec-root.
-NAMESPACES = Path("/run/docker/netns")
+from .namespaces import NAMESPACES, socket_in
 
-_CLONE_NEWNET = 0x40000000
 # rtnetlink(7)
 _RTM_NEWNEIGH, _RTM_GETNEIGH, _DUMP_REQUEST, _NDA_DST, _NDA_LLADDR = 28, 30, 0x301, 1, 2
 _AF_BRIDGE = 7
 _HEADER, _NEIGHBOUR, _ATTRIBUTE = struct.Struct("=IHHII"), struct.Struct("=BxxxiHBB"), struct.Struct("=HH")
+# netdevice(7)
+_SIOCGIFMTU, _INTERFACE_REQUEST = 0x8921, struct.Struct("=16si20x")
+# ip(7): set "don't fragment", and ignore a path MTU that the kernel has learned
+_IP_MTU_DISCOVER, _IP_PMTUDISC_PROBE = 10, 3
 _ECHO_REQUEST, _ECHO_REPLY = 8, 0
-#: Endpoints that are tried on each node. One answer is enough, but a task may have just stopped.
-_ENDPOINTS = 4
-_RESEND_SECONDS = 0.5
+_ECHO = struct.Struct("!BBHHH")
+#: Bytes of an IP packet with an empty echo request.
+_SMALLEST = 28
+#: The sizes below the MTU that are tried after a full-size packet was lost: so many, at least ten bytes apart.
+_SMALLER_SIZES = 60
+_RESEND_SECONDS = 0.25
 
 
 def endpoints_by_node(network_id: str) -> dict[str, list[str]]:
@@ -41,7 +46,7 @@ def endpoints_by_node(network_id: str) -> dict[str, list[str]]:
     Raises OSError without root, and if this host has no namespace for the network.
     """
     namespace = next(NAMESPACES.glob(f"*-{network_id[:10]}*"), NAMESPACES / network_id)
-    with _socket_in(namespace, socket.AF_NETLINK, socket.NETLINK_ROUTE) as netlink:
+    with socket_in(namespace, socket.AF_NETLINK, socket.SOCK_RAW, socket.NETLINK_ROUTE) as netlink:
         netlink.settimeout(5)
         nodes = dict(_neighbours(netlink, _AF_BRIDGE))
         endpoints = collections.defaultdict(list)
@@ -51,52 +56,83 @@ def endpoints_by_node(network_id: str) -> dict[str, list[str]]:
     return {node: sorted(addresses, key=ipaddress.ip_address) for node, addresses in endpoints.items()}
 
 
-def answering_nodes(endpoints: t.Mapping[str, t.Sequence[str]], *, timeout: float) -> set[str]:
-    """Those nodes of endpoints_by_node() that answer this host's ingress endpoint. Raises OSError without one."""
-    node_of = {address: node for node, addresses in endpoints.items() for address in addresses[:_ENDPOINTS]}
-    answered: set[str] = set()
-    end = time.monotonic() + timeout
-    with _socket_in(NAMESPACES / "ingress_sbox", socket.AF_INET, socket.IPPROTO_ICMP) as icmp:
+def load_balancer_namespace(network_id: str, *, ingress: bool) -> Path:
+    """Where this node's own endpoint is (moby libnetwork/controller.go, NewSandbox())."""
+    return NAMESPACES / ("ingress_sbox" if ingress else f"lb_{network_id[:9]}")
+
+
+def mtu_in(namespace: Path) -> int:
+    """The MTU of a load balancer endpoint, which is that of the containers on its network. Raises OSError."""
+    with socket_in(namespace, socket.AF_INET, socket.SOCK_DGRAM) as handle:
+        answer = fcntl.ioctl(handle, _SIOCGIFMTU, _INTERFACE_REQUEST.pack(b"eth0", 0))
+    return int(_INTERFACE_REQUEST.unpack(answer)[1])
+
+
+def largest_packets(
+    namespace: Path, endpoints: t.Mapping[str, t.Sequence[str]], *, mtu: int, timeout: float
+) -> dict[str, int]:
+    """For each node, the bytes of the largest unfragmented packet that one of its endpoints answers; 0 if none does.
+
+    Returns as soon as every node has answered a packet of C(mtu) bytes. Raises OSError without the namespace.
+    """
+    with socket_in(namespace, socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_ICMP) as icmp:
+        icmp.setsockopt(socket.IPPROTO_IP, _IP_MTU_DISCOVER, _IP_PMTUDISC_PROBE)
         icmp.setblocking(False)
-        while len(answered) < len(endpoints) and time.monotonic() < end:
-            for address, node in node_of.items():
-                if node not in answered:
+        return _Echoes(icmp, endpoints, mtu).measure(timeout)
+
+
+class _Echoes:
+    """One measurement. The sequence number of a request is its size."""
+
+    def __init__(self, icmp: socket.socket, endpoints: t.Mapping[str, t.Sequence[str]], mtu: int) -> None:
+        self._icmp, self._mtu = icmp, mtu
+        self._node_of = {address: node for node, addresses in endpoints.items() for address in addresses}
+        self._largest = dict.fromkeys(endpoints, 0)
+        self._identifier = os.getpid() & 0xFFFF
+
+    def measure(self, timeout: float) -> dict[str, int]:
+        end = time.monotonic() + timeout
+        is_first = True
+        while not self._is_complete() and time.monotonic() < end:
+            for address, node in self._node_of.items():
+                for size in self._sizes_for(node, is_first=is_first):
                     with contextlib.suppress(OSError):  # it stays unanswered
-                        icmp.sendto(_echo_request(), (address, 0))
-            resend = time.monotonic() + _RESEND_SECONDS
-            while len(answered) < len(endpoints) and _is_readable(icmp, until=resend):
-                packet, (sender, dummy) = icmp.recvfrom(1500)
-                if sender in node_of and packet[(packet[0] & 0x0F) * 4] == _ECHO_REPLY:
-                    answered.add(node_of[sender])
-    return answered
+                        self._icmp.sendto(_echo_request(self._identifier, size), (address, 0))
+                    self._receive(seconds=0)
+            self._receive(seconds=_RESEND_SECONDS)
+            is_first = False
+        return self._largest
+
+    def _is_complete(self) -> bool:
+        return all(size == self._mtu for size in self._largest.values())
+
+    def _sizes_for(self, node: str, *, is_first: bool) -> list[int]:
+        """A full-size packet; after a loss also the smallest; once that is answered, the sizes in between."""
+        largest = self._largest[node]
+        if largest == 0:
+            return [self._mtu] if is_first else [self._mtu, _SMALLEST]
+        step = max(10, (self._mtu - largest) // _SMALLER_SIZES // 10 * 10)
+        return list(range(self._mtu, largest, -step))
+
+    def _receive(self, *, seconds: float) -> None:
+        end = time.monotonic() + seconds
+        while not self._is_complete() and select.select([self._icmp], [], [], max(0, end - time.monotonic()))[0]:
+            packet, (sender, dummy) = self._icmp.recvfrom(128)
+            message = packet[(packet[0] & 0x0F) * 4 :].ljust(_ECHO.size, b"\xff")
+            kind, dummy, dummy, identifier, size = _ECHO.unpack_from(message)
+            if sender in self._node_of and (kind, identifier) == (_ECHO_REPLY, self._identifier):
+                node = self._node_of[sender]
+                self._largest[node] = max(self._largest[node], min(size, self._mtu))
+            if seconds and time.monotonic() > end:  # other ICMP traffic must not prolong the wait
+                return
 
 
-def _is_readable(icmp: socket.socket, *, until: float) -> bool:
-    left = until - time.monotonic()
-    return left > 0 and bool(select.select([icmp], [], [], left)[0])
-
-
-def _echo_request() -> bytes:
-    """An echo request without data (RFC 792). The identifier is small enough for a checksum without carry."""
-    identifier = os.getpid() & 0x7FFF
-    return struct.pack("!BBHHH", _ECHO_REQUEST, 0, 0xFFFF - (_ECHO_REQUEST << 8) - identifier, identifier, 0)
-
-
-def _socket_in(namespace: Path, family: int, protocol: int) -> socket.socket:
-    """Create a raw socket in a network namespace. Only a thread that then ends enters the namespace."""
-
-    def create() -> socket.socket:
-        try:
-            import ctypes  # some builds of Python lack it
-        except ImportError as error:
-            raise OSError(str(error)) from error
-        with open(namespace, "rb") as file:
-            if ctypes.CDLL(None, use_errno=True).setns(file.fileno(), _CLONE_NEWNET) != 0:
-                raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
-        return socket.socket(family, socket.SOCK_RAW, protocol)
-
-    with concurrent.futures.ThreadPoolExecutor(1) as thread:
-        return thread.submit(create).result()
+def _echo_request(identifier: int, size: int) -> bytes:
+    """An echo request (RFC 792) for an IP packet of C(size) bytes. Its data is zeros, which add nothing to the checksum."""
+    total = (_ECHO_REQUEST << 8) + identifier + size
+    while total > 0xFFFF:
+        total = (total & 0xFFFF) + (total >> 16)
+    return _ECHO.pack(_ECHO_REQUEST, 0, 0xFFFF - total, identifier, size) + bytes(size - _SMALLEST)
 
 
 def _neighbours(netlink: socket.socket, family: int) -> t.Iterator[tuple[bytes, str]]:

@@ -7,24 +7,19 @@ from __future__ import annotations
 
 import concurrent.futures
 import contextlib
-import ipaddress
 import re
-import socket
 import typing as t
 
 from ...address import host_of
 from ...engine.model import Json, LocalState, seconds_since
 from ...engine.survey import Survey
 from ...errors import SwarmError
-from ...host import journal, overlay
+from ...host import journal
 from ...module import Host
 from ...results.info import CLUSTER, GOSSIP, GOSSIP_PORT, OVERLAY, PortProbe, PortsInfo
 from ...state.facts import read_state
+from .probes import SAMPLE, connection_error, is_usable, probe_paths, sample
 
-#: Seconds for an answer. TCP repeats a lost SYN after one second.
-TIMEOUT = 2.5
-#: Other nodes that each host tests besides the managers, so that the work grows linearly with the swarm.
-SAMPLE = 8
 #: The engine probes one peer per second over UDP, and logs this when only its TCP fallback works (hashicorp/memberlist).
 _UDP_FAILED = re.compile(r"Was able to connect to (\S+) (?:over TCP but UDP|but other) probes failed")
 _UDP_SECONDS = 10
@@ -55,14 +50,6 @@ def port_facts(host: Host, found: Survey) -> PortsInfo | None:
     )
 
 
-def sample(addresses: t.Iterable[str], own: str) -> list[str]:
-    """Choose addresses at even distances on a ring, so that every node is chosen by the same number of others."""
-    ring = sorted({*addresses, own})
-    start = ring.index(own)
-    others = ring[start + 1 :] + ring[:start]
-    return others[:: max(1, len(others) // SAMPLE)][:SAMPLE]
-
-
 def _other_managers(host: Host, local: LocalState) -> list[str]:
     """The C(IP:port) of the other managers. An engine that has not reached any has them only on disk."""
     managers, node_id = local.remote_managers, local.node_id
@@ -70,19 +57,13 @@ def _other_managers(host: Host, local: LocalState) -> list[str]:
         stored = read_state(host.state.path, with_raft=False)
         managers, node_id = managers or stored.known_managers, node_id or stored.node_id or ""
     addresses = {address for manager, address in managers if manager != node_id}
-    return sorted(address for address in addresses if re.search(r":\d+$", address) and _is_usable(host_of(address)))
-
-
-def _is_usable(address: str) -> bool:
-    with contextlib.suppress(ValueError):
-        return not ipaddress.ip_address(address).is_unspecified
-    return False
+    return sorted(address for address in addresses if re.search(r":\d+$", address) and is_usable(host_of(address)))
 
 
 def _gossip_targets(found: Survey, local: LocalState, peers: set[str]) -> list[str]:
     """Some peers and, on a manager, some ready nodes that are not among the peers."""
     ready = [node for node in found.nodes if node.state == "ready" and node.id != local.node_id]
-    missing = [node.address for node in ready if node.places.isdisjoint(peers) and _is_usable(node.address)]
+    missing = [node.address for node in ready if node.places.isdisjoint(peers) and is_usable(node.address)]
     return [*sample(peers, local.node_address), *sample(missing, local.node_address)]
 
 
@@ -94,11 +75,7 @@ def _ingress_network(host: Host) -> Json:
 
 
 def _connect(purpose: str, address: str, port: int) -> PortProbe:
-    try:
-        socket.create_connection((address, port), timeout=TIMEOUT).close()
-    except OSError as error:
-        return PortProbe(purpose, "tcp", address, port, (error.strerror or str(error)).lower())
-    return PortProbe(purpose, "tcp", address, port, "")
+    return PortProbe(purpose, "tcp", address, port, connection_error(address, port))
 
 
 def _udp_failures(host: Host, peers: t.Mapping[str, str]) -> list[PortProbe]:
@@ -118,10 +95,9 @@ def _overlay_probes(ingress: Json, local: LocalState) -> list[PortProbe]:
     if len(ingress.get("Peers") or ()) < 2:
         return []
     try:
-        endpoints = overlay.endpoints_by_node(ingress["Id"])
-        chosen = {node: endpoints[node] for node in sample(endpoints, local.node_address)}
-        answered = overlay.answering_nodes(chosen, timeout=TIMEOUT)
+        paths = probe_paths(ingress, local.node_address, most=SAMPLE)[1]
     except OSError:
         return []
     error = "no answer through the ingress network"
-    return [PortProbe(OVERLAY, "udp", node, None, "" if node in answered else error) for node in chosen]
+    checked = [path for path in paths if path.largest is not None]
+    return [PortProbe(OVERLAY, "udp", path.address, None, "" if path.largest else error) for path in checked]

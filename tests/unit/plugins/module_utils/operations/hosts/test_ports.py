@@ -13,7 +13,8 @@ import pytest
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import LocalState
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.survey import Survey
 from ansible_collections.quorate.swarm.plugins.module_utils.module import Host
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts.ports import port_facts, sample
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts.ports import port_facts
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts.probes import sample
 
 
 @pytest.mark.parametrize(("nodes", "tests"), [(1, 0), (2, 1), (9, 8), (17, 8), (200, 8)])

@@ -1,0 +1,32 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Open sockets in the network namespaces of the engine and its containers."""
+
+from __future__ import annotations
+
+import concurrent.futures
+import os
+import socket
+from pathlib import Path
+
+#: The network namespaces of an engine with the default exec-root.
+NAMESPACES = Path("/run/docker/netns")
+_CLONE_NEWNET = 0x40000000
+
+
+def socket_in(namespace: Path, family: int, kind: int, protocol: int = 0) -> socket.socket:
+    """Create a socket in a network namespace. Only a thread that then ends enters it. Raises OSError without root."""
+
+    def create() -> socket.socket:
+        try:
+            import ctypes  # some builds of Python lack it
+        except ImportError as error:
+            raise OSError(str(error)) from error
+        with open(namespace, "rb") as file:
+            if ctypes.CDLL(None, use_errno=True).setns(file.fileno(), _CLONE_NEWNET) != 0:
+                raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
+        return socket.socket(family, kind, protocol)
+
+    with concurrent.futures.ThreadPoolExecutor(1) as thread:
+        return thread.submit(create).result()

@@ -1,0 +1,67 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The probes from this host to other nodes that the subsets C(ports) and C(overlay) of swarm_info share."""
+
+from __future__ import annotations
+
+import contextlib
+import ipaddress
+import socket
+import typing as t
+
+from ...engine.model import Json
+from ...host import overlay
+from ...results.overlay import PathProbe
+
+#: Seconds for an answer. TCP repeats a lost SYN after one second.
+TIMEOUT = 2.5
+#: Other nodes that each host tests besides the managers, so that the work grows linearly with the swarm.
+SAMPLE = 8
+#: Endpoints that are tried on each node.
+_ENDPOINTS = 4
+
+
+def sample(addresses: t.Iterable[str], own: str, most: int = SAMPLE) -> list[str]:
+    """Choose addresses at even distances on a ring, so that every node is chosen by the same number of others."""
+    ring = sorted({*addresses, own})
+    start = ring.index(own)
+    others = ring[start + 1 :] + ring[:start]
+    return others[:: max(1, len(others) // most)][:most]
+
+
+def is_usable(address: str) -> bool:
+    """Whether an address can be connected to. A manager may be listed with 0.0.0.0."""
+    with contextlib.suppress(ValueError):
+        return not ipaddress.ip_address(address).is_unspecified
+    return False
+
+
+def connection_error(address: str, port: int) -> str:
+    """Why no TCP connection is possible; empty if it is."""
+    try:
+        socket.create_connection((address, port), timeout=TIMEOUT).close()
+    except OSError as error:
+        return (error.strerror or str(error)).lower()
+    return ""
+
+
+def probe_paths(network: Json, own: str, *, most: int) -> tuple[int, list[PathProbe]]:
+    """Send full-size packets through a network to at most so many nodes. Returns its MTU, and a probe for every node.
+
+    A container may ignore echo requests, but a load balancer endpoint does not. It is one of the endpoints that are not
+    tasks, so silence counts only if all of those were tried. Raises OSError without root or the network's namespaces.
+    """
+    namespace = overlay.load_balancer_namespace(network["Id"], ingress=bool(network.get("Ingress")))
+    mtu, endpoints = overlay.mtu_in(namespace), overlay.endpoints_by_node(network["Id"])
+    tasks = {task.get("EndpointIP") for service in services_of(network).values() for task in service["Tasks"]}
+    others = {node: [each for each in addresses if each not in tasks] for node, addresses in endpoints.items()}
+    chosen = {node: (others[node] or endpoints[node])[:_ENDPOINTS] for node in sample(endpoints, own, most)}
+    largest = overlay.largest_packets(namespace, chosen, mtu=mtu, timeout=TIMEOUT)
+    conclusive = {node: size for node, size in largest.items() if size or chosen[node] == others[node]}
+    return mtu, [PathProbe(node, conclusive.get(node)) for node in sorted(endpoints)]
+
+
+def services_of(network: Json) -> dict[str, Json]:
+    """The services on a network, as the gossip has told this engine. Other endpoints are listed under an empty name."""
+    return {name: service for name, service in (network.get("Services") or {}).items() if name and service.get("Tasks")}

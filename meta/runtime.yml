@@ -35,6 +35,7 @@ action_groups:
     - swarm_restic_archive
     - swarm_restic_fetch
     - swarm_restore
+    - swarm_send_back
     - swarm_storage_info
     - swarm_unlock
     - swarm_unlock_key
@@ -98,6 +99,8 @@ plugin_routing:
     swarm_repair:
       action_plugin: quorate.swarm.swarm_info
     swarm_restore:
+      action_plugin: quorate.swarm.swarm_info
+    swarm_send_back:
       action_plugin: quorate.swarm.swarm_info
     swarm_storage_info:
       action_plugin: quorate.swarm.swarm_info

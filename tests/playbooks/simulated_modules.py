@@ -27,7 +27,7 @@ from simulated.repair import swarm_repair, swarm_worker_identity
 from simulated.requirements import swarm_requirements
 from simulated.restore import swarm_restore
 from simulated.system import cron, package, setup, systemd, wait_for
-from simulated.workloads import swarm_hold
+from simulated.workloads import swarm_hold, swarm_send_back
 from simulated_swarm import Json
 
 #: Each takes the call and returns what the module returns.
@@ -51,6 +51,7 @@ MODULES: dict[str, Callable[[Call], Json]] = {
             swarm_reconnect,
             swarm_quorum,
             swarm_requirements,
+            swarm_send_back,
         ),
         *(swarm_data_adopt, swarm_data_backup, swarm_data_restore, swarm_data_services),
         *(swarm_rebalance, swarm_recover, swarm_restore, swarm_storage_info, swarm_unpark, swarm_unlock),

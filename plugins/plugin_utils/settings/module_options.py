@@ -33,7 +33,7 @@ SITE_OPTIONS: dict[str, tuple[str, frozenset[str]]] = {
         "swarm_wait_timeout",
         frozenset(
             "backup backup_info bring_back ca hold maintenance member move node rebalance reconnect recover "
-            "repair restore unlock unlock_key storage_info unpark data_backup data_restore data_services".split()
+            "repair restore unlock unlock_key storage_info unpark data_backup data_restore data_services send_back".split()
         ),
     ),
     "unlock_keys": (

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The workloads of a simulated swarm, and swarm_hold.
+"""The workloads of a simulated swarm, swarm_hold and swarm_send_back.
 
 C(databases) of a swarm has the node ID of each unpinned service with a local volume, C(held) the nodes whose tasks are held.
 C(containers) of a host are its standalone containers.
@@ -15,6 +15,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement imp
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.module_utils.results.hold import HoldResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import WorkloadInfo
+from ansible_collections.quorate.swarm.plugins.module_utils.results.send_back import SendBackResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
 from simulated.call import Call, Failed
 from simulated.data import applications_of
@@ -53,3 +54,13 @@ def swarm_hold(call: Call):
     if after != before:
         swarm["held"] = sorted(after)
     return encode(HoldResult(changed=after != before, services=services, impact=[]))
+
+
+def swarm_send_back(call: Call):
+    call.require_manager()
+    databases = call.world.swarm(call.name)["databases"]
+    wanted = {service["id"]: service["tasks"][0]["node"] for service in call.options["services"]}
+    moved = sorted(name for name, node in wanted.items() if databases[name] != node)
+    if not call.check:
+        databases.update(wanted)
+    return encode(SendBackResult(changed=bool(moved), services=moved))

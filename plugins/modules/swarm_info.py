@@ -306,6 +306,7 @@ data:
     writers: {description: The writable mounts of standalone containers., type: list, elements: dict}
 applications:
   description: What the applications are judged by, with O(gather=applications). Null when it cannot be read.
+    local_networks: {description: "The networks of this engine alone, each with C(name) and C(subnets).", type: list, elements: dict}
   returned: success
   type: dict
   version_added: 1.1.0

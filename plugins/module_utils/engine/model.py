@@ -226,6 +226,10 @@ class Task:
         )
 
 
+def subnets_of(network: Json) -> list[str]:
+    return [pool["Subnet"] for pool in (network.get("IPAM") or {}).get("Config") or () if pool.get("Subnet")]
+
+
 def is_token_of(root_ca: str, token: str) -> bool:
     """Whether a join token names this root CA, by the SHA-256 of its PEM form (moby/swarmkit ca/certificates.go)."""
     try:

@@ -20,6 +20,8 @@ _USUAL_PATIENCE = 60
 _UNFINISHED_UPDATES = ("updating", "paused", "rollback_started", "rollback_paused")
 #: Errors often name the task, and then no two are equal.
 _MOST_PROBLEMS = 3
+#: In the error of a network whose subnet is in use (moby libnetwork/ipamapi).
+POOL_OVERLAPS = "Pool overlaps"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -32,7 +34,7 @@ class TaskProblem:
     tasks: int
     node_ids: list[str]
     seconds: int  #: since the oldest of them was created
-    networks: list[str] = dataclasses.field(default_factory=list)  #: IDs; only in state new
+    networks: list[str] = dataclasses.field(default_factory=list)  #: IDs; only if a network may be the cause
 
 
 def is_suspect(service: Json) -> bool:
@@ -57,7 +59,7 @@ def task_problems(service: Json, tasks: t.Iterable[Task]) -> list[TaskProblem]:
             tasks=len(group),
             node_ids=sorted({task.node_id for task in group if task.node_id}),
             seconds=max(seconds_since(task.created) for task in group),
-            networks=_networks_of(service) if state == "new" else [],
+            networks=_networks_of(service) if state == "new" or POOL_OVERLAPS in error else [],
         )
         for (state, error), group in alike.items()
     ]

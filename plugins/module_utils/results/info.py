@@ -178,12 +178,21 @@ class PublishedPort:
 
 
 @dataclasses.dataclass(frozen=True)
+class LocalNetwork:
+    """A network of one engine, such as a bridge."""
+
+    name: str
+    subnets: list[str]
+
+
+@dataclasses.dataclass(frozen=True)
 class ApplicationsInfo:
-    """What runs on a host. The fields with a default describe the swarm, and only a manager fills them."""
+    """What runs on a host. The fields from history on describe the swarm, and only a manager fills them."""
 
     storage: HostStorage
     local_tasks: list[str]  #: IDs of the tasks whose containers run here
     listening: list[str] | None  #: such as 8080/tcp; None if unknown
+    local_networks: list[LocalNetwork] = dataclasses.field(default_factory=list)
     history: list[Task] = dataclasses.field(default_factory=list)
     running: list[str] = dataclasses.field(default_factory=list)  #: task IDs
     on_probation: list[str] = dataclasses.field(default_factory=list)  #: IDs of running tasks that have just started

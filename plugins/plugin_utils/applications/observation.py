@@ -12,6 +12,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, Task
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import ApplicationsInfo
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import TaskData, locate_data
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import Swarm, hosts_of
@@ -55,6 +56,16 @@ class Observation:
         """The volumes and task containers of each host that reported them."""
         reported = {host: info.facts.applications for host, info in self.swarm.infos.items()}
         return {host: facts.storage for host, facts in reported.items() if facts}
+
+    @functools.cached_property
+    def task_data(self) -> dict[str, list[TaskData]]:
+        """Where the local data of each task is, by the ID of its replicated service."""
+        workloads = dataclasses.replace(self.workloads, tasks=self.history or self.workloads.tasks)
+        hosts = {node_id: self.storage[host] for node_id, host in self.hosts.items() if host in self.storage}
+        found: dict[str, list[TaskData]] = {}
+        for task in locate_data(workloads, hosts):
+            found.setdefault(task.service_id, []).append(task)
+        return found
 
     def info_of(self, node: Node) -> HostInfo | None:
         """Return what a node's host reported, or None if it is not in the play."""

@@ -67,12 +67,12 @@ def _missing_tasks(seen: Observation, unproven: t.Collection[Task]) -> t.Iterato
 def _below_replicas(seen: Observation, service: ServiceInfo, running: int, causes: list[TaskProblem]) -> Problem:
     message = f"{running} of {service.desired} tasks are running"
     if causes:
-        message += f"; {task_causes.describe(t.cast(t.Any, seen), causes)}"
+        message += f"; {task_causes.describe(seen, causes)}"
     return Problem(
         BELOW_REPLICAS,
         service.name,
         message,
-        task_causes.remedy(t.cast(t.Any, seen), service, next(iter(causes), None)),
+        task_causes.remedy(seen, service, next(iter(causes), None)),
         severity="warning" if running else "error",
         service=service.name,
         broken=(service.desired or 0) - running,

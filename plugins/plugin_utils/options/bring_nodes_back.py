@@ -13,6 +13,7 @@ import typing as t
 class BringNodesBackOptions:
     host: str = ""
     join: bool = True
+    send_back: list[str] = dataclasses.field(default_factory=list)
     worker_timeout: int = 90
     return_timeout: int = 120
     skip_start: list[str] = dataclasses.field(default_factory=list)

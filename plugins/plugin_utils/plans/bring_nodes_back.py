@@ -15,6 +15,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import RemoteManager
 from ansible_collections.quorate.swarm.plugins.module_utils.results.member import MemberResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.unpark import UnparkResult
@@ -25,6 +26,13 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils import (
     node_changes,
     parking,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_return import (
+    SendBackPlan,
+    plan_send_back,
+    send_back_report,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_addresses import is_cut_off, manager_addresses
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.bring_nodes_back import BringNodesBackOptions
@@ -35,7 +43,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.engine_star
     running_managers,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.joins import add_joins, lost_hosts
-from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage import has_outage_holds
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage import has_outage_holds, moved_in_outage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import (
     JoinsPlan,
     ManagersPlan,
@@ -182,6 +190,7 @@ def _add_reconnect(plan: WaitPlan, play: Play, host: str, view: HostInfo) -> boo
         holds, lines = joining.plan_restart(play, host, view, attempted=f"restart the engine of {host}")
     except Refused as error:
         plan.lines.append(str(error))
+        plan.refused[host] = str(error).rstrip(".")
         return False
     plan.reconnect.append(host)
     plan.managers = [RemoteManager(node.id, node.manager.address) for node in view.nodes if node.manager]
@@ -210,8 +219,20 @@ def workers(play: Play) -> WorkersPlan:
     plan = WorkersPlan(through=through, expected=expected, wait_began=decided_at(play, "wait"))
     plan.releases_tasks = has_outage_holds(view)
     add_joins(plan, play, "worker", view)
+    handled = {*plan.joining, *plan.kept_out, *plan.not_joined}
+    plan.cut_off = {host: cause for host, cause in _failed_reconnects(play).items() if host not in handled}
     _add_step_down(plan, play, after_wait.nodes)
     return plan
+
+
+def _failed_reconnects(play: Play) -> dict[str, str]:
+    """Return why each worker that had to be pointed at the managers was not."""
+    waited = play.outcome("wait", WaitPlan).value
+    restarts = play.outcome("reconnected", object).items
+    return {
+        **(waited.refused if waited else {}),
+        **{each.loop_item(str): each.cause for each in restarts if each.cause},
+    }
 
 
 def _add_step_down(plan: WorkersPlan, play: Play, nodes: t.Sequence[Node]) -> None:
@@ -260,9 +281,26 @@ def storage(play: Play) -> parking.StoragePlan:
     return parking.collect_storage(play)
 
 
+def send_back(play: Play) -> SendBackPlan:
+    """Plan to move the tasks of the named services back to their data, now that the nodes are back."""
+    cluster_id = play.required("managers", ManagersPlan).through.cluster_id
+    swarms = {swarm.cluster_id: swarm for swarm in swarms_of(play.host_infos("now_running"))}
+    swarm = swarms.get(cluster_id) or Swarm(cluster_id, {}, None, "")
+    names = parse_list(play.options_for(BringNodesBackOptions).send_back, names=True)
+    return plan_send_back(Observation(play, swarm), names)
+
+
 def report(play: Play) -> Plan:
     """The report of the role bring_nodes_back itself."""
-    return report_rejoins(play, Baseline.from_variable(play.options_for(BringNodesBackOptions).before))
+    plan = report_rejoins(play, Baseline.from_variable(play.options_for(BringNodesBackOptions).before))
+    sent = send_back_report(play)
+    return Plan(lines=[*plan.lines, *sent.lines], failures=[*plan.failures, *sent.failures])
+
+
+def expected_applications(play: Play) -> Expected:
+    cluster_id = play.required("managers", ManagersPlan).through.cluster_id
+    named = parse_list(play.options_for(BringNodesBackOptions).send_back, names=True)
+    return Expected(swarms=[cluster_id], services=[*named, *moved_in_outage(play)])
 
 
 def _seen_from_play(play: Play, swarm: Swarm) -> Swarm:

@@ -12,10 +12,12 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.results.repair import RepairResult, WorkerIdentities
 from ansible_collections.quorate.swarm.plugins.plugin_utils import fencing, host_names, joining, node_changes, parking
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.node_changes import NodeRef
 from ansible_collections.quorate.swarm.plugins.plugin_utils.node_steps import JoinStep
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.repair import RepairOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage import moved_in_outage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import report_rejoins
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import Baseline
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair import description, rescue
@@ -416,6 +418,10 @@ def _final_check_failures(play: Play, planned: RepairPlan) -> t.Iterator[str]:
             yield f"{host} is still damaged: {left}. Do not restart it, and run again."
         elif outcome.cause and not (outcome.unreachable and host in _lost_hosts(play)):
             yield f"Could not check {host} for remaining damage: {outcome.cause}. Do not restart it, and run again."
+
+
+def expected_applications(play: Play) -> Expected:
+    return Expected(swarms=[_planned(play).choice.cluster_id], services=moved_in_outage(play))
 
 
 def report(play: Play) -> RepairReport:

@@ -15,12 +15,17 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock impor
     UnlockFacts,
     UnlockResult,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.failed_results import if_returned
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.unlock import UnlockOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage import has_outage_holds, hold_report
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage import (
+    has_outage_holds,
+    hold_report,
+    moved_in_outage,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import LEADERLESS, swarms_of
 
 #: Seconds to wait for a leader. With one of three managers missing, it took up to 34.
@@ -177,6 +182,10 @@ def report(play: Play) -> Plan:
         return Plan(lines=lines)
     # A skipped host may be the cause of the failure.
     return Plan(lines=lines, failures=[line for line in lines if "FAILED: " in line or ": skipped, " in line])
+
+
+def expected_applications(play: Play) -> Expected:
+    return Expected(services=moved_in_outage(play))
 
 
 def _restart_impact(infos: HostInfos) -> list[str]:

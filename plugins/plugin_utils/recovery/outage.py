@@ -1,14 +1,17 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The holds that keep tasks with their data when a quorum returns (swarm_hold with after_outage)."""
+"""Tasks with local data when a run brings a quorum back: their holds (swarm_hold with after_outage), and their moves."""
 
 from __future__ import annotations
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.hold_label import Hold
 from ansible_collections.quorate.swarm.plugins.module_utils.results.hold import HoldResult
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import Status, TaskData, has_started
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import swarms_of
 
 
 def has_outage_holds(view: HostInfo) -> bool:
@@ -29,3 +32,25 @@ def hold_report(play: Play) -> Plan:
             report.lines.append(f"Tasks {verb} kept with their data, and released: {', '.join(outcome.value.services)}")
         report.lines += [f"WARNING: {line}" for line in outcome.value.waiting]
     return report
+
+
+def moved_in_outage(play: Play) -> list[str]:
+    """Return the services that have left their data in the swarms that had no quorum before this run.
+
+    Such a swarm has no earlier state to compare with, and a run that let it schedule again answers for the result.
+    """
+    had_quorum = {swarm.cluster_id for swarm in swarms_of(play.infos) if swarm.host}
+    moved: set[str] = set()
+    for swarm in swarms_of(play.host_infos("now_running")):
+        if swarm.cluster_id not in had_quorum:
+            seen = Observation(play, swarm)
+            left = [task for tasks in seen.task_data.values() for task in tasks if task.status is Status.LEFT]
+            moved.update(task.service for task in left if task.is_certain or _has_just_left(seen, task))
+    return sorted(moved)
+
+
+def _has_just_left(seen: Observation, left: TaskData) -> bool:
+    """Whether the predecessor of a task still ran on the node with the data, which may be outside the play."""
+    own = [task for task in seen.history if task.position == (left.service_id, left.slot) and has_started(task)]
+    latest = sorted(own, key=lambda task: task.created)[-2:]
+    return any(task.node_id == left.home for task in latest)

@@ -58,6 +58,7 @@ class WaitPlan(Plan):
     reconnect: list[str] = dataclasses.field(default_factory=list)  #: workers that know no current manager's address
     managers: list[RemoteManager] = dataclasses.field(default_factory=list)  #: what they are told
     holds: list[HeldNode] = dataclasses.field(default_factory=list)  #: applied before their engines restart
+    refused: dict[str, str] = dataclasses.field(default_factory=dict)  #: why a worker that is cut off may not restart
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -66,6 +67,8 @@ class WorkersPlan(JoinsPlan):
     wait_began: float | None
     leader: str = ""  #: the node ID of a leader that steps down first
     steps_down_on: str = ""  #: the host that makes it step down
+    #: Why each worker is still cut off that the managers list as ready, because its heartbeat has not expired yet.
+    cut_off: dict[str, str] = dataclasses.field(default_factory=dict)
     releases_tasks: bool = False  #: whether tasks were held when the quorum returned
 
 

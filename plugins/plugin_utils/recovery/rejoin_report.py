@@ -54,7 +54,7 @@ def report_rejoins(play: Play, before: Baseline, lost: t.Sequence[str] = ()) -> 
     report.lines += holds.lines
     report.failures += holds.failures
     if workers:
-        report.failures += _missing_workers(play, workers)
+        report.failures += _missing_workers(play, workers, swarm.nodes)
     if absent.missing:
         report.failures.append(
             f"The swarm works, but not all of its managers are back: {'; '.join(absent.missing)}. Repair or replace "
@@ -100,8 +100,14 @@ def _why_absent(play: Play, host: str, info: HostInfo, nodes: t.Sequence[Node]) 
     return info.why if info.is_silent else "it is in another swarm"
 
 
-def _missing_workers(play: Play, plan: WorkersPlan) -> list[str]:
-    """Return a failure for each worker that had to join again and has not."""
+def _missing_workers(play: Play, plan: WorkersPlan, nodes: t.Iterable[Node]) -> list[str]:
+    """Return a failure for each worker that had to join or reconnect and has not, or has lost its connection since."""
     joined = play.outcomes("joined", MemberResult)
-    causes = {host: joined[host].cause for host in plan.joining if host in joined} | plan.kept_out
+    causes = {host: joined[host].cause for host in plan.joining if host in joined} | plan.kept_out | plan.cut_off
+    gone = {node.id for node in nodes if node.id in plan.expected and node.state == "down"}
+    for host, info in play.latest("swarm_workers_group").items():
+        if info.node_id in gone and host not in plan.joining:
+            causes.setdefault(
+                host, "it has lost its connection to the managers. Run quorate.swarm.health for the cause"
+            )
     return [f"The swarm works, but the worker {host} is not back: {cause}." for host, cause in causes.items() if cause]

@@ -32,6 +32,14 @@ argument_specs:
             parked until C(bring_nodes_back) joins them.
         type: bool
         default: true
+      bring_nodes_back_send_back:
+        description:
+          - Services whose tasks are stopped, and started again on the nodes with their local data, if they have left
+            it. What they wrote on other nodes stays there. A pin to another node is replaced.
+        type: list
+        elements: str
+        default: []
+        version_added: 1.1.0
       bring_nodes_back_worker_timeout:
         description:
           - Seconds to wait for workers to reconnect before they are rejoined. C(swarm_wait_timeout), if set,

@@ -13,10 +13,52 @@
     name: quorate.swarm.swarm
     tasks_from: bring_nodes_back
 
+- name: Send tasks back to their data
+  when: bring_nodes_back_send_back | length > 0
+  block:
+    - name: Locate the data of the tasks
+      ansible.builtin.include_role:
+        name: quorate.swarm.swarm
+        tasks_from: applications/look.yml
+      vars:
+        swarm_seen: [__swarm_info]
+
+    - name: Decide which tasks move
+      quorate.swarm.swarm_plan:
+        operation: bring_nodes_back
+        phase: send_back
+        seen: [__swarm_managers, __swarm_now_running]
+      register: __bring_nodes_back_send_back
+      run_once: true
+
+    - name: Start the tasks on the nodes with their data
+      quorate.swarm.swarm_send_back:
+        services: "{{ __bring_nodes_back_send_back.services }}"
+      register: __bring_nodes_back_sent_back
+      ignore_errors: true # noqa ignore-errors -- the report fails
+      when:
+        - inventory_hostname == __swarm_managers.through.host
+        - __bring_nodes_back_send_back.services | length > 0
+
+- name: Check the applications
+  ansible.builtin.include_role:
+    name: quorate.swarm.swarm
+    tasks_from: applications/check.yml
+  vars:
+    swarm_operation: bring_nodes_back
+    swarm_seen: [__swarm_info, __swarm_managers]
+
 - name: Report the swarm's status
   quorate.swarm.swarm_plan:
     operation: bring_nodes_back
     phase: report
     seen: [__swarm_info, __swarm_later, __swarm_managers, __swarm_workers, __swarm_joined, __swarm_replaced,
-           __swarm_released, __swarm_after, __swarm_unparked, __swarm_outage_released]
+           __swarm_released, __swarm_after, __swarm_unparked, __swarm_outage_released,
+           __bring_nodes_back_send_back, __bring_nodes_back_sent_back]
   run_once: true
+
+- name: Fail if the applications do not work as they should
+  ansible.builtin.fail:
+    msg: "{{ __swarm_applications.failures | join('\n') }}"
+  run_once: true
+  when: __swarm_applications.failures | default([]) | length > 0

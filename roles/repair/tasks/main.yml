@@ -48,8 +48,18 @@
         backup_method: hot
         backup_cluster_id: "{{ __repair_plan.choice.cluster_id }}"
 
+    - name: Check the applications
+      ansible.builtin.include_role:
+        name: quorate.swarm.swarm
+        tasks_from: applications/check.yml
+      vars:
+        swarm_operation: repair
+        swarm_seen: [__repair_info, __repair_plan]
+
     - name: Fail if the report has failures
       ansible.builtin.fail:
-        msg: "{{ __repair_report.failures | join('\n') }}"
+        msg: "{{ __repair_failures | join('\n') }}"
+      vars:
+        __repair_failures: "{{ __repair_report.failures + __swarm_applications.failures | default([]) }}"
       run_once: true
-      when: __repair_report.failures | length > 0
+      when: __repair_failures | length > 0

@@ -7,7 +7,7 @@
 
 - name: Inspect every host
   quorate.swarm.swarm_info:
-    gather: [nodes, identity, addresses, workloads, volumes]
+    gather: [nodes, identity, addresses, volumes, applications, overlay]
   register: __repair_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the planner handles failures

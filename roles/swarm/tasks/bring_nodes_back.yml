@@ -5,7 +5,7 @@
   ansible.builtin.include_tasks: wake.yml
   vars:
     swarm_operation: bring_nodes_back
-    swarm_gather: [nodes, identity, addresses, workloads, volumes]
+    swarm_gather: [nodes, identity, addresses, workloads, volumes, applications, overlay]
 
 - name: Decide which managers join
   quorate.swarm.swarm_plan:
@@ -68,7 +68,7 @@
   quorate.swarm.swarm_plan:
     operation: bring_nodes_back
     phase: workers
-    seen: [__swarm_info, __swarm_later, __swarm_managers, __swarm_wait, __swarm_back]
+    seen: [__swarm_info, __swarm_later, __swarm_managers, __swarm_wait, __swarm_reconnected, __swarm_back]
   register: __swarm_workers
   run_once: true
 

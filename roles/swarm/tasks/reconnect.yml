@@ -16,6 +16,7 @@
     cluster_id: "{{ __swarm_wait.through.cluster_id }}"
     managers: "{{ __swarm_wait.managers }}"
   loop: "{{ __swarm_wait.reconnect }}"
+  register: __swarm_reconnected
   delegate_to: "{{ item }}"
   run_once: true
   ignore_unreachable: true

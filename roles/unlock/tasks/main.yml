@@ -1,7 +1,7 @@
 ---
 - name: Gather the state of every manager
   quorate.swarm.swarm_info:
-    gather: [nodes, identity, containers, workloads]
+    gather: [nodes, identity, containers, applications, overlay]
     settle_timeout: 0
   register: __unlock_info
   ignore_unreachable: true
@@ -108,6 +108,15 @@
   ignore_errors: true # noqa ignore-errors -- the report fails
   when: inventory_hostname in __unlock_follow_up.release_tasks
 
+- name: Check the applications
+  ansible.builtin.include_role:
+    name: quorate.swarm.swarm
+    tasks_from: applications/check.yml
+  vars:
+    swarm_operation: unlock
+    swarm_seen: [__unlock_info]
+  when: __unlock_follow_up.inspect | length > 0
+
 - name: Report the result for each swarm and host
   quorate.swarm.swarm_plan:
     operation: unlock
@@ -115,3 +124,11 @@
     seen: [__unlock_info, __unlock_tried, __unlock_waited, __unlock_restarted, __unlock_checked, __unlock_completed,
            __unlock_outage_released]
   run_once: true
+
+- name: Fail if the applications do not work as they should
+  ansible.builtin.fail:
+    msg: "{{ __swarm_applications.failures | join('\n') }}"
+  run_once: true
+  when:
+    - __unlock_follow_up.inspect | length > 0
+    - __swarm_applications.failures | default([]) | length > 0

@@ -13,13 +13,13 @@ import time
 import typing as t
 
 from ...engine.client import Engine
-from ...engine.model import Json, Node, Task
+from ...engine.model import Json, Node, Task, subnets_of
 from ...engine.placement import REPLACED
 from ...engine.running_tasks import PROBATION, desired_count, is_on_probation, running_tasks
 from ...errors import QuorumLost, TimedOut, Unsettled
 from ...host.listening import listening_ports
 from ...module import Host
-from ...results.info import ApplicationsInfo, PublishedPort
+from ...results.info import ApplicationsInfo, LocalNetwork, PublishedPort
 from ...wait import wait_for
 from ..recovery.read_storage import read_storage
 
@@ -54,7 +54,7 @@ class Services:
         return running_tasks(self.tasks, self.nodes)
 
 
-def application_facts(host: Host, services: Services | None) -> ApplicationsInfo:
+def application_facts(host: Host, services: Services | None, *, is_worker: bool = False) -> ApplicationsInfo:
     """Describe what runs on this host and, given the services that a manager knows, in the swarm."""
     started = [each for each in host.engine.containers() if each["State"] in ("running", "paused")]
     labels = [each.get("Labels") or {} for each in started]
@@ -62,6 +62,7 @@ def application_facts(host: Host, services: Services | None) -> ApplicationsInfo
         storage=read_storage(host),
         local_tasks=sorted(each[_TASK_ID] for each in labels if _TASK_ID in each),
         listening=listening_ports() if host.engine.base_url.startswith("unix:") else None,
+        local_networks=_local_networks(host.engine) if services or is_worker else [],
     )
     if services is None:
         return own
@@ -73,6 +74,13 @@ def application_facts(host: Host, services: Services | None) -> ApplicationsInfo
         on_probation=[task.id for task in services.running if is_on_probation(task)],
         published=[port for service in services.listed for port in _published_ports(service)],
     )
+
+
+def _local_networks(engine: Engine) -> list[LocalNetwork]:
+    """A manager without a leader would let this request hang."""
+    listed = engine.call("GET", "/networks", attempted="list the networks of this host")
+    networks = [network for network in listed if network.get("Scope") == "local"]
+    return [LocalNetwork(network["Name"], subnets_of(network)) for network in networks]
 
 
 def _published_ports(service: Json) -> list[PublishedPort]:

@@ -12,7 +12,7 @@ import time
 import typing as t
 
 from ...engine.client import Engine
-from ...engine.model import Cluster, Json, LocalState, Task, item_of
+from ...engine.model import Cluster, Json, LocalState, Task, item_of, subnets_of
 from ...engine.storage import Policy
 from ...engine.survey import Survey, survey
 from ...engine.workload import Workloads, read_workloads, shared_storage, volumes_of
@@ -111,7 +111,10 @@ def report(host: Host) -> SwarmInfo:
         task_problems=from_swarm(
             "applications" if "applications" in gather else "errors", lambda: service_problems(host, services.listed)
         ),
-        applications=from_engine("applications", lambda: application_facts(host, services if is_manager else None)),
+        applications=from_engine(
+            "applications",
+            lambda: application_facts(host, services if is_manager else None, is_worker=found.state == "worker"),
+        ),
         ports=from_host("ports", lambda: port_facts(host, found)),
         clock=from_host("clock", lambda: ClockInfo(started, time.time())),
     )
@@ -202,7 +205,7 @@ def swarm_networks(engine: Engine) -> list[NetworkInfo]:
             **item_of(network),
             encrypted="encrypted" in (network.get("Options") or {}),
             ingress=bool(network.get("Ingress")),
-            subnets=[pool["Subnet"] for pool in (network.get("IPAM") or {}).get("Config") or () if pool.get("Subnet")],
+            subnets=subnets_of(network),
         )
         for network in engine.networks()
         if network.get("Scope") == "swarm"

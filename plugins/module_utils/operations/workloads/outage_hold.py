@@ -27,11 +27,10 @@ from ...errors import ELECTION_ERRORS, TimedOut
 from ...moment import moment_text
 from ...results.hold import HoldResult
 from ...wait import wait_for, watch
+from ...workloads.data_location import has_started
+from ...workloads.placing_label import PLACING
 from .hold import REPORTED, Held, release
-from .place import PLACING
 
-#: States of a task whose container has been started.
-_STARTED = frozenset(("starting", "running", "complete", "shutdown", "failed", "orphaned"))
 #: Seconds after which a new leader lists every node as ready or down, with a margin.
 _NODES_KNOWN_IN = 45
 #: Seconds for which a request is repeated while the managers elect a leader.
@@ -75,7 +74,7 @@ def _last_started(history: t.Iterable[Task]) -> list[Task]:
     """For each slot that should run, the newest task that has been started."""
     ordered = sorted(history, key=lambda task: task.created)
     wanted = {task.slot for task in ordered if task.desired not in REPLACED}
-    return list({task.slot: task for task in ordered if task.slot in wanted and task.state in _STARTED}.values())
+    return list({task.slot: task for task in ordered if task.slot in wanted and has_started(task)}.values())
 
 
 def _has_stopped(task: Task) -> bool:

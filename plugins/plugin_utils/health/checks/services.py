@@ -6,10 +6,20 @@
 from __future__ import annotations
 
 import collections
+import shlex
+import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.hold_label import Hold
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import unpinned
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Effect, unpinned
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.parking import PARKED
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.restoring_label import RESTORING
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.placing_label import PLACING
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import data, tasks
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import (
+    DataService,
+    send_back_command,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.problem import Problem
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health import task_causes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings, module_command
@@ -18,40 +28,67 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding impor
 _STUCK_SECONDS = 60
 
 
-def check_replicas(context: Context) -> Findings:
-    by_service = collections.defaultdict(list)
+def check_stuck_tasks(context: Context) -> Findings:
+    """Updates and jobs that cannot finish. A service that lacks tasks is a problem of applications/tasks.py."""
+    stuck = collections.defaultdict(list)
     for problem in context.swarm.view.facts.task_problems or ():
-        by_service[problem.service_id].append(problem)
+        if problem.seconds >= _STUCK_SECONDS:
+            stuck[problem.service_id].append(problem)
     for service in context.swarm.view.facts.services or ():
-        running, problems = service.running or 0, by_service[service.id]
-        stuck = [problem for problem in problems if problem.seconds >= _STUCK_SECONDS]
-        if service.mode in ("replicated", "global") and running < (service.desired or 0):
-            what = f"{running} of {service.desired} tasks are running"
-            if problems:
-                what += f"; {task_causes.describe(context, problems)}"
-            remedy = task_causes.remedy(context, service, next(iter(problems), None))
-            yield Finding(
-                "service_below_replicas", "warning" if running else "error", what, service.name, remedy=remedy
-            )
-        elif stuck:
-            what = f"the {'job' if service.is_job else 'update'} cannot finish: {task_causes.describe(context, stuck)}"
-            remedy = task_causes.remedy(context, service, stuck[0])
+        if service.id in stuck and (service.is_job or (service.running or 0) >= (service.desired or 0)):
+            causes = task_causes.describe(context, stuck[service.id])
+            what = f"the {'job' if service.is_job else 'update'} cannot finish: {causes}"
+            remedy = task_causes.remedy(context, service, stuck[service.id][0])
             yield Finding("tasks_stuck", "warning", what, service.name, remedy=remedy)
+
+
+def check_replicas(context: Context) -> Findings:
+    yield from _findings(problem for problem in tasks.problems(context) if problem.kind == tasks.BELOW_REPLICAS)
+
+
+def check_left_data(context: Context) -> Findings:
+    yield from _findings(data.problems(context))
+
+
+def _findings(problems: t.Iterable[Problem]) -> Findings:
+    for problem in problems:
+        yield Finding(problem.kind, problem.severity, problem.message, problem.subject, remedy=problem.remedy)
 
 
 def check_local_data(context: Context) -> Findings:
     by_service = collections.defaultdict(list)
     for effect in unpinned(context.workloads):
-        by_service[effect.service].append(effect)
-    for name, effects in sorted(by_service.items()):
-        locations = "; ".join(f"{', '.join(map(str, effect.data))} on {effect.node}" for effect in effects)
+        by_service[effect.service_id].append(effect)
+    for service_id, effects in sorted(by_service.items(), key=lambda item: item[1][0].service):
+        service = DataService.of(context, service_id)
+        in_use = "; ".join(f"{', '.join(map(str, effect.data))} on {effect.node}" for effect in effects)
+        locations = (service.where() if service else "") or in_use
         what = f"the service has local data ({locations}), and Swarm may restart it on another node without that data"
-        if len(effects) == 1:
-            pin = f"Pin it: docker service update --constraint-add node.hostname=={effects[0].node} {name}"
-        else:
-            pin = "Split it into one pinned service per node"
+        pin = _pin_advice(service, effects)
         remedy = f"{pin}. Or list the volumes in swarm_shared_volumes or swarm_disposable_volumes"
-        yield Finding("service_unpinned", "warning", what, name, remedy=remedy)
+        yield Finding("service_unpinned", "warning", what, effects[0].service, remedy=remedy)
+
+
+def _pin_advice(service: DataService | None, effects: t.Sequence[Effect]) -> str:
+    """The node of a task need not be the node of its data, and a pin to the wrong one would make the move permanent."""
+    if service is None:
+        return "Pin the job to the node with its data before its next run"
+    if service.has_left:
+        return "Bring its tasks and their data together first (see the finding on its data), then pin it"
+    if len(effects) > 1 or len(service.homes) > 1:
+        return "Split it into one pinned service per node"
+    if not service.only_home:
+        return "Find out which node has its current data, and pin it there"
+    return f"Pin it: docker service update {service.pin_option()} {shlex.quote(service.name)}"
+
+
+def check_placements(context: Context) -> Findings:
+    for service in context.workloads.services:
+        name, labels = service["Spec"]["Name"], service["Spec"].get("Labels") or {}
+        if PLACING in labels and RESTORING not in labels:
+            what = "a run has begun to place its tasks, so the service is confined to some nodes and may lack replicas"
+            remedy = f"If that run was interrupted, run it again, or run: {send_back_command(name)}"
+            yield Finding("placement_unfinished", "warning", what, name, remedy=remedy)
 
 
 def check_parked(context: Context) -> Findings:

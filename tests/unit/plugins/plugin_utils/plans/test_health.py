@@ -911,7 +911,7 @@ def test_a_manager_that_stays_down_is_not_restarted_while_the_quorum_needs_it() 
 def test_a_service_with_local_data_is_reported_until_it_is_pinned_or_declared() -> None:
     verdict = judge(with_database(healthy()))
     assert named(verdict) == [("service_unpinned", "warning", "db")]
-    assert "docker service update --constraint-add node.hostname==m3 db" in verdict["lines"][1]
+    assert "docker service update --constraint-add node.id==id-m3 db" in verdict["lines"][1]
     assert named(judge(with_database(healthy(), constraints=["node.hostname==m3"]))) == []
     assert named(judge(with_database(healthy()), swarm_disposable_volumes=["dbdata"])) == []
 

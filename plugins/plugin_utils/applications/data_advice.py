@@ -1,0 +1,170 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Remedies for services with local data. None of their commands lets a task start on a node without its data."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import re
+import shlex
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.hold_label import without_hold
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import evicted_services
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Json, Node
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import constraints_of
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads.place import without_placing
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import Status, TaskData, data_label
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
+
+BRING_NODES_BACK = "ansible-playbook quorate.swarm.bring_nodes_back"
+_NOW = "$(date -u +%Y-%m-%dT%H:%M:%SZ)"
+_PIN = re.compile(r"\s*node\.(id|hostname)\s*==.*", re.IGNORECASE)
+_LABEL = re.compile(r"\s*node\.labels\.(\S+?)\s*==\s*(.*?)\s*", re.IGNORECASE)
+
+
+def send_back_command(service: str) -> str:
+    return f"{BRING_NODES_BACK} -e {shlex.quote(f'bring_nodes_back_send_back={service}')}"
+
+
+def accept_command(seen: Observation, task: TaskData) -> str:
+    """The command that declares the data on the present node of a task to be current."""
+    label = shlex.quote(data_label(task.service, task.slot))
+    return f"docker node update --label-add {label}={_NOW} {_argument(seen, seen.workloads.nodes[task.node])}"
+
+
+def services_with_data_on(seen: Observation, node_id: str) -> list[str]:
+    """The names of the services whose current data is on a node, wherever their tasks are."""
+    return sorted(tasks[0].service for tasks in seen.task_data.values() if any(each.home == node_id for each in tasks))
+
+
+def node_name(seen: Observation, node_id: str) -> str:
+    return seen.hosts.get(node_id) or seen.workloads.hostname(node_id)
+
+
+def _argument(seen: Observation, node: Node) -> str:
+    """A node in a docker command, which refuses a host name that two nodes have."""
+    namesakes = [other for other in seen.workloads.nodes.values() if other.hostname == node.hostname]
+    is_usable = len(namesakes) == 1 and re.fullmatch(r"\w[\w.-]*", node.hostname)
+    return shlex.quote(node.hostname if is_usable else node.id)
+
+
+@dataclasses.dataclass(frozen=True)
+class DataService:
+    """A replicated service with local data."""
+
+    seen: Observation
+    spec: Json
+    tasks: t.Sequence[TaskData]
+
+    @classmethod
+    def all_of(cls, seen: Observation) -> list[DataService]:
+        specs = {service["ID"]: service["Spec"] for service in seen.workloads.services}
+        return [cls(seen, specs[key], tasks) for key, tasks in seen.task_data.items()]
+
+    @classmethod
+    def of(cls, seen: Observation, service_id: str) -> DataService | None:
+        """None for any other service."""
+        if service_id not in seen.task_data:
+            return None
+        spec = next(service["Spec"] for service in seen.workloads.services if service["ID"] == service_id)
+        return cls(seen, spec, seen.task_data[service_id])
+
+    @property
+    def has_left(self) -> bool:
+        return any(task.status is Status.LEFT for task in self.tasks)
+
+    @property
+    def name(self) -> str:
+        return self.tasks[0].service
+
+    @property
+    def homes(self) -> list[str]:
+        """The IDs of the nodes that are known to have its data."""
+        return sorted({task.home for task in self.tasks if task.home})
+
+    @property
+    def only_home(self) -> str:
+        """The node to which the whole service can be pinned; empty if there is none, or if that is in doubt."""
+        is_known = all(task.home and task.is_certain and not task.stays_behind for task in self.tasks)
+        return self.homes[0] if is_known and len(self.homes) == 1 else ""
+
+    @property
+    def constraints(self) -> list[str]:
+        """Without the temporary ones."""
+        spec = without_hold(self.spec)
+        with contextlib.suppress(Refused):  # the run that needs a damaged label reports it
+            spec = without_placing(spec)
+        return constraints_of(spec)
+
+    def where(self) -> str:
+        """Its data and the nodes that have it, as a phrase."""
+        return "; ".join(self._where(node_id) for node_id in self.homes)
+
+    def _where(self, node_id: str) -> str:
+        data = sorted({data for task in self.tasks if task.home == node_id for data in task.data})
+        return f"{', '.join(map(str, data))} on {node_name(self.seen, node_id)}"
+
+    def pin_option(self) -> str:
+        """The option of docker service update that confines it to only_home. A node ID survives a new host name."""
+        return f"--constraint-add {shlex.quote(f'node.id=={self.only_home}')}"
+
+    def unmet(self, node_id: str) -> list[str]:
+        """Its constraints that exclude a node."""
+        place = next(place for place in self.seen.workloads.places if place.node.id == node_id)
+        return [constraint for constraint in self.constraints if not place.meets(constraint)]
+
+    def repinned(self) -> list[str] | None:
+        """Its constraints with a pin to another node replaced by one to its data. None if there is no such pin."""
+        wrong = self.unmet(self.homes[0]) if len(self.homes) == 1 else []
+        if not wrong or not all(map(_PIN.fullmatch, wrong)):
+            return None
+        kept = [constraint for constraint in self.constraints if constraint not in wrong]
+        return list(dict.fromkeys([*kept, f"node.id=={self.homes[0]}"]))
+
+    def obstacles(self, *, may_repin: bool = False) -> list[str]:
+        """Say why the nodes with its data cannot run its tasks, and what to do. Empty if they can."""
+        found = [self._unavailable(node_id) for node_id in self.homes]
+        if not (may_repin and self.repinned()):
+            found += [self._excluded(node_id) for node_id in self.homes]
+        return [obstacle for obstacle in found if obstacle]
+
+    def _unavailable(self, node_id: str) -> str:
+        node, subject = self.seen.workloads.nodes[node_id], f"The node with its data ({self._where(node_id)})"
+        if node.state != "ready":
+            return (
+                f"{subject} is {node.state}. If it is lost for good, see quorate.swarm.restore_data. Otherwise start "
+                f"its host, and run: {BRING_NODES_BACK}"
+            )
+        if node.availability != "active":
+            state = "drained" if node.availability == "drain" else "paused"
+            return f"{subject} is {state}. Run: docker node update --availability active {_argument(self.seen, node)}"
+        return ""
+
+    def _excluded(self, node_id: str) -> str:
+        node, unmet = self.seen.workloads.nodes[node_id], self.unmet(node_id)
+        if not unmet:
+            return ""
+        cause = f"The node with its data ({self._where(node_id)}) does not meet {' and '.join(unmet)}"
+        if any("node.hostname" in constraint.lower() for constraint in unmet):
+            cause += f", because its host name is {node.hostname}"
+        if labels := self._missing_labels(node, unmet):
+            options = " ".join(f"--label-add {shlex.quote(f'{name}={value}')}" for name, value in labels.items())
+            return f"{cause}. Run: docker node update {options} {_argument(self.seen, node)}"
+        if not self.only_home:
+            return f"{cause}. Change the node or the constraint so that only the nodes with its data match"
+        options = " ".join(f"--constraint-rm {shlex.quote(constraint)}" for constraint in unmet)
+        return f"{cause}. Run: docker service update {self.pin_option()} {options} {shlex.quote(self.name)}"
+
+    def _missing_labels(self, node: Node, unmet: t.Sequence[str]) -> dict[str, str]:
+        """The labels that satisfy these constraints, unless there are none or they would evict other tasks."""
+        matches = [match for match in map(_LABEL.fullmatch, unmet) if match]
+        labels = {match[1]: match[2] for match in matches}
+        if len(labels) < len(unmet):
+            return {}
+        evicted = evicted_services(self.seen.workloads, dataclasses.replace(node, labels={**node.labels, **labels}))
+        here = {task.service_id for task in self.seen.workloads.tasks if task.node_id == node.id}
+        return {} if evicted & here else labels

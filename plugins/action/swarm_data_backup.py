@@ -31,7 +31,7 @@ class ActionModule(ModuleAction):
         return result
 
     def _needs_no_repository(self, options: Json) -> bool:
-        return options.get("state") in ("moved", "cleaned") or (
+        return options.get("state", "restored") not in ("restored", "downloaded") or (
             self._module == "data_backup" and bool(self._task.check_mode)
         )
 

@@ -103,6 +103,16 @@ options:
         Any other value has no effect, because O(pause_limit) sets the time.
     type: int
     default: 300
+  run:
+    description:
+      - Names the playbook run in the data lock of the host, so that a run that is refused can name it.
+    type: dict
+    version_added: 1.1.0
+    suboptions:
+      id: {description: The same in all steps of one run., type: str, required: true}
+      operation: {description: Name of the playbook., type: str, required: true}
+      controller: {description: "Who runs it, and where.", type: str, required: true}
+      replaces: {description: IDs of runs that have ended. Their reservations are ignored., type: list, elements: str, default: []}
 seealso:
   - module: quorate.swarm.swarm_data_restore
 """
@@ -150,6 +160,7 @@ import typing as t
 
 from ..module_utils.argspec import DAEMON, DEAD_MAN, DOCKER, WAIT
 from ..module_utils.data.locations import DATA_OPTIONS
+from ..module_utils.data.lock import RUN_OPTION
 from ..module_utils.data.repository import REPOSITORY_OPTIONS
 from ..module_utils.module import run
 from ..module_utils.operations.data.backup import DataBackup
@@ -174,7 +185,8 @@ ARGUMENTS: dict[str, t.Any] = {
 
 def main() -> None:
     run(
-        lambda host: DataBackup(host).run(), {**DOCKER, **DAEMON, **WAIT, **DEAD_MAN, **REPOSITORY_OPTIONS, **ARGUMENTS}
+        lambda host: DataBackup(host).run(),
+        {**DOCKER, **DAEMON, **WAIT, **DEAD_MAN, **REPOSITORY_OPTIONS, **RUN_OPTION, **ARGUMENTS},
     )
 
 

@@ -32,10 +32,11 @@ options:
     description:
       - V(restored) downloads the data and moves it into place.
       - V(downloaded) only downloads it, which is possible while it is in use.
+      - V(reserved) only takes or renews the reservation for O(run).
       - V(moved) moves such downloads into place, and needs no repository.
       - V(cleaned) removes the downloads and the records of the progress.
     type: str
-    choices: [restored, downloaded, moved, cleaned]
+    choices: [restored, downloaded, reserved, moved, cleaned]
     default: restored
   existing:
     description:
@@ -70,6 +71,17 @@ options:
     elements: str
     default: []
     version_added: 1.1.0
+  run:
+    description:
+      - Names the playbook run in the data lock of the host, so that a run that is refused can name it.
+      - After a step that is not the last, the lock stays reserved for that run for three minutes.
+    type: dict
+    version_added: 1.1.0
+    suboptions:
+      id: {description: The same in all steps of one run., type: str, required: true}
+      operation: {description: Name of the playbook., type: str, required: true}
+      controller: {description: "Who runs it, and where.", type: str, required: true}
+      replaces: {description: IDs of runs that have ended. Their reservations are ignored., type: list, elements: str, default: []}
   wait_timeout:
     description: Seconds to wait until the containers of O(services) have stopped.
     type: int
@@ -126,13 +138,18 @@ steps: {description: The C(step) and the C(seconds) of each phase., returned: su
 import typing as t
 
 from ..module_utils.argspec import DAEMON, DOCKER, WAIT
+from ..module_utils.data.lock import RUN_OPTION
 from ..module_utils.data.repository import REPOSITORY_OPTIONS
 from ..module_utils.module import run
 from ..module_utils.operations.data.download import DOWNLOAD_OPTIONS
 from ..module_utils.operations.data.restore import restore_data
 
 ARGUMENTS: dict[str, t.Any] = {
-    "state": {"type": "str", "choices": ["restored", "downloaded", "moved", "cleaned"], "default": "restored"},
+    "state": {
+        "type": "str",
+        "choices": ["restored", "downloaded", "reserved", "moved", "cleaned"],
+        "default": "restored",
+    },
     "existing": {"type": "str", "choices": ["keep", "set_aside"], "default": "keep"},
     "services": {"type": "list", "elements": "str", "default": []},
     "resume": {"type": "bool", "default": False},
@@ -142,7 +159,7 @@ ARGUMENTS: dict[str, t.Any] = {
 
 
 def main() -> None:
-    options = {**DOCKER, **DAEMON, **WAIT, **REPOSITORY_OPTIONS, **DOWNLOAD_OPTIONS, **ARGUMENTS}
+    options = {**DOCKER, **DAEMON, **WAIT, **REPOSITORY_OPTIONS, **DOWNLOAD_OPTIONS, **RUN_OPTION, **ARGUMENTS}
     run(restore_data, options)
 
 

@@ -38,8 +38,19 @@ options:
         elements: str
         required: true
       constraints: {description: Placement constraints that replace those of the service for good., type: list, elements: str}
+      former_nodes:
+        description: The nodes of the slots before the restore. They are recorded, so that it can be cancelled.
+        type: list
+        elements: str
+        version_added: 1.1.0
+      replicas:
+        description: The replicas that the service had when O(services[].nodes) was chosen. If they have changed, the new number stays.
+        type: int
+        version_added: 1.1.0
   recovery_point:
-    description: ID of the recovery point that is restored. It is recorded with O(state=stopped).
+    description:
+      - ID of the recovery point that is restored. It is recorded with O(state=stopped).
+      - If it is given with O(state=started), a service that has been deployed since the stop must run on O(services[].nodes) too.
     type: str
 seealso:
   - module: quorate.swarm.swarm_data_restore
@@ -69,6 +80,8 @@ SERVICE: dict[str, t.Any] = {
     "id": {"type": "str", "required": True},
     "nodes": {"type": "list", "elements": "str", "required": True},
     "constraints": {"type": "list", "elements": "str"},
+    "former_nodes": {"type": "list", "elements": "str"},
+    "replicas": {"type": "int"},
 }
 ARGUMENTS: dict[str, t.Any] = {
     "state": {"type": "str", "required": True, "choices": ["stopped", "started"]},

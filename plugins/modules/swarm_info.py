@@ -304,6 +304,7 @@ data:
     lineages: {description: Which backed-up data each volume and path holds., type: list, elements: dict}
     links: {description: The real path of each source of a bind mount that has a symbolic link in it., type: dict}
     writers: {description: The writable mounts of standalone containers., type: list, elements: dict}
+    lock: {description: The run that has the data lock of this host. Null if there is none., type: dict, version_added: 1.1.0}
 applications:
   description: What the applications are judged by, with O(gather=applications). Null when it cannot be read.
     local_networks: {description: "The networks of this engine alone, each with C(name) and C(subnets).", type: list, elements: dict}

@@ -28,7 +28,7 @@ from .trees import OWN_PREFIX
 
 #: The mount targets that a script stands for, one on each line.
 _TARGETS = "QUORATE_SWARM_TARGETS"
-#: There is one at a time on a host (workspace.exclusive()).
+#: There is one at a time on a host (lock.exclusive()).
 _ONE_OFF = "quorate-swarm-one-off"
 #: The exit status of docker run if the engine could not create the container.
 _NOT_STARTED = 125

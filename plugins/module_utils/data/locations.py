@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import functools
 import os
+import time
 import typing as t
 from pathlib import Path
 
@@ -112,12 +113,14 @@ class Volumes:
         return self.root / "volumes" / name / "_data"
 
     def users(self) -> list[tuple[Path, Json]]:
-        """Each real path that a started container mounts, with that container. System paths do not count."""
+        """Each real path that a started or starting container mounts, with that container. System paths do not count."""
         if not self.is_engine_up:
             return []
         devices = _bound_devices(self._engine)
         found: list[tuple[Path, Json]] = []
-        for container in filter(is_started, self._engine.containers()):
+        for container in self._engine.containers():
+            if not is_started(container) and not _is_starting(container):
+                continue
             for mount in _mounts_of(container, devices):
                 if mount.get("Type") == "volume" and mount.get("Name"):
                     found.append((Path(os.path.realpath(self.directory(mount["Name"]))), container))
@@ -169,6 +172,11 @@ def _mounts_of(container: Json, devices: t.Mapping[str, str]) -> t.Iterator[Json
 
 def is_started(container: Json) -> bool:
     return container["State"] in ("running", "paused", "restarting")
+
+
+def _is_starting(container: Json) -> bool:
+    """Whether Swarm has just created the container of a task."""
+    return container["State"] == "created" and bool(service_of(container)) and time.time() - container["Created"] < 60
 
 
 def name_of(container: Json) -> str:

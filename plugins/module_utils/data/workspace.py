@@ -7,21 +7,15 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
-import fcntl
 import hashlib
-import os
 import typing as t
 from pathlib import Path
 
-from ..errors import Refused, TimedOut
-from ..wait import wait_for
 from .locations import OWN_VOLUME, Location, Volumes
 from .trees import OWN_PREFIX, can_rename, is_mount_point, remove_tree
 
-#: Whoever uses workspaces holds a lock on this file.
+#: Whoever uses workspaces holds a lock on this file (lock.py).
 LOCK = Path("/run/quorate-swarm-data.lock")
-#: Seconds to wait for it. A module whose controller has died ends well within them.
-_PATIENCE = 60
 
 
 @dataclasses.dataclass(frozen=True)
@@ -91,25 +85,6 @@ def remove_leftovers(volumes: Volumes, purpose: str) -> None:
     for name in volumes.scratch_names():
         if name.startswith(f"quorate-swarm-{purpose}-"):
             volumes.remove(name)
-
-
-@contextlib.contextmanager
-def exclusive() -> t.Iterator[None]:
-    """Let no other backup, restore or verification of data run on this host. Raises Refused."""
-    with os.fdopen(os.open(LOCK, os.O_RDWR | os.O_CREAT, 0o600), "r+b") as lock:
-
-        def is_acquired() -> bool:
-            with contextlib.suppress(BlockingIOError):
-                fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-                return True
-            return False
-
-        try:
-            wait_for(is_acquired, bool, attempted="", timeout=_PATIENCE)
-        except TimedOut:
-            cause = "another backup, restore or verification of data is running on this host"
-            raise Refused("get the data lock", cause, "Run again when it has finished; lslocks shows it") from None
-        yield
 
 
 def _digest(text: str) -> str:

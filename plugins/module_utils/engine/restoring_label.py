@@ -14,6 +14,7 @@ from .record_label import record_in
 
 RESTORING = "quorate.swarm.restoring"
 _VERSION = 1
+_NOTES = ("former_nodes", "former_constraints", "replicas")
 
 
 def _record_of(spec: Json) -> Json | None:
@@ -32,10 +33,22 @@ def excluded_nodes(spec: Json) -> list[str]:
     return list(record["nodes"]) if record else []
 
 
-def with_restoring(spec: Json, point: str, nodes: t.Sequence[str] = ()) -> dict[str, t.Any]:
+def recorded_notes(spec: Json) -> dict[str, t.Any]:
+    """What an unfinished run has noted: C(former_nodes), C(former_constraints) and C(replicas), each only if it matters."""
+    record = _record_of(spec) or {}
+    return {name: record[name] for name in _NOTES if name in record}
+
+
+def being_restored(services: t.Iterable[Json]) -> list[str]:
+    """The names of the services of the API that a running or interrupted restore has stopped."""
+    return sorted(each["Spec"]["Name"] for each in services if RESTORING in (each["Spec"].get("Labels") or {}))
+
+
+def with_restoring(spec: Json, point: str, nodes: t.Sequence[str] = (), notes: Json | None = None) -> dict[str, t.Any]:
     """A spec with the label, and without tasks on these nodes."""
     free = without_restoring(spec)
-    label = json.dumps({"version": _VERSION, "point": point, "nodes": list(nodes)}, separators=(",", ":"))
+    record = {"version": _VERSION, "point": point, "nodes": list(nodes), **(notes or {})}
+    label = json.dumps(record, separators=(",", ":"))
     labelled = {**free, "Labels": {**free["Labels"], RESTORING: label}}
     return with_constraints(labelled, [*constraints_of(free), *(f"node.id!={node}" for node in nodes)])
 

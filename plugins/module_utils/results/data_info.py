@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 
 from ..data.lineage import Lineage
+from ..data.lock import Holder
 
 
 @dataclasses.dataclass(frozen=True)
@@ -66,3 +67,4 @@ class DataInfo:
     #: The real path of each source of a bind mount that has a symbolic link in it.
     links: dict[str, str] = dataclasses.field(default_factory=dict)
     writers: list[StandaloneWriter] = dataclasses.field(default_factory=list)
+    lock: Holder | None = None  #: the run that has the data lock of the host

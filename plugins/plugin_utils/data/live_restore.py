@@ -24,6 +24,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage impor
     paths_overlap,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.data.services import replicas_of
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads.lasting import lasting_spec
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads.place import (
     recorded_slots,
@@ -51,6 +52,8 @@ class ServiceStep:
     id: str
     nodes: list[str]  #: IDs: the node of each slot, or those on which a global service stops
     constraints: list[str] | None = None  #: only if they change
+    former_nodes: list[str] | None = None  #: of the slots before the restore
+    replicas: int | None = None
 
 
 class LiveRestore:
@@ -177,7 +180,8 @@ class LiveRestore:
         nodes = [self._checked_home(service, spec, slot, after[slot], before[slot]) for slot in sorted(after)]
         tasks = "its task" if len(nodes) == 1 else f"all its {len(nodes)} tasks"
         self.lines.append(f"service {service.name} will stop {tasks}, and start again on {self._names(nodes)}")
-        return ServiceStep(service.facts.id, nodes, constraints)
+        former_nodes = [before[slot] for slot in sorted(after)]
+        return ServiceStep(service.facts.id, nodes, constraints, former_nodes, replicas_of(spec))
 
     def _moves(self, service: Service, homes: t.Mapping[int, str]) -> dict[int, str]:
         """The slots that follow their data: those whose copy goes to a node on which no task would use it."""

@@ -13,6 +13,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage impor
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_backup import DataBackupResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import ApplicationsPlan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.data_snapshots import DATA_TAG, SEALING_TAG
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import point_directory
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import (
@@ -27,7 +29,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_settings import HostSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.metrics import MetricsFile, data_run_metrics, point_metrics
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json, Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import describe_states, strays, swarms_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runs import Run, overlap, this_run
+from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import Swarm, describe_states, strays, swarms_of
 
 SETTINGS = ("data",)
 _METHODS = {"pause": "paused copy", "dump": "dump", "live": "LIVE copy, which may be inconsistent"}
@@ -68,6 +71,7 @@ class TransfersPlan(Plan):
 class BackupDataPlan(Plan):
     managers: dict[str, str]  #: the cluster ID of each manager that is archived
     directory: str  #: where it keeps that archive
+    run: Run
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -99,15 +103,24 @@ class BackupDataStats:
     swarms: list[PointStats]
 
 
-def _new_points(play: Play, began: float) -> list[NewPoint]:
-    swarms = (swarm for swarm in swarms_of(play.infos) if swarm.host and not swarm.problem)
+def _swarms(play: Play, run: Run) -> list[Swarm]:
+    """The swarms of the play. A running restore of data is a problem of its swarm."""
+    swarms = []
+    for swarm in swarms_of(play.infos):
+        refusal = overlap(run, swarm.infos, "back up data")
+        swarms.append(dataclasses.replace(swarm, problem=str(refusal)) if refusal else swarm)
+    return swarms
+
+
+def _new_points(play: Play, run: Run, began: float) -> list[NewPoint]:
+    swarms = (swarm for swarm in _swarms(play, run) if swarm.host and not swarm.problem)
     return [NewPoint(play, swarm, moment_text(began)) for swarm in swarms]
 
 
 def _opened_points(play: Play) -> list[NewPoint]:
     """Those of the planned points whose repository is open."""
     planned, opened = play.required("plan", BackupDataPlan), play.outcomes("opened", object)
-    points = _new_points(play, planned.decided_at)
+    points = _new_points(play, planned.run, planned.decided_at)
     return [each for each in points if each.manager in planned.managers and opened[each.manager].succeeded]
 
 
@@ -118,8 +131,11 @@ def host_settings(play: Play) -> HostSettings:
 
 def plan(play: Play) -> BackupDataPlan:
     """Decide what each node stores."""
-    points = _new_points(play, play.now)
+    run = this_run("backup_data", play.infos)
+    points = _new_points(play, run, play.now)
     if not points:
+        if refusal := overlap(run, play.infos, "back up data"):
+            raise refusal
         problems = "; ".join(swarm.problem for swarm in swarms_of(play.infos)) or describe_states(play.infos)
         raise Refused("back up data", f"no swarm can be used ({problems})", "Run quorate.swarm.health")
     if all(point.is_empty for point in points):
@@ -127,7 +143,7 @@ def plan(play: Play) -> BackupDataPlan:
         skipped = [f"skipped {line}" for point in points for line in point.selection.skipped]
         reasons = "; ".join([*_unmatched(points), *skipped])
         raise Refused("back up data", f"no data is selected{f' ({reasons})' if reasons else ''}", remedy)
-    decided = BackupDataPlan(managers={}, directory=point_directory(play.site.swarm_backup_directory))
+    decided = BackupDataPlan(managers={}, directory=point_directory(play.site.swarm_backup_directory), run=run)
     for point in (each for each in points if not each.is_empty):
         swarm = point.selection.swarm
         decided.managers[point.manager] = point.cluster_id
@@ -184,16 +200,22 @@ def manifests(play: Play) -> ManifestsPlan:
     return ManifestsPlan(steps={point.manager: point.manifest() for point in _opened_points(play)})
 
 
+def expected_applications(play: Play) -> Expected:
+    """Only the swarms in which containers may have been paused are checked."""
+    return Expected(swarms=list(play.required("plan", BackupDataPlan).managers.values()))
+
+
 def report(play: Play) -> BackupDataReport:
     """Report the recovery point of each swarm. Anything that is selected and not in it fails the run."""
-    points = _new_points(play, play.required("plan", BackupDataPlan).decided_at)
+    planned = play.required("plan", BackupDataPlan)
+    points = _new_points(play, planned.run, planned.decided_at)
     summary, stats = BackupDataReport(), []
     for point in points:
         if point.is_empty:
             summary.lines.append(f"swarm {point.cluster_id}: no data is selected")
         else:
             stats.append(_report_point(play, point, summary))
-    swarms = swarms_of(play.infos)
+    swarms = _swarms(play, planned.run)
     for swarm in (each for each in swarms if each.problem or not each.host):
         summary.failures.append(f"swarm {swarm.cluster_id}: FAILED: {swarm.problem}")
         stats.append(PointStats(swarm.cluster_id, "", complete=False))
@@ -202,6 +224,8 @@ def report(play: Play) -> BackupDataReport:
         if problem:  # a manager may stand for a whole swarm that nobody else knows
             (summary.failures if host in managers else summary.lines).append(f"host {host}: {problem}")
     summary.failures += [f"{problem}. Correct or remove it." for problem in _unmatched(points)]
+    checked = play.outcome("applications", ApplicationsPlan).value
+    summary.failures += checked.failures if checked else []
     summary.stats = BackupDataStats(not summary.failures, stats)
     if play.site.swarm_metrics_directory and not play.check:
         summary.metrics = list(_metrics(play, stats))

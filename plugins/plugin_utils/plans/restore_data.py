@@ -15,6 +15,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore
     DataServicesResult,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils import recreation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import ApplicationsPlan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import restoring
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.copy_choice import CopyChoice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import SwarmData
@@ -26,6 +28,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.succession import Succession
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.restore_data import RestoreDataOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runs import Run, overlap, this_run
 
 SETTINGS = ("data",)
 _RUN_AGAIN = "The services stay stopped until you run the same command again."
@@ -35,6 +38,7 @@ _RUN_AGAIN = "The services stay stopped until you run the same command again."
 class Request(Plan):
     manager: str
     cluster_id: str
+    run: Run
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -42,6 +46,7 @@ class RestoreDataPlan(Plan):
     steps: dict[str, HostSteps] = dataclasses.field(default_factory=dict)
     point: str
     services: list[ServiceStep]
+    names: list[str]  #: of these services
     resume: bool  #: whether an earlier run has stopped services for this point, and not started them
     description: list[str]  #: shown with what the hosts find
 
@@ -64,10 +69,13 @@ def _selectors(play: Play) -> list[Selector]:
 
 
 def begin(play: Play) -> Request:
-    """Validate the options, and choose a manager."""
+    """Validate the options, refuse to overlap with another run, and choose a manager."""
     _selectors(play)
     swarm = recreation.only_swarm(play, ATTEMPTED)
-    return Request(manager=str(swarm.host), cluster_id=swarm.cluster_id)
+    run = this_run("restore_data", swarm.infos)
+    if refusal := overlap(run, swarm.infos, ATTEMPTED):
+        raise refusal
+    return Request(manager=str(swarm.host), cluster_id=swarm.cluster_id, run=run)
 
 
 def plan(play: Play) -> RestoreDataPlan:
@@ -102,6 +110,7 @@ def plan(play: Play) -> RestoreDataPlan:
         steps=restoring.host_steps(play, point, targets, images, ATTEMPTED, environments),
         point=point.id,
         services=live.services,
+        names=[name for name, each in swarm.services.items() if each.facts.id in stopped],
         resume=any(found == point.id for name, found in unfinished.items() if swarm.services[name].facts.id in stopped),
         description=lines,
     )
@@ -134,28 +143,53 @@ def ask(play: Play) -> Plan:
 
 
 def downloaded(play: Play) -> Plan:
-    """Go on only if every host has all its data at hand."""
+    """Go on only if every host has all its data at hand, and is reserved for this run."""
     planned = play.required("plan", RestoreDataPlan)
     failures = restoring.describe(play, "downloaded", planned.steps, is_done=False).failures
+    failures = failures or restoring.describe(play, "reserved", planned.steps, is_done=False).failures
     return Plan(failures=[*failures, _RUN_AGAIN if planned.resume else "No service was stopped."] if failures else [])
+
+
+def _last_move(play: Play) -> str:
+    """The name of the result that says where the data is now."""
+    return "moved_again" if play.outcomes("moved_again", DataRestoreResult) else "restored"
 
 
 def replaced(play: Play) -> Plan:
     """Start no task unless all data is in place."""
-    failures = restoring.describe(play, "restored", play.required("plan", RestoreDataPlan).steps, is_done=True).failures
-    return Plan(failures=[*failures, _RUN_AGAIN] if failures else [])
+    planned, stopped = play.required("plan", RestoreDataPlan), play.outcome("stopped_again", DataServicesResult)
+    failures = restoring.describe(play, _last_move(play), planned.steps, is_done=True).failures
+    if planned.services and stopped.value is None:
+        failures.append(f"{stopped.cause or 'The manager did not answer'}.")
+    if failures:
+        return Plan(failures=[*failures, _RUN_AGAIN])
+    return Plan(
+        lines=[
+            f"WARNING: service {name} was deployed or scaled during the restore, and was stopped again. What its tasks "
+            "wrote meanwhile may not be in the restored data"
+            for name in (stopped.value.services if stopped.value else ())
+        ]
+    )
+
+
+def expected_applications(play: Play) -> Expected:
+    """Every service that was stopped must work on its data, even if it did not before."""
+    cluster_id, planned = play.required("begin", Request).cluster_id, play.required("plan", RestoreDataPlan)
+    return Expected(swarms=[cluster_id], services=planned.names)
 
 
 def report(play: Play) -> Plan:
     """Report what was restored, where the previous data is, and whether the services run."""
     planned, started = play.required("plan", RestoreDataPlan), play.outcome("started", DataServicesResult)
-    summary = restoring.describe(play, "restored", planned.steps, is_done=True)
+    summary = restoring.describe(play, _last_move(play), planned.steps, is_done=True)
     services = started.value.services if started.value else []
     if services:
         summary.lines.append(f"Running again: {', '.join(services)}")
     if planned.services and started.value is None:
         summary.failures.append(f"{started.cause or 'The manager did not answer'}.")
-    results = {host: outcome.value for host, outcome in play.outcomes("restored", DataRestoreResult).items()}
+    elif checked := play.outcome("applications", ApplicationsPlan).value:
+        summary.failures += checked.failures
+    results = {host: outcome.value for host, outcome in play.outcomes(_last_move(play), DataRestoreResult).items()}
     set_aside = {
         host: [each.set_aside for each in result.data if each.set_aside] for host, result in results.items() if result
     }

@@ -7,7 +7,7 @@
 
 - name: List the services, and the volumes of every node
   quorate.swarm.swarm_info:
-    gather: [nodes, identity, workloads, data]
+    gather: [nodes, identity, workloads, data, applications, overlay]
   register: __backup_data_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- a node that cannot answer is named at the end
@@ -72,6 +72,7 @@
     private_paths: "{{ __backup_data_transfers.steps[inventory_hostname].private_paths }}"
     time_limit: "{{ backup_data_time_limit }}"
     pause_limit: "{{ backup_data_pause_limit }}"
+    run: "{{ __backup_data_plan.run }}"
   register: __backup_data_saved
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- likewise
@@ -96,12 +97,20 @@
   ignore_errors: true # noqa ignore-errors -- likewise
   when: inventory_hostname in __backup_data_manifests.steps
 
+- name: Check the applications
+  ansible.builtin.include_role:
+    name: quorate.swarm.swarm
+    tasks_from: applications/check.yml
+  vars:
+    swarm_operation: backup_data
+    swarm_seen: [__backup_data_info, __backup_data_plan]
+
 - name: Report the recovery point of each swarm
   quorate.swarm.swarm_plan:
     operation: backup_data
     phase: report
     seen: [__backup_data_info, __backup_data_settings, __backup_data_plan, __backup_data_opened, __backup_data_saved,
-           __backup_data_stored]
+           __backup_data_stored, __swarm_applications]
   register: __backup_data_report
   run_once: true
 

@@ -1,7 +1,7 @@
 ---
 - name: List the services, and the volumes of every node
   quorate.swarm.swarm_info:
-    gather: [nodes, identity, workloads, data]
+    gather: [nodes, identity, workloads, data, applications, overlay]
   register: __restore_data_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the node with the lost data cannot answer
@@ -37,6 +37,7 @@
     services: "{{ __restore_data_plan.services | map(attribute='id') | list }}"
     existing: set_aside
     resume: "{{ __restore_data_plan.resume }}"
+    run: "{{ __restore_data_begin.run }}"
   check_mode: true
   changed_when: false
   register: __restore_data_checked
@@ -61,15 +62,26 @@
       ignore_errors: true # noqa ignore-errors -- likewise
       when: inventory_hostname in __restore_data_plan.steps
 
+    - name: Renew the reservation of the hosts that have waited for others
+      quorate.swarm.swarm_data_restore:
+        state: reserved
+        run: "{{ __restore_data_begin.run }}"
+      register: __restore_data_reserved
+      ignore_unreachable: true
+      ignore_errors: true # noqa ignore-errors -- likewise
+      when:
+        - inventory_hostname in __restore_data_plan.steps
+        - __restore_data_downloaded is success
+
     - name: Check that every host has its data
       quorate.swarm.swarm_plan:
         operation: restore_data
         phase: downloaded
-        seen: [__restore_data_plan, __restore_data_downloaded]
+        seen: [__restore_data_plan, __restore_data_downloaded, __restore_data_reserved]
       run_once: true
 
     - name: Stop the services that use the data
-      quorate.swarm.swarm_data_services:
+      quorate.swarm.swarm_data_services: &stop
         state: stopped
         services: "{{ __restore_data_plan.services }}"
         recovery_point: "{{ __restore_data_plan.point }}"
@@ -78,28 +90,48 @@
       when: __restore_data_plan.services | length > 0
 
     - name: Set the current data aside, and move the restored data into place
-      quorate.swarm.swarm_data_restore:
+      quorate.swarm.swarm_data_restore: &move
         state: moved
         snapshots: "{{ __restore_data_plan.steps[inventory_hostname].snapshots }}"
         services: "{{ __restore_data_plan.services | map(attribute='id') | list }}"
         existing: set_aside
         resume: true
+        run: "{{ __restore_data_begin.run }}"
       register: __restore_data_restored
       ignore_unreachable: true
       ignore_errors: true # noqa ignore-errors -- likewise
       when: inventory_hostname in __restore_data_plan.steps
 
+    - name: Stop the services that a deployment has started meanwhile
+      quorate.swarm.swarm_data_services: *stop
+      delegate_to: "{{ __restore_data_begin.manager }}"
+      register: __restore_data_stopped_again
+      run_once: true
+      ignore_unreachable: true
+      ignore_errors: true # noqa ignore-errors -- likewise
+      when: __restore_data_plan.services | length > 0
+
+    - name: Move the data that their tasks have kept in use
+      quorate.swarm.swarm_data_restore: *move
+      register: __restore_data_moved_again
+      ignore_unreachable: true
+      ignore_errors: true # noqa ignore-errors -- likewise
+      when:
+        - inventory_hostname in __restore_data_plan.steps
+        - __restore_data_stopped_again is changed
+
     - name: Check that all data is in place
       quorate.swarm.swarm_plan:
         operation: restore_data
         phase: replaced
-        seen: [__restore_data_plan, __restore_data_restored]
+        seen: [__restore_data_plan, __restore_data_restored, __restore_data_stopped_again, __restore_data_moved_again]
       run_once: true
 
     - name: Start the services on the nodes with their data
       quorate.swarm.swarm_data_services:
         state: started
         services: "{{ __restore_data_plan.services }}"
+        recovery_point: "{{ __restore_data_plan.point }}"
       delegate_to: "{{ __restore_data_begin.manager }}"
       register: __restore_data_started
       run_once: true
@@ -110,6 +142,7 @@
     - name: Remove the records of the progress
       quorate.swarm.swarm_data_restore:
         state: cleaned
+        run: "{{ __restore_data_begin.run }}"
         snapshots: "{{ __restore_data_plan.steps[inventory_hostname].snapshots }}"
       ignore_unreachable: true
       when:
@@ -117,11 +150,21 @@
         - __restore_data_started is success
         - __restore_data_started is not unreachable
 
+    - name: Check the applications
+      ansible.builtin.include_role:
+        name: quorate.swarm.swarm
+        tasks_from: applications/check.yml
+      vars:
+        swarm_operation: restore_data
+        swarm_seen: [__restore_data_info, __restore_data_begin, __restore_data_plan]
+      when: __restore_data_started is success
+
     - name: Report what was restored
       quorate.swarm.swarm_plan:
         operation: restore_data
         phase: report
-        seen: [__restore_data_plan, __restore_data_restored, __restore_data_started]
+        seen: [__restore_data_plan, __restore_data_restored, __restore_data_moved_again, __restore_data_started,
+               __swarm_applications]
       register: __restore_data_report
       run_once: true
 

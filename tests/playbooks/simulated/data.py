@@ -14,6 +14,7 @@ import copy
 from simulated_swarm import Json, World
 
 from ansible_collections.quorate.swarm.plugins.module_utils.data.lineage import Lineage
+from ansible_collections.quorate.swarm.plugins.module_utils.data.lock import Holder
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.restoring_label import RESTORING, with_restoring
@@ -64,7 +65,8 @@ def data_facts(call: Call) -> DataInfo:
     recorded = call.host.get("lineages", {})
     lineages = [Lineage("volume", each.name, recorded[each.name]) for each in volumes if each.name in recorded]
     services = [service_data(*each) for each in applications_of(call)]
-    return DataInfo(volumes, [], keeps_digests=False, services=services, lineages=lineages)
+    lock = Holder(**call.host["data_lock"]) if "data_lock" in call.host else None
+    return DataInfo(volumes, [], keeps_digests=False, services=services, lineages=lineages, lock=lock)
 
 
 def note_start(world: World, swarm: Json) -> None:
@@ -114,6 +116,8 @@ def swarm_data_restore(call: Call) -> Json:
     With C(keep_going), a missing snapshot fails only its own data, and so does a dump on a host with C(command_fails).
     """
     host, options, result = call.host, call.options, DataRestoreResult()
+    if options["state"] == "reserved":
+        return encode(result)
     if options["state"] == "cleaned":
         host.pop("downloads", None)
         return encode(DataRestoreResult(changed=host.pop("downloaded", None) is not None))

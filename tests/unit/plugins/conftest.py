@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils import wait
+from ansible_collections.quorate.swarm.plugins.module_utils.data import workspace
 from ansible_collections.quorate.swarm.plugins.module_utils.host import daemon
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts import forwarding
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import FakeApi
@@ -22,6 +23,7 @@ def lock(monkeypatch: pytest.MonkeyPatch, tmp_path_factory: pytest.TempPathFacto
     path = tmp_path_factory.getbasetemp() / "locks" / uuid.uuid4().hex
     path.parent.mkdir(exist_ok=True)
     monkeypatch.setattr(daemon, "LOCK", path)
+    monkeypatch.setattr(workspace, "LOCK", path.with_suffix(".data"))
     monkeypatch.setattr(daemon.Daemon, "_lock", None)
     return path
 

@@ -14,7 +14,7 @@ from pathlib import Path
 from ...data import trees
 from ...data.lineage import read_lineage, write_lineage
 from ...data.locations import Location, Volumes, containers_using, is_started, obstacle_of
-from ...data.workspace import exclusive
+from ...data.lock import exclusive
 from ...engine.workload import volumes_of
 from ...errors import Refused
 from ...host.disk import sync_directory

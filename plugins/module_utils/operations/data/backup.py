@@ -18,11 +18,12 @@ from ...data import trees
 from ...data.docker_command import DockerCommand
 from ...data.lineage import write_lineage
 from ...data.locations import Location, Volumes
+from ...data.lock import exclusive
 from ...data.private import PrivatePlaces, stray_secret
 from ...data.repository import STREAM, DataRepository, Snapshot
 from ...data.scripts import ENDING_TIME
 from ...data.streams import store_chunks
-from ...data.workspace import Workspace, exclusive, remove_leftovers
+from ...data.workspace import Workspace, remove_leftovers
 from ...engine.model import Json
 from ...errors import CopyFailed, DaemonFailed, Refused, SwarmError, TimedOut
 from ...host.critical import ended_with_controller
@@ -65,7 +66,7 @@ class DataBackup:
 
     def run(self) -> DataBackupResult:
         """Raises CopyFailed, which names everything that was not stored."""
-        with ended_with_controller(), exclusive():
+        with ended_with_controller(), exclusive(self._params["run"], check=self._host.check):
             self._host.engine.version()  # fails with the reason if the engine is down
             if self._host.check:
                 DataRepository(self._params).require_program()

@@ -121,7 +121,8 @@ class Downloader:
             return ""
         return (
             f"Image {image['id'][:19]} has another ID on this host, which uses the other image store, so a service that "
-            f"names it by ID cannot start. Run: docker service update --no-resolve-image --image {_alias(image)} SERVICE"
+            "names it by ID cannot start. Pin a service with local data to this node first, then run: "
+            f"docker service update --no-resolve-image --image {_alias(image)} SERVICE"
         )
 
     def local_name(self, name: str) -> str:

@@ -14,9 +14,10 @@ from ...data import trees
 from ...data.layout import Destination, Download, Layout
 from ...data.lineage import write_lineage
 from ...data.locations import Volumes, name_of
+from ...data.lock import exclusive
 from ...data.restore_records import RestoreRecords
 from ...data.staging import Staging
-from ...data.workspace import Workspace, exclusive
+from ...data.workspace import Workspace
 from ...engine.model import Json
 from ...errors import CopyFailed, Refused, SwarmError
 from ...host.critical import ended_with_controller, uninterrupted
@@ -33,7 +34,11 @@ _ATTEMPTED = "restore data on this node"
 
 
 def restore_data(host: Host) -> DataRestoreResult:
-    with ended_with_controller(), exclusive():
+    state = host.params["state"]
+    has_next_step = state in ("downloaded", "reserved", "moved")
+    with ended_with_controller(), exclusive(host.params["run"], reserve=has_next_step, check=host.check):
+        if state == "reserved":
+            return DataRestoreResult()
         return _DataRestore(host).run()
 
 
@@ -233,11 +238,12 @@ class _DataRestore:
             lambda: self._checks.users(stagings), lambda found: not found, first={}, timeout=timeout
         )
         if users:
-            names = sorted({name_of(container) for containers in users.values() for container in containers})
-            cause = f"{', '.join(names)} still uses the data after {timeout} s"
+            cause = f"{_names_of(users)} still uses the data after {timeout} s"
             raise Refused(_ATTEMPTED, cause, "Stop it, and run again")
         with self._steps.step("move into place"), uninterrupted():
             for staging in sorted(stagings, key=lambda each: each.location.path):  # an outer one first
+                if users := self._checks.users([staging]):
+                    raise Refused(_ATTEMPTED, f"{_names_of(users)} has started meanwhile", "Stop it, and run again")
                 staging.put_in_place()
 
     def _unregistered(self) -> list[Destination]:
@@ -335,6 +341,10 @@ class _DataRestore:
                     staging.discard()
                     former.remove()
         return is_found
+
+
+def _names_of(users: t.Mapping[Staging, list[Json]]) -> str:
+    return ", ".join(sorted({name_of(container) for containers in users.values() for container in containers}))
 
 
 @contextlib.contextmanager

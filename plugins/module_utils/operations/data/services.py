@@ -11,17 +11,26 @@ from __future__ import annotations
 import functools
 import typing as t
 
-from ...engine.model import Json
-from ...engine.restoring_label import restored_point, with_constraints, with_restoring, without_restoring
-from ...errors import ELECTION_ERRORS, TimedOut, UpdateFailed
+from ...engine.model import Json, Node
+from ...engine.placement import constraints_of
+from ...engine.restoring_label import (
+    recorded_notes,
+    restored_point,
+    with_constraints,
+    with_restoring,
+    without_restoring,
+)
+from ...errors import ELECTION_ERRORS, Refused, TimedOut, UpdateFailed
 from ...module import Host
 from ...results.data_restore import DataServicesResult
 from ...wait import watch
+from ..nodes.rules import IN_MAINTENANCE
 from ..objects.recreate import runs
 from ..workloads.lasting import lasting_spec
 from ..workloads.place import (
     Placer,
     confined,
+    occupied_slots,
     recorded_slots,
     resume_nodes,
     without_placing,
@@ -31,19 +40,16 @@ from ..workloads.place import (
 
 
 def stop(host: Host) -> DataServicesResult:
-    """Scale replicated services to 0, and take global ones off the given nodes. It does not wait for the containers."""
+    """Scale replicated services to 0, and take global ones off the given nodes. It does not wait for the containers.
+
+    A service that has been deployed since an earlier call is stopped again, and keeps what was deployed.
+    """
     engine, changed = host.engine, []
-    node_ids = [node.id for node in engine.nodes()]
+    nodes = engine.nodes()
+    _require_no_maintenance(host, nodes)
     for wanted in host.params["services"]:
         now = engine.service(wanted["id"])["Spec"]
-        own = lasting_spec(now)
-        if wanted["constraints"] is not None:
-            own = with_constraints(own, wanted["constraints"])
-        if "Replicated" in own["Mode"]:
-            slots = dict(enumerate(wanted["nodes"], 1))
-            stopped = confined(with_restoring(own, host.params["recovery_point"]), slots, {}, node_ids)
-        else:
-            stopped = with_restoring(own, host.params["recovery_point"], wanted["nodes"])
+        stopped = _stopped(now, wanted, host.params["recovery_point"], [node.id for node in nodes])
         if _essence(stopped) != _essence(now):
             changed.append(now["Name"])
             if not host.check:
@@ -51,8 +57,37 @@ def stop(host: Host) -> DataServicesResult:
     return DataServicesResult(bool(changed), changed)
 
 
+def _require_no_maintenance(host: Host, nodes: t.Iterable[Node]) -> None:
+    """The engine of such a node may stop at any time. Once a service is stopped, maintain begins with no further node."""
+    needed = {host.engine.local_state().node_id, *(key for each in host.params["services"] for key in each["nodes"])}
+    names = [node.name for node in nodes if node.id in needed and IN_MAINTENANCE in node.labels]
+    if names:
+        remedy = "Run again when that run has ended. If it was interrupted, run quorate.swarm.maintain again first"
+        raise Refused("stop the services", f"maintain has taken {', '.join(names)} out of service", remedy, nodes=names)
+
+
+def _stopped(now: Json, wanted: Json, point: str, node_ids: t.Sequence[str]) -> dict[str, t.Any]:
+    own, notes = lasting_spec(now), recorded_notes(now)
+    if wanted["constraints"] not in (None, constraints_of(own)):
+        notes.setdefault("former_constraints", constraints_of(own))
+        own = with_constraints(own, wanted["constraints"])
+    if "Replicated" not in own["Mode"]:
+        return with_restoring(own, point, wanted["nodes"])
+    if wanted["former_nodes"] not in (None, wanted["nodes"]):
+        notes.setdefault("former_nodes", wanted["former_nodes"])
+    replicas = replicas_of(own)
+    if wanted["replicas"] not in (None, replicas) and not restored_point(now):  # deployed since the plan
+        notes["replicas"] = replicas
+    slots = dict(enumerate(wanted["nodes"][: notes.get("replicas")], 1))
+    return confined(with_restoring(own, point, notes=dict(sorted(notes.items()))), slots, {}, node_ids)
+
+
+def replicas_of(spec: Json) -> int:
+    return int((spec["Mode"].get("Replicated") or {}).get("Replicas") or 0)
+
+
 def _essence(spec: Json) -> tuple[Json, int]:
-    return spec.get("Labels") or {}, (spec["Mode"].get("Replicated") or {}).get("Replicas") or 0
+    return spec.get("Labels") or {}, replicas_of(spec)
 
 
 def start(host: Host) -> DataServicesResult:
@@ -61,7 +96,9 @@ def start(host: Host) -> DataServicesResult:
     specs = {wanted["id"]: engine.service(wanted["id"])["Spec"] for wanted in host.params["services"]}
     stopped = {key: spec for key, spec in specs.items() if restored_point(spec)}
     result = DataServicesResult(bool(stopped), sorted(spec["Name"] for spec in stopped.values()))
-    if host.check or not stopped:
+    # With a recovery point, the caller has stopped them all, and one without the label has been deployed since.
+    expected = set(specs if host.params["recovery_point"] else stopped)
+    if host.check or not expected:
         return result
     resume_nodes(engine)
     problems, finishes = {}, {}
@@ -70,17 +107,22 @@ def start(host: Host) -> DataServicesResult:
             finishes[key] = _begin(host, key, spec)
         except TimedOut as error:
             problems[key] = str(error)
+    awaited = expected - problems.keys()
     late = watch(
-        lambda: _not_running(host, finishes),
+        lambda: _not_running(host, awaited),
         lambda found: not found,
-        first=dict.fromkeys(finishes, "The swarm did not answer."),
+        first=dict.fromkeys(awaited, "The swarm did not answer."),
         timeout=timeout,
         tolerate=ELECTION_ERRORS,
     )
-    for key in finishes.keys() - late.keys():
-        finishes[key]()
+    for wanted in (each for each in host.params["services"] if each["id"] in awaited - late.keys()):
+        key, spec = wanted["id"], engine.service(wanted["id"])["Spec"]
+        if key in finishes and restored_point(spec):
+            finishes[key]()
+        elif strayed := _strayed_tasks(host, wanted, spec):
+            problems[key] = strayed
     if problems or late:
-        remedy = "The data is restored. See docker service ps --no-trunc SERVICE, and run again to finish"
+        remedy = "The data is in place. See docker service ps --no-trunc SERVICE, and run again to finish"
         raise UpdateFailed("start the services", " ".join([*problems.values(), *late.values()]), remedy)
     return result
 
@@ -91,9 +133,25 @@ def _begin(host: Host, service_id: str, spec: Json) -> t.Callable[[], None]:
     if "Replicated" in spec["Mode"]:
         own, slots = without_placing(dict(spec)), recorded_slots(dict(spec))
         Placer(engine, service_id, own, slots, timeout).start()
-        return Placer(engine, service_id, without_restoring(own), slots, timeout).finish
+        replicas = recorded_notes(spec).get("replicas", len(slots))
+        final = {**without_restoring(own), "Mode": {"Replicated": {"Replicas": replicas}}}
+        return Placer(engine, service_id, final, slots, timeout).finish
     write_spec(engine, service_id, with_restoring(spec, restored_point(spec)))
     return functools.partial(write_final_spec, engine, service_id, without_restoring(spec))
+
+
+def _strayed_tasks(host: Host, wanted: Json, spec: Json) -> str:
+    """A sentence on each task that a deployment has started on another node than the one with its data."""
+    if "Replicated" not in spec["Mode"]:
+        return ""
+    names = {node.id: node.hostname for node in host.engine.nodes()}
+    homes = dict(enumerate(wanted["nodes"], 1))
+    return " ".join(
+        f"A deployment has started {spec['Name']}.{slot} on {names.get(node_id, node_id)}, "
+        f"but its data is on {names.get(homes[slot], homes[slot])}."
+        for slot, node_id in sorted(occupied_slots(dict(spec), host.engine.tasks(service_id=wanted["id"])).items())
+        if node_id != homes.get(slot, node_id)
+    )
 
 
 def _not_running(host: Host, service_ids: t.Container[str]) -> dict[str, str]:

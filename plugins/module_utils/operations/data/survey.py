@@ -12,6 +12,7 @@ from pathlib import Path
 
 from ...data.lineage import read_lineages
 from ...data.locations import OWN_VOLUME, is_started, name_of, obstacle_of, service_of
+from ...data.lock import holder
 from ...engine.client import Engine
 from ...engine.data_environment import data_environment
 from ...engine.model import Json, Task
@@ -47,6 +48,7 @@ def data_facts(engine: Engine, is_manager: bool, root: Path) -> DataInfo:
         lineages=lineages,
         links={os.path.normpath(path): real for path, real in sorted(real_paths.items()) if real != path},
         writers=list(_standalone_writers(containers)),
+        lock=holder(),
     )
 
 

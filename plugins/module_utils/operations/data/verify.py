@@ -12,8 +12,9 @@ from pathlib import Path
 
 from ...data.docker_command import OneOff
 from ...data.locations import Volumes
+from ...data.lock import exclusive
 from ...data.staging import CONTENT
-from ...data.workspace import Workspace, exclusive, remove_leftovers
+from ...data.workspace import Workspace, remove_leftovers
 from ...engine.model import Json
 from ...engine.storage import LocalData
 from ...errors import CopyFailed, Refused

@@ -60,7 +60,8 @@ def test_tasks_follow_their_data_to_a_node_that_the_user_names():
 def test_a_service_that_is_pinned_to_a_lost_node_gets_its_replacement():
     db = app("db", "db", on=[""], constraints=["node.hostname==w1", "node.id!=id-m1"])
     found = restore([DB], db, down=["w1"], nodes={"w1": "w2"})
-    assert found.services == [ServiceStep("id-db", ["id-w2"], ["node.hostname==w2", "node.id!=id-m1"])]
+    constraints = ["node.hostname==w2", "node.id!=id-m1"]
+    assert found.services == [ServiceStep("id-db", ["id-w2"], constraints, former_nodes=[""], replicas=1)]
 
 
 def test_a_global_service_stops_only_where_its_data_is_replaced():

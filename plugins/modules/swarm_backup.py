@@ -176,9 +176,11 @@ error: {description: "Kind of the error, such as V(refused) or V(quorum_lost).",
 error_details: {description: Facts about the error., returned: failure, type: dict}
 """
 
+import contextlib
 import typing as t
 
 from ..module_utils.argspec import DAEMON, DEAD_MAN, DOCKER, ESCROW, VOLUMES, WAIT
+from ..module_utils.data.lock import exclusive
 from ..module_utils.module import Host, run
 from ..module_utils.operations.backups.backup import Backup
 from ..module_utils.results.backup import BackupResult
@@ -198,9 +200,12 @@ ARGUMENTS: dict[str, t.Any] = {
 
 def back_up(host: Host) -> BackupResult:
     backup = Backup(host)
-    host.daemon.claim()
-    archive = backup.prepare()
-    return BackupResult(archive=str(archive)) if host.check else backup.run()
+    with contextlib.ExitStack() as locks:
+        if backup.is_cold and not host.check:  # a backup of data takes the two locks in this order too
+            locks.enter_context(exclusive(attempted="stop this manager for a backup"))
+        host.daemon.claim()
+        archive = backup.prepare()
+        return BackupResult(archive=str(archive)) if host.check else backup.run()
 
 
 def main() -> None:

@@ -10,6 +10,7 @@ import dataclasses
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event, Impact, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import quorum_health, stop_reasons
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.other_runs import run_in_progress
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.backup import BackupOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
@@ -80,7 +81,11 @@ def choose(swarm: Swarm, play: Play) -> Choice:
     ]
     stoppable, reason = candidates, ""
     if options.method == "auto":
-        objections = [_objection(each, swarm, options, has_peer=len(managers) > 1) for each in candidates]
+        other_run = run_in_progress("stop a manager", swarm.view.nodes, workloads.services, play.now)
+        objections = [
+            other_run.cause if other_run else _objection(each, swarm, options, has_peer=len(managers) > 1)
+            for each in candidates
+        ]
         stoppable = [each for each, objection in zip(candidates, objections) if not objection]
         reason = "; ".join(dict.fromkeys(objections))
     if options.method == "hot" or not stoppable:

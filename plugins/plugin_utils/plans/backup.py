@@ -12,6 +12,8 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup import BackupResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.steps import total_seconds
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import ApplicationsPlan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backup_choice import Choice, choose, possible_managers
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backup_results import (
     BackupReport,
@@ -96,9 +98,16 @@ def _announcement(choice: Choice) -> str:
     return line
 
 
+def expected_applications(play: Play) -> Expected:
+    """Only the swarms in which an engine was stopped are checked."""
+    planned = play.required("plan", BackupPlan)
+    return Expected(swarms=[planned.steps[host] for host, method in planned.methods.items() if method == "cold"])
+
+
 def report(play: Play) -> BackupReport:
     """Report the backup and the copies of each swarm, and the hosts to which a retry can be limited."""
-    infos, swarms = _managers(play), [choice.swarm for choice in _choices(play)]
+    infos, choices = _managers(play), _choices(play)
+    swarms = [choice.swarm for choice in choices]
     outcomes = _outcomes(play)
     backups = {host: outcome.value for host, outcome in outcomes.items() if outcome.value}
     copies = {backup.archive: copy_results(play, host, backup.archive) for host, backup in backups.items()}
@@ -119,6 +128,9 @@ def report(play: Play) -> BackupReport:
     result.lines += retention_notes(_other_series(play, backups))
     result.retry += [host for host, problem in strays(infos, swarms).items() if problem]
     result.failures += _unusable_named_hosts(play, swarms)
+    if any(choice.method == "cold" for choice in choices):  # else the verdict is that of an earlier role
+        checked = play.outcome("applications", ApplicationsPlan).value
+        result.failures += checked.failures if checked else []
     result.good = not result.failures
     result.stats = BackupStats(result.good, result.swarms, result.retry)
     if result.retry:

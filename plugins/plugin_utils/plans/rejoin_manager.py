@@ -10,6 +10,7 @@ import dataclasses
 from ansible_collections.quorate.swarm.plugins.module_utils.address import host_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.other_runs import run_in_progress
 from ansible_collections.quorate.swarm.plugins.plugin_utils import joining, node_changes, swarms
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.node_changes import NodeRef, node_refs
@@ -24,6 +25,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.options.rejoin_manag
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.reporting import quorum_line
 from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import JoinEndpoint, Swarm
+from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import workloads_of
 
 
 @dataclasses.dataclass(frozen=True)
@@ -62,6 +64,10 @@ def plan(play: Play) -> RejoinPlan:
     # The current node goes last, because demoting the dead ones first lowers the majority.
     demote = [node for node in reversed(replaced) if node.manager]
     node_changes.require_quorum_without(attempted, swarm.view.nodes, demote)
+    if rejoins and is_healthy:  # a broken manager may be what the other run waits for
+        services = workloads_of(play, swarm.view, ()).services
+        if refusal := run_in_progress(attempted, swarm.view.nodes, services, play.now):
+            raise refusal
     if rejoins:
         node_changes.require_joinable(attempted, swarm.view, info)
     address = _advertise_address(play, target, swarm, replaced)

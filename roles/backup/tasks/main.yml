@@ -11,7 +11,8 @@
 
 - name: Gather the state of every manager
   quorate.swarm.swarm_info:
-    gather: "{{ ['nodes', 'identity'] + ([] if backup_method == 'hot' else ['workloads', 'start']) }}"
+    gather: >-
+      {{ ['nodes', 'identity'] + ([] if backup_method == 'hot' else ['start', 'applications', 'overlay']) }}
   register: __backup_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- a host that cannot answer is reported at the end, with its swarm
@@ -63,11 +64,21 @@
     - __backup_made.archive is defined
   run_once: "{{ __backup_plan.copies | length == 0 }}" # without copies, one host skips this for all
 
+- name: Check the applications
+  ansible.builtin.include_role:
+    name: quorate.swarm.swarm
+    tasks_from: applications/check.yml
+  vars:
+    swarm_operation: backup
+    swarm_seen: [__backup_info, __backup_plan]
+  when: "'cold' in __backup_plan.methods.values()"
+
 - name: Report the result for each swarm
   quorate.swarm.swarm_plan:
     operation: backup
     phase: report
-    seen: [__backup_info, __backup_handed_over, __backup_made, swarm_copies_taken, swarm_copies_made]
+    seen: [__backup_info, __backup_handed_over, __backup_made, swarm_copies_taken, swarm_copies_made,
+           __swarm_applications]
   register: backup_result
   run_once: true
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import shutil
+import time
 import typing as t
 from pathlib import Path
 
@@ -33,6 +34,7 @@ from ...state.inventory import ObjectsByKind, problems_of
 from ...version import COLLECTION_VERSION
 from ...wait import wait_for
 from ..hosts.startable import require_startable
+from ..nodes.other_runs import run_in_progress, wait_for_earlier_stop
 from ..nodes.rules import membership
 from ..workloads.hold import release_leftovers
 from .guards import require_own_state, require_private_directory, require_quorum_without, require_stoppable_leader
@@ -80,7 +82,7 @@ class Backup:
             raise NotAManager("back up this manager", cause, "Run it on another manager")
         self.engine_version = found.local.engine_version
         if self.is_cold:
-            require_quorum_without(nodes, node, allow_control_plane_outage=self.params["allow_control_plane_outage"])
+            self._require_may_stop(nodes, node)
             require_stoppable_leader(node, managers=quorum_health(nodes).managers, leader=self.params["leader"])
         self.source = Source(self.host, node, self.engine.cluster())
         self.source.fetch_key()
@@ -97,6 +99,14 @@ class Backup:
             step_down_through(self.params["peer_docker_host"], self.host, node, check=True)
         self.created = moment_text()
         return self.directory / archive_name(cluster=self.source.cluster.id, node=node.id, created=self.created)
+
+    def _require_may_stop(self, nodes: t.Sequence[Node], node: Node) -> None:
+        """Refuse a stop that would overlap with another run, or cost the quorum."""
+        attempted = f"stop the manager {node.name} for a backup"
+        refusal = run_in_progress(attempted, nodes, self.engine.services(), time.time())
+        if refusal:
+            raise refusal
+        require_quorum_without(nodes, node, allow_control_plane_outage=self.params["allow_control_plane_outage"])
 
     def _settled_nodes(self) -> tuple[Node, ...]:
         try:
@@ -147,13 +157,15 @@ class Backup:
                 timeout=self.params["wait_timeout"],
                 tolerate=TRANSIENT,
             )
-        allowed = self.params["allow_control_plane_outage"]
-        require_quorum_without(self._settled_nodes(), self.source.node, allow_control_plane_outage=allowed)
+        self._require_may_stop(self._settled_nodes(), self.source.node)
 
     def _back_up(self) -> BackupResult:
         before = self._inventory()
         with self.steps.step("write a settling entry"):
             marker = write_settling_entry(self.host, self.source, timeout=self.params[self._settle_option])
+        if self.is_cold:
+            wait_for_earlier_stop(self.engine, self.source.node.id)
+            self._require_may_stop(self.engine.nodes(), self.source.node)
         copy, downtime, facts = self.state.new_work_folder("copy") / "swarm", 0.0, None
         try:
             if self.is_cold:

@@ -30,6 +30,7 @@ from ..workloads.move_first import move_first
 from ..workloads.outage import drained_from, wait_until_running
 from .change import hand_over, wait_for_jobs, wait_for_role, wait_until_drained
 from .drain import Load, load_of, require_room
+from .other_runs import restore_in_progress, wait_for_earlier_stop
 from .rules import IN_MAINTENANCE, MAINTAINED, Absence, Visit, changed_spec, find_node, leads
 
 # -- decisions -----------------------------------------------------------------------------------------------------
@@ -111,8 +112,7 @@ class Maintenance:
             SwarmError: It failed, and the node is back in service.
         """
         node, together = self.node, self.params["together"]
-        require_others_in_service(self.nodes, node, together)
-        require_quorum_without(self.nodes, node, allow_outage=self.params["allow_outage"])
+        self._require_may_leave(self.nodes)
         workloads = read_workloads(
             self.engine, Policy.from_options(self.params), here=self.here.id if self.here else ""
         )
@@ -132,7 +132,8 @@ class Maintenance:
                 paused = "pause" if node.availability == "active" else None  # no other task comes meanwhile
                 self._change(availability=paused, labels={IN_MAINTENANCE: str(self.absence)})
                 # Somebody else may have begun with another node at the same moment.
-                require_others_in_service(self.engine.nodes(), node, together)
+                wait_for_earlier_stop(self.engine, node.id)
+                self._require_may_leave(self.engine.nodes())
                 go_on = self.params["allow_outage"]
                 wait_for_jobs(self.engine, load, timeout=self.timeout, go_on=go_on, allowed_by="allow_outage")
                 if hands_over:
@@ -143,6 +144,15 @@ class Maintenance:
             except SwarmError as error:
                 raise self._undone(error, self.absence) from error
         return load
+
+    def _require_may_leave(self, nodes: t.Sequence[Node]) -> None:
+        """Refuse to overlap with another run, or to lose the quorum. A restore waits for a node that is already out."""
+        require_others_in_service(nodes, self.node, self.params["together"])
+        if IN_MAINTENANCE not in self.node.labels:
+            refusal = restore_in_progress(f"take {self.node.name} out of service", self.engine.services())
+            if refusal:
+                raise refusal
+        require_quorum_without(nodes, self.node, allow_outage=self.params["allow_outage"])
 
     def end(self) -> bool:
         """Put the node back into service, as it was, when its engine is back and knows all that the others know.

@@ -46,6 +46,7 @@ FIGURES = (
     *DATA_FIGURES,
     "data_planning",
     "data_retention",
+    "final_check",
     "maintenance",
     "swarm_info",
     "raft_store",

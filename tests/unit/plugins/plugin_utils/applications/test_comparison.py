@@ -1,0 +1,103 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which problems of the applications fail an operation."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import phases
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
+from ansible_collections.quorate.swarm.tests.unit.application_swarms import healthy_swarm, play_of
+
+BELOW = "service_below_replicas"
+Results = dict[str, dict[str, Any]]
+
+
+def swarm(running: int = 1, desired: int = 1, label: str = "") -> Results:
+    """Two nodes and two services. The arguments describe s1, which is on n1."""
+    results = healthy_swarm(2, 2)
+    results["n0"]["services"][1].update(running=running, desired=desired)
+    if label:
+        results["n0"]["workloads"]["services"][1]["Spec"]["Labels"][label] = "{}"
+    return results
+
+
+def verdict(before: Results, after: Results, **expected: Any) -> dict[str, bool]:
+    """Whether each kind of problem fails the operation."""
+    plan = phases.decide("applications_again", play_of(before, after), Expected(**expected))
+    assert bool(plan.failures) is any(each.failed for each in plan.stats.problems)
+    return {each.kind: each.failed for each in plan.stats.problems}
+
+
+def test_a_healthy_swarm_is_not_awaited() -> None:
+    plan = phases.decide("applications", play_of(swarm(), swarm()), Expected(all_services=True))
+    assert (plan.steps, plan.stats) == ({}, phases.Statistics())
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "fails"),
+    [((3, 3), (2, 3), True), ((2, 3), (1, 3), True), ((1, 3), (2, 3), False), ((0, 3), (0, 4), False), ((2, 3), (1, 2), False)],
+    ids=["new", "worse", "better", "a node has joined", "a node was drained"],
+)
+def test_fewer_running_tasks_are_worse(before: tuple[int, int], after: tuple[int, int], fails: bool) -> None:
+    assert verdict(swarm(*before), swarm(*after)) == {BELOW: fails}
+
+
+def test_what_was_broken_before_is_not_awaited() -> None:
+    assert not phases.decide("applications", play_of(swarm(0), swarm(0)), Expected()).steps
+
+
+@pytest.mark.parametrize(
+    ("expected", "fails"),
+    [
+        ({}, False),
+        ({"services": ["s0"]}, False),
+        ({"services": ["s1"]}, True),
+        ({"all_services": True}, True),
+        ({"kinds": [BELOW]}, True),
+        ({"all_services": True, "excused_services": {"s1": "its data is lost"}}, False),
+    ],
+)
+@pytest.mark.parametrize("before", [{}, swarm(0)], ids=["unknown", "broken"])
+def test_a_request_decides_where_nothing_got_worse(before: Results, expected: dict[str, Any], fails: bool) -> None:
+    assert verdict(before, swarm(0), **expected) == {BELOW: fails}
+
+
+def test_a_parked_service_is_named_without_failing() -> None:
+    assert verdict({}, swarm(0, label="quorate.swarm.parked"), all_services=True) == {BELOW: False}
+
+
+def test_a_requested_service_must_exist_and_have_replicas() -> None:
+    assert verdict({}, swarm(), services=["s9"]) == {"service_missing": True}
+    assert verdict({}, swarm(0, 0), services=["s1"]) == {"service_stopped": True}
+    assert verdict({}, swarm(0, 0), services=["s1"], may_have_no_replicas=True) == {}
+    restoring = swarm(0, 0, label="quorate.swarm.restoring")
+    assert verdict({}, restoring, services=["s1"], may_have_no_replicas=True) == {"service_stopped": True}
+
+
+def test_the_host_of_a_task_knows_better_than_the_managers() -> None:
+    after = swarm()
+    after["n1"]["applications"]["local_tasks"] = []
+    assert verdict(swarm(), after) == {BELOW: True}
+    plan = phases.decide("applications", play_of(swarm(), after), Expected())
+    assert plan.steps == {"n0": phases.Wait(services=["id-s1"], ended_tasks=["id-s1.1@n1"])}
+
+
+def test_a_problem_on_a_host_that_had_not_answered_may_be_old() -> None:
+    before, after = swarm(), swarm()
+    after["n1"]["applications"]["listening"] = []
+    assert verdict(before, after) == {"published_port_closed": True}
+    before["n1"] = {"unreachable": True}
+    assert verdict(before, after) == {"published_port_closed": False}
+
+
+@pytest.mark.parametrize(("result", "fails"), [({"state": "quorum_lost"}, True), ({"unreachable": True}, False)])
+def test_a_swarm_without_an_answering_manager_is_named(result: dict[str, Any], fails: bool) -> None:
+    after = swarm()
+    after["n0"] = {**after["n0"], **result} if fails else result
+    plan = phases.decide("applications", play_of(swarm(), after), Expected())
+    assert (plan.stats.not_checked, bool(plan.failures)) == (["red"], fails)

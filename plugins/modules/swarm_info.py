@@ -65,6 +65,11 @@ options:
     elements: str
     default: []
     version_added: 1.1.0
+  await_overlay:
+    description: With O(gather=overlay), wait up to O(settle_timeout) while this node's overlay networks are still converging.
+    type: bool
+    default: false
+    version_added: 1.1.0
   ended_tasks:
     description: IDs of tasks that O(await_services) does not count, because their containers are known to have ended.
     type: list
@@ -328,6 +333,41 @@ applications:
         port: {description: The published port., type: int}
         protocol: {description: "V(tcp), V(udp) or V(sctp).", type: str}
         mode: {description: V(ingress) or V(host)., type: str}
+overlay:
+  description:
+    - What this node sees of its overlay networks, with O(gather=overlay). Null unless RV(state) is V(manager) or V(worker).
+      A value that is null was not checked.
+  returned: success
+  type: dict
+  version_added: 1.1.0
+  contains:
+    checked_at: {description: Time of the probes in seconds since 1970., type: float}
+    networks:
+      description: The overlay networks on this node.
+      type: list
+      elements: dict
+      contains:
+        id: {description: Network ID., type: str}
+        name: {description: Network name., type: str}
+        ingress: {description: Whether it is the network of the routing mesh., type: bool}
+        encrypted: {description: Whether its traffic between nodes is encrypted., type: bool}
+        peers: {description: "The addresses of its gossip peers, including this node.", type: list, elements: str}
+        tasks: {description: "C(service), C(address) and C(created) of each task that runs here.", type: list, elements: dict}
+        mtu: {description: Its MTU., type: int}
+        paths: {description: "For each probed node, its C(address) and the C(largest) packet that it answered.", type: list, elements: dict}
+        names: {description: "For each C(service), whether its name C(resolves), and the addresses of its C(tasks).", type: list, elements: dict}
+    absent:
+      description: The nodes that should be gossip peers, but are not.
+      type: list
+      elements: dict
+      contains:
+        node_id: {description: Node ID., type: str}
+        address: {description: IP address., type: str}
+        port_error: {description: Why its gossip port cannot be reached; empty if it is open., type: str}
+        other_keys: {description: Whether its gossip could not be decrypted., type: bool}
+    ipvs: {description: Whether the kernel has IPVS., type: bool}
+    firewall_rules: {description: Whether the engine's forwarding and NAT rules are in place., type: bool}
+    not_checked: {description: "The probes that were impossible, each with the reason.", type: list, elements: str}
 start_problems:
   description: Why the engine would not start as a member of its swarm, with O(gather=start). Null when that cannot be checked.
   returned: success
@@ -536,6 +576,7 @@ ARGUMENTS: dict[str, t.Any] = {
     "await_nodes": {"type": "list", "elements": "str"},
     "await_settled": {"type": "bool", "default": True},
     "await_services": {"type": "list", "elements": "str", "default": []},
+    "await_overlay": {"type": "bool", "default": False},
     "ended_tasks": {"type": "list", "elements": "str", "default": []},
 }
 

@@ -114,6 +114,13 @@ def test_a_host_that_does_not_answer_is_named(site):
     assert not run.failures
 
 
+def test_the_plan_of_remove_node_names_the_data_on_a_lost_node(site):
+    site.world.swarms[RED]["databases"] = {"orders": site.world.hosts["w2"]["node"]}
+    site.world.stop("w2")
+    run = operate(site, "remove_node", {"remove_node_node": "w2", "swarm_allow_empty_volumes": True})
+    assert [line for line in run.lines if "orders" in line and "given up" in line]
+
+
 def test_a_check_run_does_not_check(site):
     run = operate(site, "rebalance", {"rebalance_services": "*"}, check=True)
     assert "quorate_applications" not in run.answers

@@ -27,10 +27,13 @@ def healthy_swarm(nodes: int, services: int) -> dict[str, dict[str, Any]]:
     entries = [api_node(name, role="manager" if name == "n0" else "worker", leader=name == "n0") for name in names]
     homes = {f"s{number}": names[number % nodes] for number in range(services)}
     specs = [
-        api_service(name, container={"Mounts": [{"Type": "volume", "Source": name, "Target": "/data"}]}) for name in homes
+        api_service(name, container={"Mounts": [{"Type": "volume", "Source": name, "Target": "/data"}]})
+        for name in homes
     ]
     tasks = [Task.from_api(api_task(name, node)) for name, node in homes.items()]
-    published = [info.PublishedPort(f"id-s{number}", 8000 + number, "tcp", "ingress") for number in range(0, services, 10)]
+    published = [
+        info.PublishedPort(f"id-s{number}", 8000 + number, "tcp", "ingress") for number in range(0, services, 10)
+    ]
     results = {}
     for name in names:
         own = {

@@ -20,6 +20,7 @@ from ..engine.task_problems import TaskProblem
 from ..engine.workload import Workloads, without_secrets
 from ..state.network_settings import NetworkSettings
 from .data_info import DataInfo
+from .overlay import OverlayInfo
 
 #: What the swarm uses a port for.
 CLUSTER, GOSSIP, OVERLAY = "cluster", "gossip", "overlay"
@@ -336,4 +337,5 @@ class SwarmInfo:
     ports: PortsInfo | None = None
     clock: ClockInfo | None = None
     applications: ApplicationsInfo | None = None
+    overlay: OverlayInfo | None = None
     changed: bool = False

@@ -20,7 +20,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.options.swarm import
 
 SERVICE_MISSING = "service_missing"
 SERVICE_STOPPED = "service_stopped"
-_LEFT_DATA = "task_left_data"
+#: One fault, seen with more or less evidence.
+_LEFT_DATA = (data.LEFT_DATA, data.MAY_HAVE_LEFT_DATA)
 FINISH_RESTORE = "An unfinished restore_data has stopped it: run quorate.swarm.restore_data again"
 
 
@@ -55,6 +56,10 @@ def find_problems(seen: Observation, unproven: t.Collection[Task] = ()) -> list[
     return [*tasks.problems(seen, unproven), *data.problems(seen), *network.problems(seen)]
 
 
+def _identity(problem: Problem) -> tuple[str, str]:
+    return (data.LEFT_DATA, problem.subject) if problem.kind in _LEFT_DATA else problem.key
+
+
 def not_checked(seen: Observation) -> list[str]:
     """Name the nodes that are up, but whose hosts have not reported their data, ports and networks."""
     up = [node for node in seen.nodes if node.state != "down"]
@@ -73,6 +78,10 @@ class Comparison:
         """Return every problem, failures first."""
         found = [*find_problems(self.now, unproven), *self._absent_services()]
         return sorted(map(self._judge, found), key=lambda each: not each.fails)
+
+    def fails_by_network(self) -> bool:
+        """Whether a problem of the overlay networks would fail the operation."""
+        return any(self._judge(problem).fails for problem in network.problems(self.now))
 
     def to_watch(self) -> list[Task]:
         """Return the tasks that have just started, and whose crash would fail the operation."""
@@ -95,7 +104,7 @@ class Comparison:
             return Judged(problem, False, excuse)
         if self._is_required(problem.kind, problem.service):
             return Judged(problem, True, "should work after this run")
-        earlier = self._earlier.get(problem.key)
+        earlier = self._earlier.get(_identity(problem))
         if earlier and not problem.is_worse_than(earlier):
             return Judged(problem, False, "as before this run")
         if self.before is None or not self._was_seen(self.before, problem):
@@ -115,7 +124,7 @@ class Comparison:
         site: SwarmOptions = self.now.play.site
         if kind in site.swarm_accepted_findings:
             return "listed in swarm_accepted_findings"
-        if kind == _LEFT_DATA and site.swarm_allow_empty_volumes:
+        if kind in _LEFT_DATA and site.swarm_allow_empty_volumes:
             return "swarm_allow_empty_volumes is set"
         if service in self._parked and not self._running_before.get(service):
             return "parked"
@@ -144,7 +153,7 @@ class Comparison:
 
     @functools.cached_property
     def _earlier(self) -> dict[tuple[str, str], Problem]:
-        return {problem.key: problem for problem in find_problems(self.before)} if self.before else {}
+        return {_identity(problem): problem for problem in find_problems(self.before)} if self.before else {}
 
     @functools.cached_property
     def _running_before(self) -> dict[str, int]:

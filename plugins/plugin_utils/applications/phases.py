@@ -61,6 +61,7 @@ class ApplicationsPlan(Plan):
 
     steps: dict[str, Wait] = dataclasses.field(default_factory=dict)
     seconds: int = 0
+    overlay_seconds: int = 0  #: not 0 if the hosts wait for their overlay networks too
     broken: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: the failures, by cluster ID
 
 
@@ -80,7 +81,9 @@ def decide(phase: str, play: Play, expected: Expected) -> ApplicationsPlan:
     if phase == "applications":
         waits = {str(each.now.swarm.host): wait for each in comparisons.values() if (wait := _wait_for(each))}
         if waits:
-            return ApplicationsPlan(steps=waits, seconds=play.site.swarm_wait_timeout or _PATIENCE)
+            seconds = play.site.swarm_wait_timeout or _PATIENCE
+            awaits_overlay = any(each.fails_by_network() for each in comparisons.values())
+            return ApplicationsPlan(steps=waits, seconds=seconds, overlay_seconds=seconds if awaits_overlay else 0)
     plan = ApplicationsPlan(stats=Statistics())
     for cluster_id in sorted({*before, *now}):
         title = f"Applications of swarm {cluster_id}" if len(now) > 1 else "Applications"

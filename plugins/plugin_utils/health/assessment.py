@@ -62,7 +62,7 @@ CHECKS: tuple[t.Callable[[Context], Findings], ...] = (
     engines.check_versions,
     engines.check_known_defects,
     network.check_ingress,
-    services.check_replicas,
+    services.check_tasks,
     services.check_stuck_tasks,
     services.check_left_data,
     services.check_local_data,

@@ -13,6 +13,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.plugin_utils import node_changes, swarms
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import expectations
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import services_with_data_on
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.node_steps import FinishPlan, NodeUpdate, delegated_info
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.remove_node import RemoveNodeOptions
@@ -60,6 +62,9 @@ def plan(play: Play) -> RemovalPlan:
     impact.require_data_stays(f"remove {name}", prefix=SITE_PREFIX)
     result.shared_volumes = shared_volumes(workloads, node_id)
     result.lines = [f"{name}: {through} will remove it from swarm {cluster_id}", *impact.lines()]
+    given_up = services_with_data_on(Observation(play, _swarm_of(infos, through)), node_id)
+    if given_up:
+        result.lines.append(f"{name} has the current data of {', '.join(given_up)}, which will be given up")
     if node and node.state == "ready" and not options.drain:
         result.lines.append(
             f"Will not drain {name}: its tasks will stop before they start elsewhere (remove_node_drain is false)"
@@ -124,6 +129,10 @@ def _find_node(infos: HostInfos, wanted: str) -> tuple[str, Node | None]:
         names = ", ".join(f"{node.name}, {node.role}, {node.state}" for dummy, node in found)
         raise Refused(f"remove {wanted}", f"it is the name of {len(found)} nodes: {names}", "Name one by its ID")
     return found[0] if found else ("", None)
+
+
+def _swarm_of(infos: HostInfos, host: str) -> swarms.Swarm:
+    return next(swarm for swarm in swarms.swarms_of(infos) if host in swarm.infos)
 
 
 def _host_of_node(infos: HostInfos, node_id: str) -> str:

@@ -49,6 +49,7 @@ from ...state.facts import StateFacts, read_state
 from ..data.survey import data_facts
 from .applications import Services, application_facts, await_services
 from .forwarding import own_addresses
+from .overlay import overlay_facts
 from .ports import port_facts
 from .reported_errors import engine_error, service_problems
 from .standalone import stopped_containers, unattached_containers
@@ -63,12 +64,18 @@ def report(host: Host) -> SwarmInfo:
     engine, gather, awaited = host.engine, set(host.params["gather"]), host.params["await_nodes"]
     if "applications" in gather:
         gather.update(("services", "networks", "workloads"))
+    deadline = started + host.params["settle_timeout"]
     settled = awaited is not None and host.params["await_settled"]
     found = survey(engine, timeout=host.params["settle_timeout"], settled=settled, awaited=awaited or ())
     if found.state == "manager" and host.params["await_services"]:
-        remaining = host.params["settle_timeout"] - (time.time() - started)
-        await_services(engine, set(host.params["await_services"]), set(host.params["ended_tasks"]), timeout=remaining)
+        await_services(
+            engine, set(host.params["await_services"]), set(host.params["ended_tasks"]), timeout=deadline - time.time()
+        )
         found = survey(engine, timeout=0)
+    overlay = None
+    if "overlay" in gather:  # first, because it may wait
+        patience = deadline - time.time() if host.params["await_overlay"] else 0
+        overlay = attempt(host, lambda: overlay_facts(host, found, timeout=patience))
     is_manager = found.state == "manager"
     services = Services(engine, found.nodes)
 
@@ -116,6 +123,7 @@ def report(host: Host) -> SwarmInfo:
             lambda: application_facts(host, services if is_manager else None, is_worker=found.state == "worker"),
         ),
         ports=from_host("ports", lambda: port_facts(host, found)),
+        overlay=overlay,
         clock=from_host("clock", lambda: ClockInfo(started, time.time())),
     )
 

@@ -42,8 +42,8 @@ def check_stuck_tasks(context: Context) -> Findings:
             yield Finding("tasks_stuck", "warning", what, service.name, remedy=remedy)
 
 
-def check_replicas(context: Context) -> Findings:
-    yield from _findings(problem for problem in tasks.problems(context) if problem.kind == tasks.BELOW_REPLICAS)
+def check_tasks(context: Context) -> Findings:
+    yield from _findings(tasks.problems(context))
 
 
 def check_left_data(context: Context) -> Findings:

@@ -15,6 +15,8 @@
 
 - name: Inspect the applications again
   ansible.builtin.import_tasks: applications/look.yml
+  vars:
+    swarm_overlay_seconds: "{{ __swarm_applications.overlay_seconds }}"
 
 - name: Judge the applications
   quorate.swarm.swarm_plan:

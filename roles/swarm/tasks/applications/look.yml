@@ -1,7 +1,10 @@
 ---
+#   swarm_overlay_seconds  optional: how long each host waits for its overlay networks
 - name: Inspect the applications on every host
   quorate.swarm.swarm_info: &look
     gather: [nodes, identity, applications, overlay]
+    await_overlay: "{{ swarm_overlay_seconds | default(0) | int > 0 }}"
+    settle_timeout: "{{ swarm_overlay_seconds | default(0) | int or omit }}"
   register: __swarm_now_running
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the verdict names the hosts that were not checked

@@ -140,7 +140,9 @@ def test_the_history_has_no_errors_which_may_quote_secrets(swarm: Swarm) -> None
     assert facts["published"] == [{"service_id": "id-db", "port": 53, "protocol": "udp", "mode": "ingress"}]
 
 
-def test_only_sockets_that_wait_on_all_addresses_are_open_ports(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_only_sockets_that_wait_on_all_addresses_are_open_ports(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """The format is that of linux Documentation/networking/proc_net_tcp.rst."""
     tables = {
         "tcp": ["00000000:0016 00000000:0000 0A", "0100007F:0019 00000000:0000 0A", "0B00000A:0016 0100000A:C350 01"],
@@ -150,5 +152,7 @@ def test_only_sockets_that_wait_on_all_addresses_are_open_ports(tmp_path: Path, 
     monkeypatch.setattr(listening, "SOCKETS", tmp_path)
     assert listening.listening_ports() is None
     for name, rows in tables.items():
-        (tmp_path / name).write_text("  sl  local_address rem_address   st\n" + "".join(f"  0: {row}\n" for row in rows))
+        (tmp_path / name).write_text(
+            "  sl  local_address rem_address   st\n" + "".join(f"  0: {row}\n" for row in rows)
+        )
     assert listening.listening_ports() == ["22/tcp", "53/udp", "8080/tcp"]

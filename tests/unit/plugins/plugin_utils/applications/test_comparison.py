@@ -40,7 +40,13 @@ def test_a_healthy_swarm_is_not_awaited() -> None:
 
 @pytest.mark.parametrize(
     ("before", "after", "fails"),
-    [((3, 3), (2, 3), True), ((2, 3), (1, 3), True), ((1, 3), (2, 3), False), ((0, 3), (0, 4), False), ((2, 3), (1, 2), False)],
+    [
+        ((3, 3), (2, 3), True),
+        ((2, 3), (1, 3), True),
+        ((1, 3), (2, 3), False),
+        ((0, 3), (0, 4), False),
+        ((2, 3), (1, 2), False),
+    ],
     ids=["new", "worse", "better", "a node has joined", "a node was drained"],
 )
 def test_fewer_running_tasks_are_worse(before: tuple[int, int], after: tuple[int, int], fails: bool) -> None:
@@ -77,6 +83,27 @@ def test_a_requested_service_must_exist_and_have_replicas() -> None:
     assert verdict({}, swarm(0, 0), services=["s1"], may_have_no_replicas=True) == {}
     restoring = swarm(0, 0, label="quorate.swarm.restoring")
     assert verdict({}, restoring, services=["s1"], may_have_no_replicas=True) == {"service_stopped": True}
+
+
+def moved() -> Results:
+    """The task of s1 runs on n0, on a new volume. Its data is on n1."""
+    results = swarm()
+    applications = results["n0"]["applications"]
+    (task,) = (each for each in applications["history"] if each["service_id"] == "id-s1")
+    applications["history"].append({**task, "id": "old", "state": "failed", "desired": "shutdown"})
+    for each in (task, results["n0"]["workloads"]["tasks"][1]):
+        each.update(node_id="id-n0", created="2026-02-01T00:00:00Z")
+    applications["local_tasks"].append(task["id"])
+    applications["storage"]["volumes"].append("s1")
+    return results
+
+
+def test_a_task_that_leaves_its_data_fails_unless_that_is_allowed() -> None:
+    assert verdict(swarm(), moved()) == {"task_left_data": True}
+    assert verdict(moved(), moved()) == {"task_left_data": False}
+    play = play_of(swarm(), moved(), swarm_allow_empty_volumes=True)
+    plan = phases.decide("applications", play, Expected())
+    assert [(each.kind, each.failed) for each in plan.stats.problems] == [("task_left_data", False)]
 
 
 def test_the_host_of_a_task_knows_better_than_the_managers() -> None:

@@ -7,11 +7,18 @@ from __future__ import annotations
 
 import shlex
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import services_with_data_on
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 
-def removal_command(node: str) -> str:
-    """C(node) is an inventory host or a node ID."""
-    options = f"-e remove_node_node={shlex.quote(node)} -e remove_node_confirmed=true"
-    return f"ansible-playbook quorate.swarm.remove_node {options}"
+
+def removal_advice(seen: Observation, node: Node, lead: str = "If it is gone for good") -> str:
+    """Swarm has already moved or stopped the tasks of a node that is down, so remove_node would not see their data."""
+    services = services_with_data_on(seen, node.id)
+    if services:
+        return f"It has the data of {', '.join(services)}, so do not remove it before that data is moved or restored"
+    options = f"-e remove_node_node={node.id} -e remove_node_confirmed=true"
+    return f"{lead}: ansible-playbook quorate.swarm.remove_node {options}"
 
 
 def rejoin_command(host: str) -> str:

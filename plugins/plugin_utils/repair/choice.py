@@ -142,7 +142,11 @@ def _choose_for_worker(choice: Choice, infos: HostInfos, host: str, found: Repai
     if not found.refusal and not is_removed:
         choice.workers.append(host)
     elif nodes and found.node_id in nodes and nodes[found.node_id].state == "ready":
-        remedy = f"Run 'docker swarm leave' on {host}, then: ansible-playbook quorate.swarm.bring_nodes_back"
+        hold = f"ansible {choice.through} --become -m quorate.swarm.swarm_hold -a node={found.node_id}"
+        remedy = (
+            f"Keep its tasks with their data: {hold}. Then run 'docker swarm leave' on {host}, and: "
+            "ansible-playbook quorate.swarm.bring_nodes_back"
+        )
         raise Refused(ATTEMPTED, f"{host} still works, but {found.refusal}", remedy)
     else:
         choice.returning.append(host)

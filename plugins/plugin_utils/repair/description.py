@@ -65,7 +65,7 @@ def action_lines(choice: Choice, diagnoses: Diagnoses) -> t.Iterator[str]:
     if not choice.alone and not choice.through:
         yield (
             "WARNING: when the quorum returns, Swarm may start an unpinned service on another node, with an empty volume. "
-            "Its data stays on the old node. Afterwards, check with 'docker service ps' where such services run"
+            "The run will hold such tasks on their nodes where it can, and name those that have moved"
         )
 
 

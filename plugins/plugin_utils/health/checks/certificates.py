@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import days_since, moment
-from ansible_collections.quorate.swarm.plugins.plugin_utils.health.commands import removal_command
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.commands import removal_advice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings
 
@@ -58,7 +58,7 @@ def check_root_rotation(context: Context) -> Findings:
         what = (
             f"a root CA rotation cannot finish while this node is {node.state}, and the old CA stays valid until then"
         )
-        remedy = f"Bring the node back. If it is gone for good: {removal_command(node.id)}"
+        remedy = f"Bring the node back. {removal_advice(context, node)}"
         yield Finding("root_rotation_blocked", "warning", what, context.name_of(node), remedy=remedy)
     if not down:
         remedy = "Wait until all nodes have new certificates"

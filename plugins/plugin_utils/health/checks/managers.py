@@ -6,11 +6,11 @@
 from __future__ import annotations
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import quorum
-from ansible_collections.quorate.swarm.plugins.plugin_utils.health.commands import rejoin_command, removal_command
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.commands import rejoin_command, removal_advice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.engine_trouble import CANNOT_START, described_state
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings, from_reasons
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_addresses import addresses_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.advice import move_command
 
@@ -25,11 +25,12 @@ def check_reachable(context: Context) -> Findings:
             continue
         state = described_state(info) if info else "it is not a host of this play"
         what = f"the swarm cannot reach this manager ({state})"
-        remedy = context.fix_first(node) or _unreachable_remedy(context.hosts.get(node.id) or node.id, info)
+        remedy = context.fix_first(node) or _unreachable_remedy(context, node)
         yield Finding("manager_unreachable", "error", what, context.name_of(node), remedy=remedy)
 
 
-def _unreachable_remedy(name: str, info: HostInfo | None) -> str:
+def _unreachable_remedy(context: Context, node: Node) -> str:
+    info = context.info_of(node)
     first = {
         None: "Start its host",
         "unreachable": "Check that the host is running and can reach the other managers",
@@ -37,8 +38,8 @@ def _unreachable_remedy(name: str, info: HostInfo | None) -> str:
         "daemon_down": f"Start its engine: {_RESTART}",
     }.get(info.state if info else None, "Check that it can reach the other managers on TCP port 2377")
     if info is None or info.is_silent:  # only the host itself can leave and join
-        return f"{first}. If it is gone for good: {removal_command(name)}"
-    return f"{first}. If it is broken for good: {rejoin_command(name)}"
+        return f"{first}. {removal_advice(context, node)}"
+    return f"{first}. If it is broken for good: {rejoin_command(context.hosts[node.id])}"
 
 
 def check_locked(context: Context) -> Findings:

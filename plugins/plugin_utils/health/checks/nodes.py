@@ -9,7 +9,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.blocked_links import cut_off_hosts
-from ansible_collections.quorate.swarm.plugins.plugin_utils.health.commands import removal_command
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.commands import removal_advice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.engine_trouble import described_state
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings, module_command
@@ -19,7 +19,10 @@ def check_hostnames(context: Context) -> Findings:
     for name, ids in sorted(_live_ids_by_hostname(context.nodes).items()):
         if len(ids) > 1:
             what = f"{len(ids)} nodes have this host name: {', '.join(ids)}"
-            remedy = "Give each host a unique name with hostnamectl, and restart its engine"
+            remedy = (
+                "Give each host a unique name with hostnamectl, and update the constraints that use the old one. Then "
+                "restart its engine with quorate.swarm.maintain, which keeps tasks with their data"
+            )
             yield Finding("hostname_twice", "warning", what, name, remedy=remedy)
 
 
@@ -31,9 +34,7 @@ def check_states(context: Context) -> Findings:
             what = f"the manager can run tasks, because its availability is {node.availability}"
             yield Finding("manager_runs_tasks", "warning", what, name, remedy="Run quorate.swarm.drain_managers")
         if node.state == "unknown" and (node.is_reachable or not node.manager):  # otherwise it is manager_unreachable
-            remedy = (
-                f"Check that its engine is running and can reach the managers, or remove it: {removal_command(node.id)}"
-            )
+            remedy = f"Check that its engine is running and can reach the managers. {removal_advice(context, node)}"
             yield Finding("node_unknown", "warning", "the node is in state unknown", name, remedy=remedy)
         if node.state in ("down", "disconnected") and not node.manager:
             yield _down_node(context, node, is_replaced=node.hostname in live, cut_off=cut_off)
@@ -41,11 +42,10 @@ def check_states(context: Context) -> Findings:
 
 def _down_node(context: Context, node: Node, *, is_replaced: bool, cut_off: t.Container[str]) -> Finding:
     what = f"this {node.role} is {node.state}"
-    remove = removal_command(node.id)
     if is_replaced or node.role == "manager":
         evidence = "another node has its host name now" if is_replaced else "it is not a member of the quorum"
         what = f"{what}, and {evidence}: the entry is stale"
-        return Finding("dead_entry", "warning", what, node.name, remedy=f"Remove it: {remove}")
+        return Finding("dead_entry", "warning", what, node.name, remedy=removal_advice(context, node, "Remove it"))
     info = context.info_of(node)
     if info and info.state == "pending":
         what = f"{what} ({described_state(info)})"
@@ -59,7 +59,7 @@ def _down_node(context: Context, node: Node, *, is_replaced: bool, cut_off: t.Co
         restart = module_command(context.name_of(node), "swarm_engine", "state=restarted")
         remedy = f"Its engine is running. If it can reach the managers on TCP port 2377, restart it: {restart}"
     else:
-        remedy = f"Start its engine, or remove the node: {remove}"
+        remedy = f"Start its engine. {removal_advice(context, node)}"
     return Finding("node_down", "warning", what, node.name, remedy=remedy)
 
 

@@ -13,15 +13,20 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.repair import RepairResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.commands import removal_advice
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.engine_trouble import Troubles
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import health
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair import description
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.choice import Choice
+from ansible_collections.quorate.swarm.tests.unit.plugins.plugin_utils.applications.test_left_data import Scene
 from ansible_collections.quorate.swarm.tests.unit.plugins.plugin_utils.plans.test_health import (
     HOSTS,
     Infos,
     archive,
     away,
     cluster,
+    disk,
     found,
     healthy,
     judge,
@@ -171,3 +176,19 @@ def test_a_repair_warns_about_an_address_that_the_host_lacks(address: str, warni
     diagnoses = {"m1": decode(RepairResult, result, partial=True)}
     lines = description.address_warnings(played(infos), Choice("blue", alone="m1"), diagnoses)
     assert [commands(line)["move_manager"]["move_manager_hosts"] for line in lines] == ["m1"] * warnings
+
+
+@pytest.mark.parametrize(("down", "is_removable"), [("w1", False), ("w2", True)])
+def test_a_node_that_has_the_data_of_a_service_is_not_to_be_removed(down: str, is_removable: bool) -> None:
+    seen = Scene("w1").stop(down).seen()
+    context = Context(seen.play, seen.swarm, [], None, Troubles(seen.play, seen.play.infos))
+    node = next(node for node in context.nodes if node.hostname == down)
+    assert ("remove_node" in commands(removal_advice(context, node))) == is_removable
+
+
+def test_the_tasks_of_a_working_node_are_held_before_it_leaves() -> None:
+    infos = healthy()
+    infos["w1"] = {**away("w1", "worker"), "state_directory": disk("w1", role="worker")}
+    lost_key = diagnosis("w1", "key", role="worker", method="in_place", refusal="no key", obstacle="state")
+    remedy = findings(infos, w1=lost_key)["engine_cannot_start"]["remedy"]
+    assert remedy.index("swarm_hold -a node=id-w1") < remedy.index("swarm leave")

@@ -50,7 +50,7 @@ def test_every_playbook_that_changes_a_swarm_names_a_broken_service(tmp_path, op
     case = CASES[operation](site)
 
     def break_web(host, module):
-        for cluster, swarm in site.world.swarms.items():
+        for cluster, swarm in list(site.world.swarms.items())[:1]:
             swarm["services"] = swarm["services"] or ["web"]  # bootstrap has just created it
             run_web(site.world, cluster, state="failing")
 

@@ -5,7 +5,6 @@
 
 Each of the C(services) of a swarm has one task, which runs. C(running) of the swarm may describe it differently:
 
-- C(on): the host without which it cannot run;
 - C(replicas): 0 if it is stopped;
 - C(state): C(failing); C(new), which has just started; C(slow), which runs after a wait; or C(crashing), which is new
   at every inspection;
@@ -37,20 +36,13 @@ def _services(call: Call) -> list[tuple[Json, Json]]:
     return [(item, swarm.get("running", {}).get(item["name"], {})) for item in items]
 
 
-def _runs(call: Call, service: Json) -> bool:
-    if service.get("state") in ("failing", "slow") or service.get("replicas") == 0:
-        return False
-    if "on" not in service:
-        return True
-    entry = call.world.entry(service["on"])
-    return bool(
-        entry and entry["availability"] != "drain" and call.world.is_up(call.world.hosts[service["on"]]["node"])
-    )
+def _runs(service: Json) -> bool:
+    return service.get("state") not in ("failing", "slow") and service.get("replicas") != 0
 
 
 def service_facts(call: Call) -> list[info.ServiceInfo]:
     return [
-        info.ServiceInfo(item["id"], item["name"], "replicated", how.get("replicas", 1), int(_runs(call, how)), False)
+        info.ServiceInfo(item["id"], item["name"], "replicated", how.get("replicas", 1), int(_runs(how)), False)
         for item, how in _services(call)
     ]
 

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import phases
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import expectations, phases
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.tests.unit.application_swarms import healthy_swarm, play_of
 
@@ -104,6 +104,20 @@ def test_a_task_that_leaves_its_data_fails_unless_that_is_allowed() -> None:
     play = play_of(swarm(), moved(), swarm_allow_empty_volumes=True)
     plan = phases.decide("applications", play, Expected())
     assert [(each.kind, each.failed) for each in plan.stats.problems] == [("task_left_data", False)]
+
+
+@pytest.mark.parametrize(
+    ("constraints", "allow_stranded", "excused"),
+    [([], False, []), (["node.id==id-n1"], False, ["s1"]), ([], True, ["s1"])],
+    ids=["can move", "pinned", "allowed"],
+)
+def test_a_drain_excuses_only_what_may_have_nowhere_to_go(
+    constraints: list[str], allow_stranded: bool, excused: list[str]
+) -> None:
+    before = swarm()
+    before["n0"]["workloads"]["services"][1]["Spec"]["TaskTemplate"]["Placement"]["Constraints"] = constraints
+    expected = expectations.after_drain(play_of(before, before), ["id-n1"], allow_stranded=allow_stranded)
+    assert (expected.swarms, list(expected.excused_services)) == (["red"], excused)
 
 
 def test_the_host_of_a_task_knows_better_than_the_managers() -> None:

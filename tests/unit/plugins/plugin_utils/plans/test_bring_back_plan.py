@@ -106,3 +106,9 @@ def test_what_was_created_is_told_also_after_a_failure() -> None:
 def test_an_archive_that_could_not_be_fetched_is_the_reason_of_the_failure():
     results = {"plan": {"m1": {"host": "m2"}}, "archive_taken": {"m2": {"failed": True, "msg": "No archive."}}}
     assert bring_back.ask(play(fleet(), said=results, swarm_archive="latest")).failures == ["No archive."]
+
+
+@pytest.mark.parametrize(("reason", "failures"), [("restoring", 1), ("removed_separately", 0)])
+def test_a_service_that_stays_stopped_fails_a_run_with_nothing_to_do(reason: str, failures: int) -> None:
+    left_out = [{"kind": "services", "name": "shop_db", "reason": reason}]
+    assert len(bring_back.ask(said("found", {"objects": [], "left_out": left_out})).failures) == failures

@@ -102,7 +102,7 @@ class Comparison:
         excuse = self._excuse(problem.kind, problem.service)
         if excuse or problem.severity == "info":
             return Judged(problem, False, excuse)
-        if self._is_required(problem.kind, problem.service):
+        if problem.kind not in network.OF_THE_HOST and self._is_required(problem.kind, problem.service):
             return Judged(problem, True, "should work after this run")
         earlier = self._earlier.get(_identity(problem))
         if earlier and not problem.is_worse_than(earlier):
@@ -116,6 +116,8 @@ class Comparison:
     def _was_seen(self, before: Observation, problem: Problem) -> bool:
         """Whether the first inspection would have shown the problem."""
         if problem.service and problem.service not in self._running_before:
+            return False
+        if not network.was_sound(problem, before):
             return False
         infos = before.play.host_infos(self.expected.before)
         return all(host in infos and infos[host].facts.applications for host in problem.hosts)

@@ -1,13 +1,241 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Nodes and services that cannot reach each other."""
+"""Nodes and services that cannot reach each other. What a host could not check is never a problem."""
 
 from __future__ import annotations
 
+import collections
+import shlex
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.results.info import GOSSIP_PORT
+from ansible_collections.quorate.swarm.plugins.module_utils.results.overlay import AbsentPeer, OverlayNetwork
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.network_remedies import restart_engine
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.network_views import View, Views
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.problem import Problem
 
+PEER_MISSING = "gossip_peer_missing"
+KEYS_DIFFER = "gossip_keys_differ"
+GOSSIP_BLOCKED = "gossip_port_blocked"
+UNREACHABLE = "overlay_unreachable"
+UNRESOLVED = "service_name_unresolved"
+MTU_TOO_LARGE = "overlay_mtu_too_large"
+IPVS_MISSING = "ipvs_missing"
+RULES_MISSING = "firewall_rules_missing"
+#: The kinds that the restart of an engine can cause, and that a recovery must not leave behind.
+OF_THE_GOSSIP = (PEER_MISSING, KEYS_DIFFER, UNRESOLVED)
+#: The kinds that describe a host or its wiring. An operation answers for them only if was_sound().
+OF_THE_HOST = (MTU_TOO_LARGE, IPVS_MISSING, RULES_MISSING)
 
-def problems(seen: Observation) -> list[Problem]:
-    return []
+#: Seconds that the gossip gets to spread the name of a new task.
+_SPREADING_SECONDS = 3
+_MOST_LISTED = 5
+#: Bytes that VXLAN adds to a packet, and that the engine reserves for IPsec (moby libnetwork/drivers/overlay, maxMTU()).
+_VXLAN_BYTES, _IPSEC_BYTES = 50, 26
+_CONSEQUENCE = "containers on it and on other nodes do not find each other"
+
+
+def problems(seen: Observation, joining: t.Container[str] = ()) -> list[Problem]:
+    """Return the problems of the overlay networks. The hosts in C(joining) need not have found the others yet."""
+    views = Views(seen.swarm.infos)
+    return [
+        *_gossip_problems(seen, views, joining),
+        *_problems_outside_the_play(seen, views, joining),
+        *_packet_problems(views, joining),
+        *_name_problems(seen, views, joining),
+        *(problem for view in views.all for problem in _host_problems(seen, view)),
+    ]
+
+
+def not_checked(seen: Observation) -> list[str]:
+    """Name the probes that were impossible, each with its hosts."""
+    hosts = collections.defaultdict(list)
+    for view in Views(seen.swarm.infos).all:
+        for probe in view.overlay.not_checked:
+            hosts[probe].append(view.host)
+    return [f"{_listed(sorted(names))}: not checked: {probe}" for probe, names in sorted(hosts.items())]
+
+
+def was_sound(problem: Problem, before: Observation) -> bool:
+    """Whether a problem of OF_THE_HOST was tested for and absent. A task that moves to a host only reveals its faults."""
+    views = [view for view in Views(before.swarm.infos).all if view.host in problem.hosts]
+    if problem.kind == IPVS_MISSING:
+        return any(view.overlay.ipvs for view in views)
+    if problem.kind == RULES_MISSING:
+        return any(view.overlay.firewall_rules for view in views)
+    if problem.kind == MTU_TOO_LARGE:
+        tested = {view.host for view in views for each in view.overlay.networks if each.name == problem.subject}
+        return tested == set(problem.hosts)
+    return True
+
+
+def _listed(items: t.Sequence[str]) -> str:
+    more = f" and {len(items) - _MOST_LISTED} more" if len(items) > _MOST_LISTED else ""
+    return ", ".join(items[:_MOST_LISTED]) + more
+
+
+def _gossip_problems(seen: Observation, views: Views, joining: t.Container[str]) -> t.Iterator[Problem]:
+    for split in views.splits:
+        view, other = split.outsider, split.reference.host
+        remedy = restart_engine(seen, view)
+        problem = _absence(view.host, other, split.tests, remedy, hosts=(view.host, other))
+        if problem.kind != PEER_MISSING or not (view.host in joining or other in joining):
+            yield problem
+
+
+def _problems_outside_the_play(seen: Observation, views: Views, joining: t.Container[str]) -> t.Iterator[Problem]:
+    """The nodes without a view of their own, as the first manager sees them."""
+    manager = next((view for view in views.all if view.is_manager), None)
+    if manager is None:
+        return
+    reported = {view.info.node_id for view in views.all}
+    ready = {node.id: node for node in seen.nodes if node.state == "ready" and node.id not in reported}
+    for test in manager.overlay.absent:
+        node = ready.get(test.node_id)
+        info = seen.info_of(node) if node else None
+        if node is None or (info and not info.is_silent) or (info and test.port_error):
+            continue  # its engine or its host is down, which the swarm has not noticed yet
+        remedy = "Run on an inventory that has this node: ansible-playbook quorate.swarm.bring_nodes_back"
+        problem = _absence(seen.name_of(node), manager.host, [test], remedy, hosts=(manager.host,))
+        if problem.kind != PEER_MISSING or manager.host not in joining:
+            yield problem
+
+
+def _absence(name: str, other: str, tests: t.Sequence[AbsentPeer], restart: str, *, hosts: tuple[str, ...]) -> Problem:
+    """Explain why a node is no gossip peer of another."""
+    closed = next((test for test in tests if test.port_error), None)
+    if any(test.other_keys for test in tests):
+        kind, remedy = KEYS_DIFFER, restart
+        cause = "their engines have different gossip keys, as after the restore of an old archive"
+    elif closed:
+        kind, cause = GOSSIP_BLOCKED, f"port {GOSSIP_PORT}/tcp of {closed.address} is blocked ({closed.port_error})"
+        remedy = f"Allow {GOSSIP_PORT}/tcp and {GOSSIP_PORT}/udp between the nodes, in both directions"
+    else:
+        kind, remedy = PEER_MISSING, restart
+        cause = (
+            f"port {GOSSIP_PORT}/tcp is open, but its engine has not joined" if tests else "its engine has not joined"
+        )
+    message = f"the node is not a gossip peer of {other}, so {_CONSEQUENCE}: {cause}"
+    return Problem(kind, name, message, remedy, "error" if kind == KEYS_DIFFER else "warning", hosts=hosts)
+
+
+class _Link(t.NamedTuple):
+    source: View
+    target: View
+    network: OverlayNetwork
+    largest: int  #: bytes
+
+    @property
+    def name(self) -> str:
+        return f"{self.source.host} to {self.target.host}"
+
+
+def _packet_problems(views: Views, joining: t.Container[str]) -> t.Iterator[Problem]:
+    """One problem for each network and cause. Only hosts of the play count as targets: a Windows node need not answer."""
+    lost, too_large = collections.defaultdict(list), collections.defaultdict(list)
+    for view, network, others in views.pairs():
+        if network.paths is None or network.mtu is None:
+            continue
+        largest = {path.address: path.largest for path in network.paths}
+        lacks_endpoints = len(largest) < len(others) and view.host not in joining
+        for other in others:
+            unknown = 0 if lacks_endpoints and other.host not in joining else None
+            size = largest.get(other.data_path_address, unknown)
+            if size == 0:
+                lost[network.name].append(_Link(view, other, network, 0))
+            elif size is not None and size < network.mtu:
+                too_large[network.name].append(_Link(view, other, network, size))
+    yield from (_unreachable(links) for dummy, links in sorted(lost.items()))
+    yield from (_mtu_too_large(links) for dummy, links in sorted(too_large.items()))
+
+
+def _link_problem(kind: str, links: t.Sequence[_Link], message: str, remedy: str) -> Problem:
+    hosts = tuple(sorted({end.host for link in links for end in (link.source, link.target)}))
+    return Problem(kind, links[0].network.name, message, remedy, "warning", hosts=hosts, broken=len(links))
+
+
+def _unreachable(links: t.Sequence[_Link]) -> Problem:
+    message = f"no packet crosses the overlay network from {_listed([link.name for link in links])}"
+    remedy = "Allow the data path port (4789/udp by default) between the nodes, in both directions"
+    if links[0].network.encrypted:
+        message += "; it is encrypted"
+        remedy += ", and IP protocol 50 (ESP). The kernels must support ESP, and the engines should have one version"
+    return _link_problem(UNREACHABLE, links, message, remedy)
+
+
+def _mtu_too_large(links: t.Sequence[_Link]) -> Problem:
+    worst = min(links, key=lambda link: link.largest)
+    network = worst.network
+    overhead = _VXLAN_BYTES + (_IPSEC_BYTES if network.encrypted else 0)
+    needed = (network.mtu or 0) + overhead
+    message = (
+        f"the overlay network has MTU {network.mtu}, but only packets of up to about {worst.largest} bytes cross it from "
+        f"{_listed([link.name for link in links])}: small requests work, and large ones can stall"
+    )
+    target = worst.target.data_path_address
+    headers = 48 if ":" in target else 28
+    ping = shlex.join(["ping", "-c", "1", "-M", "do", "-s", str(needed - headers), target])
+    remedy = (
+        f"Raise the MTU between the hosts to {needed}, or recreate the network with the option "
+        f"com.docker.network.driver.mtu={worst.largest + overhead}, which interrupts its services. To test the path: "
+        f"ansible {shlex.quote(worst.source.host)} -a {shlex.quote(ping)}"
+    )
+    return _link_problem(MTU_TOO_LARGE, links, message, remedy)
+
+
+def _name_problems(seen: Observation, views: Views, joining: t.Container[str]) -> t.Iterator[Problem]:
+    """Compare what the DNS server of each host answers with the tasks that run on the others."""
+    unknown: dict[str, dict[tuple[str, str], View]] = collections.defaultdict(dict)
+    for view, network, others in views.pairs():
+        if view.host in joining:
+            continue
+        for other in others:
+            if other.host not in joining:
+                for service in _unresolved_services(view, network, other):
+                    unknown[service][view.host, other.host] = other
+    for service, pairs in sorted(unknown.items()):
+        askers = sorted({asker for asker, dummy in pairs})
+        owners = {owner.host: owner for owner in pairs.values()}
+        message = f"on {_listed(askers)}, the service's name does not lead to its tasks on {_listed(sorted(owners))}"
+        first = owners[min(owners)]
+        remedy = f"Let {first.host} announce its tasks again. {restart_engine(seen, first)}"
+        hosts = tuple(sorted({*askers, *owners}))
+        yield Problem(UNRESOLVED, service, message, remedy, "warning", service, hosts, broken=len(pairs))
+
+
+def _unresolved_services(view: View, network: OverlayNetwork, other: View) -> t.Iterator[str]:
+    if network.names is None:
+        return
+    answers = {name.service: name for name in network.names}
+    for task in other.networks[network.id].tasks:
+        if task.created + _SPREADING_SECONDS > view.overlay.checked_at:
+            continue
+        answer = answers.get(task.service)
+        if (
+            answer is None
+            or answer.resolves is False
+            or (answer.tasks is not None and task.address not in answer.tasks)
+        ):
+            yield task.service
+
+
+def _host_problems(seen: Observation, view: View) -> t.Iterator[Problem]:
+    if view.overlay.ipvs is False:
+        message = (
+            "the kernel has no IPVS, so virtual IPs of services and ports of the routing mesh do not work on this node; "
+            "tasks.NAME does"
+        )
+        remedy = (
+            "Install a kernel with the module ip_vs. In a container such as LXC, load it on the container's host. Or "
+            f"use endpoint mode dnsrr and ports in host mode. To test: ansible {shlex.quote(view.host)} --become -a "
+            "'modprobe ip_vs'"
+        )
+        yield Problem(IPVS_MISSING, view.host, message, remedy, "warning", hosts=(view.host,))
+    if view.overlay.firewall_rules is False:
+        message = (
+            "the engine's iptables rules for forwarding or NAT are gone, as after the reload of a firewall, so containers "
+            "may not reach other hosts, and published ports may be closed"
+        )
+        yield Problem(RULES_MISSING, view.host, message, restart_engine(seen, view), "warning", hosts=(view.host,))

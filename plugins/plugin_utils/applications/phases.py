@@ -9,7 +9,7 @@ import dataclasses
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
-from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import tasks
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import network, tasks
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import (
     Comparison,
     Expected,
@@ -142,6 +142,7 @@ def _report(plan: ApplicationsPlan, title: str, seen: Observation, judged: list[
         more = f" and {len(unchecked) - _MOST_NAMES} more" if len(unchecked) > _MOST_NAMES else ""
         summary += f"; data, ports and networks were not checked on {', '.join(unchecked[:_MOST_NAMES])}{more}"
     plan.lines.append(f"{title}: {summary}")
+    plan.lines += network.not_checked(seen)
     plan.stats.not_checked.extend(unchecked)
     for each in judged:
         problem = each.problem

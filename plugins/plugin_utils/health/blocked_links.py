@@ -6,14 +6,12 @@
 from __future__ import annotations
 
 import dataclasses
-import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.address import host_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import (
     CLUSTER,
     GOSSIP,
-    GOSSIP_PORT,
     OVERLAY,
     PortProbe,
 )
@@ -24,8 +22,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import LEADER
 
 _DEFAULT_DATA_PATH_PORT = 4789
 _MEMBER = ("manager", "worker")
-#: Seconds that nodes may need to find a restarted engine. They retry every 60 (moby libnetwork/networkdb).
-_REJOIN_SECONDS = 120
 
 
 @dataclasses.dataclass(frozen=True)
@@ -67,8 +63,7 @@ def blocked_links(context: Context) -> list[Link]:
                 source = _peer(host, info, probe.purpose)
                 port = probe.port or data_path_port
                 links.append(Link(probe.purpose, source, target, port, probe.protocol, probe.error))
-    blocked = {end.name for link in links if link.purpose == GOSSIP for end in (link.source, link.target)}
-    return [*links, *(link for link in _missing_from_gossip(context) if link.target.name not in blocked)]
+    return links
 
 
 def cut_off_hosts(context: Context) -> set[str]:
@@ -131,24 +126,3 @@ def _absent_nodes(context: Context) -> list[Node]:
     if not peers or peers - known:
         return []
     return [node for node in _ready_outside(context) if node.places.isdisjoint(peers)]
-
-
-def _missing_from_gossip(context: Context) -> t.Iterator[Link]:
-    """A test of the port may pass, or may not have been in any sample, while a node takes no part in the gossip."""
-    view, host = context.swarm.view, context.swarm.host
-    peers = _gossip_peers(view)
-    if not host or not peers or not _has_had_time(view):
-        return
-    earlier = _gossip_peers(context.play.infos[host])
-    missing = [_outside_peer(node) for node in _absent_nodes(context)]
-    for node in context.nodes:
-        info = context.info_of(node)
-        if info and node.state == "ready" and info.state in _MEMBER and _has_had_time(info):
-            missing.append(_peer(context.hosts[node.id], info, GOSSIP))
-    for peer in missing:
-        if peer.address not in peers and peer.address not in earlier:
-            yield Link(GOSSIP, _peer(host, view, GOSSIP), peer, GOSSIP_PORT, "tcp", "not a peer of the ingress network")
-
-
-def _has_had_time(info: HostInfo) -> bool:
-    return bool(info.facts.ports and (info.facts.ports.gossip_seconds or 0) >= _REJOIN_SECONDS)

@@ -1,15 +1,19 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Checks of the network between the nodes: blocked ports and the ingress network."""
+"""Checks of the network between the nodes: ports, gossip, names, packets and the ingress network."""
 
 from __future__ import annotations
 
 import collections
+import dataclasses
 import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import CLUSTER, GOSSIP, OVERLAY
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import network
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.problem import Problem
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.blocked_links import Link, Peer, blocked_links
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings
@@ -22,10 +26,48 @@ _CONSEQUENCES = {
 #: Failures that need more nodes than these to explain them are one finding for the whole swarm.
 _MOST_CULPRITS = 2
 _MOST_LISTED = 5
+#: Seconds that nodes may need to find a restarted engine (docs/how_swarm_behaves.md, Gossip).
+_REJOIN_SECONDS = 120
+#: The problems that one look proves. The others also occur for a moment while an engine or a task restarts.
+_CERTAIN = (network.IPVS_MISSING, network.RULES_MISSING)
 
 
 def check_ports(context: Context) -> Findings:
+    """Report what both queries have shown. A blocked port stands for the problems that it causes."""
     blocked = blocked_links(context)
+    yield from _blocked_ports(blocked)
+    first = dataclasses.replace(context.swarm, infos={host: context.play.infos[host] for host in context.swarm.infos})
+    earlier = {problem.key for problem in _problems(Observation(context.play, first))}
+    for problem in _problems(context):
+        if problem.kind not in _CERTAIN and problem.key in earlier and not _is_caused_by(problem, blocked):
+            yield _finding(problem)
+
+
+def check_host_networking(context: Context) -> Findings:
+    yield from (_finding(problem) for problem in _problems(context) if problem.kind in _CERTAIN)
+
+
+def _problems(seen: Observation) -> list[Problem]:
+    ages = {host: info.facts.ports.gossip_seconds for host, info in seen.swarm.infos.items() if info.facts.ports}
+    return network.problems(seen, joining=[host for host, age in ages.items() if (age or 0) < _REJOIN_SECONDS])
+
+
+def _finding(problem: Problem) -> Finding:
+    return Finding(problem.kind, problem.severity, problem.message, problem.subject, remedy=problem.remedy)
+
+
+def _is_caused_by(problem: Problem, blocked: t.Iterable[Link]) -> bool:
+    purposes = {
+        network.PEER_MISSING: (GOSSIP,),
+        network.GOSSIP_BLOCKED: (GOSSIP,),
+        network.UNRESOLVED: (GOSSIP,),
+        network.UNREACHABLE: (GOSSIP, OVERLAY),
+    }.get(problem.kind, ())
+    ends = {problem.subject, *problem.hosts}
+    return any(link.purpose in purposes and {link.source.name, link.target.name} <= ends for link in blocked)
+
+
+def _blocked_ports(blocked: t.Sequence[Link]) -> Findings:
     for purpose in _CONSEQUENCES:
         failed = [link for link in blocked if link.purpose == purpose]
         groups = _by_culprit(failed)
@@ -84,7 +126,7 @@ def _opening(links: t.Sequence[Link], culprit: Peer | None) -> str:
 
 def check_ingress(context: Context) -> Findings:
     networks = context.swarm.view.facts.networks
-    if networks is not None and all(network.ingress is False for network in networks):
+    if networks is not None and all(each.ingress is False for each in networks):
         what = "the swarm has no ingress network, so services cannot publish ports through the routing mesh"
         remedy = f"Create it on {context.swarm.host}: docker network create --driver overlay --ingress ingress"
         yield Finding("ingress_missing", "warning", what, remedy=remedy)

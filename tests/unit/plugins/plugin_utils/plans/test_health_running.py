@@ -115,9 +115,11 @@ def test_a_node_outside_the_gossip_is_named_unless_an_engine_has_just_started(
     host: str, seconds: int, found: bool
 ) -> None:
     infos = with_worker()
-    infos["m1"]["ports"]["gossip_peers"] = [M1, M2, M3]
+    for name, peers in (("m1", [M1, M2, M3]), ("w1", [W1])):
+        ingress = {"id": "i", "name": "ingress", "ingress": True, "encrypted": False, "peers": peers}
+        infos[name]["overlay"] = {"checked_at": NOW, "networks": [ingress]}
     infos[host]["ports"]["gossip_seconds"] = seconds
-    assert named(judge(infos)) == [("gossip_port_blocked", "warning", "w1")] * found
+    assert named(judge(infos)) == [("gossip_peer_missing", "warning", "w1")] * found
 
 
 @pytest.mark.parametrize(("peers", "found"), [([M1, M2, M3], True), ([M1, M2, M3, "10.1.1.1"], False)])

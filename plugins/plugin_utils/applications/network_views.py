@@ -1,0 +1,93 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What each host of a swarm sees of the overlay networks, and which of these views can be compared."""
+
+from __future__ import annotations
+
+import dataclasses
+import functools
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.results.overlay import (
+    AbsentPeer,
+    OverlayInfo,
+    OverlayNetwork,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
+
+
+@dataclasses.dataclass(frozen=True)
+class View:
+    host: str
+    info: HostInfo
+    overlay: OverlayInfo
+
+    @property
+    def is_manager(self) -> bool:
+        return self.info.state == "manager"
+
+    @property
+    def data_path_address(self) -> str:
+        return self.info.state_directory.network.data_path_address or self.info.address
+
+    @functools.cached_property
+    def networks(self) -> dict[str, OverlayNetwork]:
+        """By ID."""
+        return {network.id: network for network in self.overlay.networks}
+
+    @functools.cached_property
+    def peers(self) -> set[str]:
+        """The addresses of the gossip peers on all networks."""
+        return {peer for network in self.overlay.networks for peer in network.peers}
+
+    def knows(self, other: View) -> bool:
+        return other.info.address in self.peers
+
+    def absence_of(self, other: View) -> AbsentPeer | None:
+        return next((peer for peer in self.overlay.absent if peer.node_id == other.info.node_id), None)
+
+
+@dataclasses.dataclass(frozen=True)
+class Split:
+    """A host that should be a gossip peer of another, and is not."""
+
+    outsider: View
+    reference: View
+
+    @property
+    def tests(self) -> list[AbsentPeer]:
+        """What each of the two found out about the other."""
+        both = (self.reference.absence_of(self.outsider), self.outsider.absence_of(self.reference))
+        return [test for test in both if test]
+
+
+class Views:
+    """The hosts that have reported, with managers first and then those with most peers."""
+
+    def __init__(self, infos: HostInfos) -> None:
+        views = [View(host, info, info.facts.overlay) for host, info in infos.items() if info.facts.overlay]
+        self.all = sorted(views, key=lambda view: (not view.is_manager, -len(view.peers), view.host))
+
+    @functools.cached_property
+    def splits(self) -> list[Split]:
+        """Each host is compared with the first that shares a network with it. Only managers have the right keys for sure."""
+        splits = []
+        for index, view in enumerate(self.all):
+            sharing = (other for other in self.all[:index] if not other.networks.keys().isdisjoint(view.networks))
+            reference = next(sharing, None)
+            if reference and not (reference.knows(view) and view.knows(reference)):
+                splits.append(Split(view, reference))
+        return splits
+
+    def pairs(self) -> t.Iterator[tuple[View, OverlayNetwork, list[View]]]:
+        """Each host and network, with the other hosts on that network that it knows as gossip peers.
+
+        Hosts do not look at the same time, so one that was no peer yet says nothing about names and packets.
+        """
+        outsiders = {split.outsider.host for split in self.splits}
+        members = [view for view in self.all if view.host not in outsiders]
+        for view in members:
+            peers = [other for other in members if other is not view and view.knows(other)]
+            for network in view.overlay.networks:
+                yield view, network, [other for other in peers if network.id in other.networks]

@@ -1,0 +1,199 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The problems of overlay networks. The MTUs are those of engine 28.5 on a link of 1500 bytes."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import network
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import health
+from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import swarms_of
+from ansible_collections.quorate.swarm.tests.unit.plugins.plugin_utils.plans.test_health import (
+    NOW,
+    Infos,
+    judge,
+    named,
+    played,
+)
+from ansible_collections.quorate.swarm.tests.unit.plugins.plugin_utils.plans.test_health_running import (
+    M1,
+    M2,
+    M3,
+    W1,
+    probe,
+    with_worker,
+)
+
+ADDRESSES = {"m1": M1, "m2": M2, "m3": M3, "w1": W1}
+TASKS = {"m2": "10.0.1.2", "w1": "10.0.1.3"}
+
+
+def overlay_network(name: str, host: str, members: list[str]) -> dict[str, Any]:
+    return {
+        "id": f"id-{name}",
+        "name": name,
+        "ingress": name == "ingress",
+        "encrypted": False,
+        "peers": [ADDRESSES[member] for member in members],
+        "mtu": 1450,
+        "paths": [{"address": ADDRESSES[member], "largest": 1450} for member in members if member != host],
+    }
+
+
+def converged(**probes: Any) -> Infos:
+    """All hosts are on the ingress network, and the service web runs on m2 and w1, on the network app."""
+    infos = with_worker(**probes)
+    for host, info in infos.items():
+        networks = [overlay_network("ingress", host, list(ADDRESSES))]
+        if host in TASKS:
+            tasks = [{"service": "web", "address": TASKS[host], "created": NOW - 600}]
+            names = [{"service": "web", "resolves": True, "tasks": list(TASKS.values())}]
+            networks.append({**overlay_network("app", host, list(TASKS)), "tasks": tasks, "names": names})
+        info["overlay"] = {"checked_at": NOW, "networks": networks, "absent": [], "ipvs": True, "firewall_rules": True}
+    return infos
+
+
+def app(infos: Infos, host: str) -> dict[str, Any]:
+    network_of_host: dict[str, Any] = infos[host]["overlay"]["networks"][1]
+    return network_of_host
+
+
+def split(infos: Infos, *, port_error: str = "", other_keys: bool = False) -> Infos:
+    """w1 and the others have forgotten each other."""
+    for host, info in infos.items():
+        for each in info["overlay"]["networks"]:
+            each["peers"] = [peer for peer in each["peers"] if (peer == W1) == (host == "w1")]
+            each["paths"] = [path for path in each["paths"] if path["address"] in each["peers"]]
+            each["names"] = []
+    absent = {"node_id": "id-w1", "address": W1, "port_error": port_error, "other_keys": other_keys}
+    infos["m1"]["overlay"]["absent"] = [absent]
+    return infos
+
+
+def observed(infos: Infos) -> Observation:
+    play = played(infos)
+    return Observation(play, swarms_of(play.infos)[0])
+
+
+def found(infos: Infos) -> list[tuple[str, str]]:
+    return [problem.key for problem in network.problems(observed(infos))]
+
+
+def test_a_converged_swarm_has_no_problem() -> None:
+    assert (found(converged()), named(judge(converged()))) == ([], [])
+
+
+@pytest.mark.parametrize("in_play", [True, False])
+@pytest.mark.parametrize(
+    ("evidence", "kind"),
+    [
+        ({}, "gossip_peer_missing"),
+        ({"other_keys": True}, "gossip_keys_differ"),
+        ({"port_error": "timed out"}, "gossip_port_blocked"),
+    ],
+)
+def test_a_node_outside_the_gossip_is_one_problem_with_its_cause(evidence: Any, kind: str, in_play: bool) -> None:
+    infos = split(converged(), **evidence)
+    if not in_play:
+        del infos["w1"]
+    assert found(infos) == [(kind, "w1" if in_play else "w1 (id-w1)")]
+
+
+def test_an_open_port_is_not_blamed_and_the_restart_holds_the_tasks() -> None:
+    (finding,) = judge(split(converged()))["swarms"][0]["findings"]
+    modules = [word for word in finding["remedy"].split() if word.startswith("quorate.swarm.")]
+    assert modules == ["quorate.swarm.swarm_hold", "quorate.swarm.swarm_engine", "quorate.swarm.swarm_hold"]
+
+
+def test_a_blocked_port_is_reported_once() -> None:
+    infos = split(converged(m1=[probe("gossip", W1)]), port_error="timed out")
+    assert named(judge(infos)) == [("gossip_port_blocked", "warning", "w1")]
+    infos = converged(m2=[probe("overlay", W1)])
+    app(infos, "m2")["paths"][0]["largest"] = 0
+    assert named(judge(infos)) == [("overlay_port_blocked", "warning", "w1")]
+
+
+def test_other_keys_are_reported_even_after_a_restart() -> None:
+    infos = split(converged(), other_keys=True)
+    infos["m1"]["ports"]["gossip_seconds"] = 5
+    assert named(judge(infos)) == [("gossip_keys_differ", "error", "w1")]
+
+
+def test_a_host_that_looked_before_another_had_joined_is_not_compared_with_it() -> None:
+    infos = converged()
+    infos["m2"] = split(converged())["m2"]
+    assert found(infos) == []
+
+
+@pytest.mark.parametrize(
+    ("paths", "kinds"),
+    [
+        ([{"address": W1, "largest": 0}], ["overlay_unreachable"]),
+        ([], ["overlay_unreachable"]),
+        ([{"address": W1, "largest": 1400}], ["overlay_mtu_too_large"]),
+        ([{"address": W1, "largest": None}], []),
+        ([{"address": "198.51.100.7", "largest": 0}], []),
+        (None, []),
+    ],
+)
+def test_packets(paths: Any, kinds: list[str]) -> None:
+    infos = converged()
+    app(infos, "m2")["paths"] = paths
+    assert found(infos) == [(kind, "app") for kind in kinds]
+
+
+def test_the_advised_mtu_is_that_of_the_path() -> None:
+    infos = converged()
+    app(infos, "m2")["paths"][0]["largest"] = 1400  # measured with a path MTU of 1450
+    (problem,) = network.problems(observed(infos))
+    assert "driver.mtu=1450" in problem.remedy
+    assert f"-s 1472 {W1}" in problem.remedy
+
+
+@pytest.mark.parametrize(
+    ("names", "is_broken"),
+    [
+        ([], True),
+        ([{"service": "web", "resolves": True, "tasks": [TASKS["m2"]]}], True),
+        ([{"service": "web", "resolves": False, "tasks": list(TASKS.values())}], True),
+        ([{"service": "web", "resolves": None, "tasks": None}], False),
+        (None, False),
+    ],
+)
+def test_names_are_compared_with_the_tasks_of_the_other_hosts(names: Any, is_broken: bool) -> None:
+    infos = converged()
+    app(infos, "m2")["names"] = names
+    assert found(infos) == [("service_name_unresolved", "web")] * is_broken
+    app(infos, "w1")["tasks"][0]["created"] = NOW + 10
+    assert found(infos) == []
+
+
+def test_health_asks_again_before_it_reports_a_name() -> None:
+    infos = converged()
+    app(infos, "m2")["names"] = []
+    asked = health.plan(played(infos)).result_fields()
+    for second, expected in ((infos, ["service_name_unresolved"]), (converged(), [])):
+        said = {"plan": {"m1": asked}, "again": {host: seen.raw for host, seen in played(second).infos.items()}}
+        assert [finding[0] for finding in named(judge(infos, said=said))] == expected
+
+
+@pytest.mark.parametrize(("fact", "kind"), [("ipvs", "ipvs_missing"), ("firewall_rules", "firewall_rules_missing")])
+def test_a_fault_of_a_host_is_new_only_if_it_was_ruled_out_before(fact: str, kind: str) -> None:
+    infos, unknown = converged(), converged()
+    infos["w1"]["overlay"][fact], unknown["w1"]["overlay"][fact] = False, None
+    (problem,) = network.problems(observed(infos))
+    assert (problem.key, found(unknown), health.plan(played(infos)).again) == ((kind, "w1"), [], [])
+    assert network.was_sound(problem, observed(converged()))
+    assert not network.was_sound(problem, observed(unknown))
+
+
+def test_impossible_probes_are_named_with_their_hosts() -> None:
+    infos = converged()
+    for host in TASKS:
+        infos[host]["overlay"]["not_checked"] = ["names"]
+    assert network.not_checked(observed(infos)) == ["m2, w1: not checked: names"]

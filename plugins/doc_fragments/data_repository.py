@@ -76,6 +76,11 @@ options:
             type: str
             default: ""
             version_added: 1.1.0
+          chosen:
+            description: Record with the lineage that this copy is the current one, in place of any on another node.
+            type: bool
+            default: false
+            version_added: 1.1.0
   images:
     description: The images to load first, unless the engine has them.
     type: list

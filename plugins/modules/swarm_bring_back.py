@@ -58,6 +58,14 @@ options:
       - A node that is missing here is assumed to still have the data of the tasks that last ran on it.
     type: dict
     default: {}
+  host_storage:
+    description:
+      - What M(quorate.swarm.swarm_storage_info) returns as C(storage) on each node.
+      - With it, a task that Swarm had moved away from its data starts on that data again, and not where it last ran.
+    type: list
+    elements: dict
+    default: []
+    version_added: 1.1.0
   everything:
     description:
       - Create all objects of O(archive) that this swarm lacks. Jobs would run again, so they are skipped unless O(objects) lists
@@ -188,6 +196,7 @@ settings:
 import typing as t
 
 from ..module_utils.argspec import DAEMON, DOCKER, ESCROW, UNLOCK_KEYS, VOLUMES, WAIT
+from ..module_utils.engine.host_storage import HOST_STORAGE
 from ..module_utils.module import run
 from ..module_utils.operations.objects.bring_back import BringBack
 from ..module_utils.operations.objects.replay import Replay
@@ -198,6 +207,7 @@ ARGUMENTS: dict[str, t.Any] = {
     "archive_name": {"type": "str"},
     "allow_other_swarm": {"type": "bool", "default": False},
     "volumes": {"type": "dict", "default": {}},
+    **HOST_STORAGE,
     "everything": {"type": "bool", "default": False},
     "but": {"type": "list", "elements": "str", "default": []},
     "start": {"type": "bool", "default": True},

@@ -55,6 +55,11 @@ options:
             type: str
             default: ""
             version_added: 1.1.0
+          chosen:
+            description: Record with O(groups[].data[].lineage) that this copy is the current one, in place of any on another node.
+            type: bool
+            default: false
+            version_added: 1.1.0
       task: {description: ID of the task in whose container the dump runs., type: str, default: ""}
       dump: {description: Shell script that writes the dump to standard output., type: str, default: ""}
       targets:
@@ -165,7 +170,11 @@ from ..module_utils.data.repository import REPOSITORY_OPTIONS
 from ..module_utils.module import run
 from ..module_utils.operations.data.backup import DataBackup
 
-DATA: dict[str, t.Any] = {**DATA_OPTIONS, "lineage": {"type": "str", "default": ""}}
+DATA: dict[str, t.Any] = {
+    **DATA_OPTIONS,
+    "lineage": {"type": "str", "default": ""},
+    "chosen": {"type": "bool", "default": False},
+}
 GROUP: dict[str, t.Any] = {
     "method": {"type": "str", "choices": ["pause", "dump", "live"], "default": "pause"},
     "data": {"type": "list", "elements": "dict", "required": True, "options": DATA},

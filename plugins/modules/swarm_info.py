@@ -305,11 +305,12 @@ data:
     volumes: {description: "The volumes of this engine, and why any cannot be backed up.", type: list, elements: dict}
     images: {description: The images of this engine., type: list, elements: dict}
     keeps_digests: {description: Whether a saved image keeps its registry digest., type: bool}
-    services: {description: "On a manager, the image, backup labels and replicas of each service.", type: list, elements: dict}
+    services: {description: "On a manager, the image, backup labels, replicas and tasks of each service.", type: list, elements: dict}
     lineages: {description: Which backed-up data each volume and path holds., type: list, elements: dict}
     links: {description: The real path of each source of a bind mount that has a symbolic link in it., type: dict}
     writers: {description: The writable mounts of standalone containers., type: list, elements: dict}
     lock: {description: The run that has the data lock of this host. Null if there is none., type: dict, version_added: 1.1.0}
+    storage: {description: What M(quorate.swarm.swarm_storage_info) returns as C(storage)., type: dict}
 applications:
   description: What the applications are judged by, with O(gather=applications). Null when it cannot be read.
     local_networks: {description: "The networks of this engine alone, each with C(name) and C(subnets).", type: list, elements: dict}

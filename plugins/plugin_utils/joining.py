@@ -22,7 +22,9 @@ from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settin
     NetworkSettings,
     settings_for_rejoin,
 )
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Match, former_nodes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.machines import machine_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_addresses import addresses_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.node_steps import HeldNode, JoinStep
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
@@ -151,9 +153,8 @@ def predecessor(info: HostInfo, view: HostInfo, removed: t.Sequence[NodeDocument
 
     if any(node.id == info.node_id and is_configured(node) for node in view.nodes):
         return None
-    names = possible_hostnames(info)
-    namesakes = (_removed_node(entry) for entry in removed if entry.get("hostname") in names)
-    return next(filter(is_configured, namesakes), None)
+    machine, nodes = machine_of(info), (_removed_node(entry) for entry in removed if entry.get("hostname"))
+    return next((node for node in nodes if machine.matches(node, Match.HOSTNAME) and is_configured(node)), None)
 
 
 def _removed_node(entry: NodeDocument) -> Node:
@@ -232,12 +233,7 @@ def _replaced_ids(
     info: HostInfo, view: HostInfo, former: t.Sequence[Node], own_ids: set[str], workloads: Workloads
 ) -> list[str]:
     """The former nodes, those that swarm_node takes for former ones too, and removed ones that constraints still name."""
-
-    def was_here(node: Node) -> bool:
-        is_namesake = node.hostname == info.facts.node.hostname and node.state == "down"
-        return node.id in own_ids or (is_namesake and not node.places.isdisjoint(info.aliases | info.own_addresses))
-
-    further = [node for node in view.nodes if not node.manager and node.id != info.node_id and was_here(node)]
+    further = [node for node in former_nodes(machine_of(info, former_ids=own_ids), view.nodes) if not node.manager]
     removed = sorted(own_ids - {node.id for node in view.nodes})
     named = [node_id for node_id in removed if constraints_on([node_id], workloads.services, workloads.tasks)]
     return list(dict.fromkeys([*(node.id for node in (*former, *further)), *named]))

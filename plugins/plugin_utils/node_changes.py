@@ -12,7 +12,9 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine import releas
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.rules import demotion_reasons
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Match
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.machines import machine_of
 
 
 @dataclasses.dataclass(frozen=True)
@@ -39,12 +41,12 @@ def former_nodes(info: HostInfo, nodes: t.Iterable[Node], *, has_moved: bool = F
     down at the host's address, or if the host has moved from an unknown address.
     """
 
+    machine = machine_of(info)
+
     def belonged_to_host(node: Node) -> bool:
-        if node.id == info.node_id:
-            return True
-        if not info.hostname or node.hostname != info.hostname:
-            return False
-        return has_moved or is_left_out(node) or (node.state == "down" and info.address in node.places)
+        if has_moved or is_left_out(node):
+            return machine.matches(node, Match.HOSTNAME if info.hostname else Match.NODE_ID)
+        return machine.matches(node, Match.ADDRESS if node.state == "down" and info.hostname else Match.NODE_ID)
 
     return [node for node in nodes if not node.manager and node.state != "ready" and belonged_to_host(node)]
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import FetchedArchive
 from ansible_collections.quorate.swarm.plugins.module_utils.results.bring_back import (
@@ -39,6 +40,7 @@ class RecreationPlan(Plan):
     cluster_id: str  #: its swarm
     keys_of: str  #: the swarm whose unlock keys it needs, or C(any)
     volumes: dict[str, list[str]]  #: the volume names on each node that responded, by node ID
+    host_storage: list[HostStorage] = dataclasses.field(default_factory=list)
     has_archive: bool = False  #: whether the objects come from an archive, and not from the manager's log
     read_specs: bool = False  #: whether the plan of the data needs the specs of the archive's services
     nodes: dict[str, str] = dataclasses.field(default_factory=dict)  #: new host names by former ones
@@ -70,6 +72,7 @@ def choose_manager(play: Play, attempted: str) -> RecreationPlan:
         if info.node_id and info.facts.volumes is not None
     }
     plan = RecreationPlan(host=str(swarm.host), cluster_id=swarm.cluster_id, keys_of=swarm.cluster_id, volumes=volumes)
+    plan.host_storage = [info.facts.applications.storage for info in swarm.infos.values() if info.facts.applications]
     if play.site.swarm_archive:
         plan.keys_of, plan.has_archive = "any", True
         archive_host = play.site.swarm_archive_on or ""

@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, Task
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.parking import PARKED
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import Place, qualifies
@@ -33,18 +34,25 @@ def check_data(
         ]
         remedy = f"Move the data to a volume whose name does not contain the node ID, {_OVERRIDES}"
     else:
-        # A name proves nothing. Directories cannot be seen from here, so they count as present when the volumes are.
-        waiting = _waiting_for(workloads, former)
-        has_volumes = any(data.source in (volumes or ()) for dummy, data in waiting)
+        waiting, storage = _waiting_for(workloads, former), _storage_of(info)
+        holds = {data: storage.holds(data) for dummy, data in waiting}
+        # A directory that could not be inspected is taken to have come with the rest of the data.
+        has_any = any(holds.values())
         causes = [
             f"service {service} would start on {host} without the {data} of node {former.node.name}"
             for service, data in waiting
-            if (data.source not in (volumes or ()) if data.kind == "volume" else not has_volumes)
+            if holds[data] is False or not has_any
         ]
         remedy = f"Restore the data on {host} or scale the services to 0, {_OVERRIDES}"
     if causes and not workloads.policy.allow_empty:
         raise Refused(attempted, "; ".join(causes), remedy)
     return [f"Allowed by swarm_allow_empty_volumes: {cause}" for cause in causes]
+
+
+def _storage_of(info: HostInfo) -> HostStorage:
+    """What a host stores. Without the subset applications, only its volumes are known."""
+    storage = info.facts.applications.storage if info.facts.applications else HostStorage(info.hostname)
+    return dataclasses.replace(storage, volumes=[*storage.volumes, *(info.facts.volumes or ())])
 
 
 def check_inherited_data(host: str, info: HostInfo, workloads: Workloads, gone: Node, *, attempted: str) -> list[str]:

@@ -14,6 +14,7 @@ from unittest import mock
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import Listing
 from ansible_collections.quorate.swarm.plugins.module_utils.data.lineage import Lineage
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import DataCopy, HostStorage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import history, points, storing
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import Catalog
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.new_point import NewPoint
@@ -72,6 +73,13 @@ class Stored:
     record: Lineage | None = None
 
 
+def _copy(source, held, ages):
+    copy = ages or DataCopy("bind mount" if source.startswith("/") else "volume", source)
+    if held.record is None:
+        return copy
+    return dataclasses.replace(copy, lineage=held.record.id, replaced=held.record.replaced, chosen=held.record.chosen)
+
+
 class History:
     """C(services) has the source and the node of each task of each service, C(data) what each node has."""
 
@@ -79,7 +87,9 @@ class History:
         self.staging, self.now = staging, START
         self.points, self.volumes = MemoryRestic(), MemoryRestic()
         self.services, self.data = {}, {name: {} for name in NODES}
-        self.down, self.removed, self.created = set(), set(), 0
+        self.down, self.removed, self.created, self.decisions = set(), set(), 0, 0
+        #: In place of the defaults: the task history by service, and by node its labels and the ages of its copies.
+        self.tasks, self.labels, self.ages = {}, {}, {}
 
     def run(self, name, *nodes, source=None):
         """Like Swarm, it starts a task on an empty volume where the node has none."""
@@ -105,9 +115,24 @@ class History:
         apps = [app(name, source, on=nodes) for name, (source, nodes) in self.services.items()]
         volumes = {node: [name for name in own if not name.startswith("/")] for node, own in self.data.items()}
         facts = {
-            node: {"lineages": [each.record for each in own.values() if each.record]} for node, own in self.data.items()
+            node: {
+                "lineages": [each.record for each in own.values() if each.record],
+                "storage": HostStorage(
+                    node,
+                    f"id-{node}",
+                    volumes[node],
+                    copies=[_copy(*each, self.ages.get(node)) for each in own.items()],
+                ),
+            }
+            for node, own in self.data.items()
         }
-        return data_play(*apps, volumes=volumes, facts=facts, down=self.down, removed=self.removed, **options)
+        state = {"down": self.down, "removed": self.removed, "histories": self.tasks, "node_labels": self.labels}
+        return data_play(*apps, volumes=volumes, facts=facts, **state, **options)
+
+    def status(self):
+        """Of the only task, as a run without the repository sees it."""
+        (located,) = swarm_of(self._play()).locate()
+        return located.status
 
     def back_up(self, select="all", *, hours=24, keep=None, takes_all=False, fails=(), is_killed=False, **options):
         """Returns the stored point. The data of C(fails) cannot be stored. C(self.notes) has the comparison's."""
@@ -130,16 +155,20 @@ class History:
     def _upload(self, node, step, fails):
         for data in (each for group in step.groups for each in group.data if each.source not in fails):
             own = self.data[node][data.source]
-            if not own.record or own.record.id != data.lineage:
-                own.record = Lineage(data.kind, data.source, data.lineage)
+            if not own.record or own.record.id != data.lineage or data.chosen:
+                own.record = Lineage(data.kind, data.source, data.lineage, chosen=self._tick() if data.chosen else 0)
             yield {**stored(data.source, node), "snapshot": self.volumes.add(step.tags, {"content": own.content})}
 
     def restore(self, copy, node):
         before = self.data[node].get(copy.source)
         replaced = [before.record.id] if before and before.record and before.record.id != copy.lineage else []
         self.data[node][copy.source] = Stored(
-            self.content_of(copy), Lineage(copy.kind, copy.source, copy.lineage, replaced)
+            self.content_of(copy), Lineage(copy.kind, copy.source, copy.lineage, replaced, chosen=self._tick())
         )
+
+    def _tick(self):
+        self.decisions += 1
+        return int(self.now.timestamp()) + self.decisions
 
     def content_of(self, copy):
         return self.volumes.stored[copy.snapshot]["files"]["content"]

@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.data.survey import service_data
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import DataInfo, VolumeInfo
@@ -67,6 +68,8 @@ def data_play(
     said=None,
     facts=None,
     removed=(),
+    histories=None,
+    node_labels=None,
     **options,
 ):
     """A play on a swarm. C(volumes), C(images) and further C(facts) are by host. The hosts of C(down) do not answer."""
@@ -77,16 +80,18 @@ def data_play(
         if name not in removed
     ]
     nodes[0]["Spec"]["Role"] = "manager"
+    for node in nodes:
+        node["Spec"]["Labels"] = (node_labels or {}).get(node["Description"]["Hostname"], {})
     found = workloads([each.service for each in apps], [task for each in apps for task in each.tasks], nodes)
-    services = [service_data(each.service, map(Task.from_api, each.tasks)) for each in apps]
+    tasks = {each.service["Spec"]["Name"]: map(Task.from_api, each.tasks) for each in apps} | (histories or {})
+    services = [service_data(each.service, tasks[each.service["Spec"]["Name"]]) for each in apps]
     workers = [name for name in NODES[1:] if name not in removed]
     listed = [hosts.node("m1"), *(hosts.node(name, role="worker", state=states[name]) for name in workers)]
     infos = {"m1": hosts.info("m1", nodes=listed), **{name: hosts.info(name, "worker") for name in workers}}
     for name, info in infos.items():
         own = [VolumeInfo(each) if isinstance(each, str) else each for each in (volumes or {}).get(name, ())]
-        info["data"] = encode(
-            DataInfo(own, (images or {}).get(name, []), keeps_digests, services, **(facts or {}).get(name, {}))
-        )
+        more = {"storage": HostStorage(name, f"id-{name}", [each.name for each in own]), **(facts or {}).get(name, {})}
+        info["data"] = encode(DataInfo(own, (images or {}).get(name, []), keeps_digests, services, **more))
         info["workloads"] = encode(WorkloadInfo.of(found))
     return hosts.play({**infos, **dict.fromkeys(down, hosts.UNREACHABLE)}, said=said, **options)
 

@@ -52,13 +52,13 @@ def write_lineage(
     """Record the lineage of existing data. Raises OSError.
 
     Args:
-        is_restore: Note the previous lineage as replaced, and this copy as the current one.
-        is_chosen: Note this copy as the current one, because the user has given up another.
+        is_restore: Note the previous lineage as replaced.
+        is_chosen: Note this copy as the current one of its tasks, in place of any on another node.
     """
-    before, chosen = _current(volumes.root, location), int(time.time()) if is_restore or is_chosen else 0
-    if before and before.id == lineage and not chosen:
+    before, chosen = _current(volumes.root, location), int(time.time()) if is_chosen else 0
+    if before and before.id == lineage and not (is_restore or is_chosen):
         return
-    replaced = {*before.replaced, before.id} - {lineage} if before and chosen else set()
+    replaced = {*before.replaced, before.id} - {lineage} if before and (is_restore or before.id == lineage) else set()
     record = Lineage(location.data.kind, location.data.source, lineage, sorted(replaced), _mount_of(location), chosen)
     content = json.dumps({"version": _VERSION, **dataclasses.asdict(record)}).encode()
     replace_record(lineage_file(volumes, location), content)

@@ -78,7 +78,7 @@ class HostStorage:
         return [each for each in self.tasks if (each.service, each.slot) == (service_id, slot)]
 
     def has(self, data: t.Iterable[LocalData]) -> bool:
-        return all(each.source in (self.volumes if each.kind == "volume" else self.paths) for each in data)
+        return all(map(self.holds, data))
 
     @property
     def former_ids(self) -> set[str]:
@@ -89,8 +89,11 @@ class HostStorage:
     def stored(self) -> dict[LocalData, DataCopy]:
         """Its volumes, and the paths that were inspected."""
         listed = [DataCopy("volume", name) for name in self.volumes]
-        listed += [DataCopy("bind mount", path) for path in self.paths]
-        return {LocalData(each.kind, posixpath.normpath(each.source)): each for each in (*listed, *self.copies)}
+        found = {LocalData(each.kind, posixpath.normpath(each.source)): each for each in (*listed, *self.copies)}
+        for data in (LocalData("bind mount", posixpath.normpath(path)) for path in self.paths):
+            if data not in found or found[data].is_empty:  # a plan has added what it will restore
+                found[data] = DataCopy(data.kind, data.source)
+        return found
 
     def copy_of(self, data: LocalData) -> DataCopy | None:
         return self.stored.get(LocalData(data.kind, posixpath.normpath(data.source)))

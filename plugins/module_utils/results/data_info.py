@@ -9,6 +9,8 @@ import dataclasses
 
 from ..data.lineage import Lineage
 from ..data.lock import Holder
+from ..engine.host_storage import HostStorage
+from ..engine.model import Task
 
 
 @dataclasses.dataclass(frozen=True)
@@ -55,6 +57,7 @@ class ServiceDataInfo:
     settings: dict[str, str]  #: the labels quorate.swarm.backup.NAME, by NAME
     replicas: list[Replica]
     environment: dict[str, str] = dataclasses.field(default_factory=dict)  #: the variables that say where its data is
+    tasks: list[Task] = dataclasses.field(default_factory=list)  #: with the ended ones, if it has mounts
 
 
 @dataclasses.dataclass(frozen=True)
@@ -68,3 +71,4 @@ class DataInfo:
     links: dict[str, str] = dataclasses.field(default_factory=dict)
     writers: list[StandaloneWriter] = dataclasses.field(default_factory=list)
     lock: Holder | None = None  #: the run that has the data lock of the host
+    storage: HostStorage | None = None

@@ -6,6 +6,7 @@
 Swarm gives a task that it moves a new, empty volume, so the place where a task runs proves nothing. In order of precedence:
 
 1. The copy that was chosen last: by a restore, by a backup that gave up the other one, or by a label on its node.
+   Without such a decision, the copy that the task had at the last backup.
 2. The copy on which the history of the task begins. A later one replaces it only if the earlier one is gone or empty,
    if the later one is the original to which the task has returned, or if it was filled before the task arrived.
 3. An older copy that was last written before the task came to that one. Swarm keeps five tasks of a slot by default, and none
@@ -23,6 +24,8 @@ from ..engine.host_storage import DataCopy
 _BEFORE_CONTAINER = 2
 #: Seconds for which a task may still write after its successor was created: the default grace period, and a margin.
 _STOPPING = 15
+#: The time of a decision that any other one overrules.
+_LONG_AGO = 1
 
 
 @dataclasses.dataclass(frozen=True)
@@ -44,6 +47,7 @@ class Evidence:
     unknown: t.Mapping[str, bool] = dataclasses.field(default_factory=dict)
     labelled: t.Mapping[str, int] = dataclasses.field(default_factory=dict)  #: when a label chose a node for this slot
     of_others: t.Container[str] = ()  #: the nodes on which other tasks have used a copy of that name
+    claimed: str = ""  #: the node whose copy the task had at the last backup
 
 
 @dataclasses.dataclass(frozen=True)
@@ -79,7 +83,7 @@ def _has_content(evidence: Evidence, node_id: str) -> bool:
 
 def _last_chosen(evidence: Evidence) -> tuple[int, Choice]:
     """The latest decision, and its time; 0 if there is none."""
-    visited = {stay.node_id for stay in evidence.stays}
+    visited = {evidence.claimed, *(stay.node_id for stay in evidence.stays)}
     own = [copy for node_id, copy in evidence.copies.items() if node_id in visited]
     decisions = [(time, Choice(key)) for key, time in evidence.labelled.items() if _may_have(evidence, key)]
     for node_id, copy in evidence.copies.items():
@@ -91,6 +95,8 @@ def _last_chosen(evidence: Evidence) -> tuple[int, Choice]:
             # A copy of another lineage may belong to a replica that has been scaled away.
             is_certain = all(each.lineage in ("", copy.lineage) for each in own)
             decisions.append((copy.chosen, Choice(node_id, is_certain)))
+    if _may_have(evidence, evidence.claimed):
+        decisions = [(_LONG_AGO, Choice(evidence.claimed)), *(each for each in decisions if each[1].is_certain)]
     return max(decisions, key=lambda decision: decision[0], default=(0, Choice()))
 
 

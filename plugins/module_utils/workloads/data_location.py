@@ -29,6 +29,8 @@ from .placing_label import recorded_slots
 
 #: States of a task that has had a container with its volumes.
 _HAS_STARTED = ("starting", "running", "complete", "shutdown", "failed", "orphaned")
+#: The ID of the node on whose copy a task ran at the last backup, by service name, slot and data.
+Claims = t.Mapping[t.Tuple[str, int, LocalData], str]
 
 
 class Status(enum.Enum):
@@ -61,6 +63,11 @@ class TaskData:
             return Status.NO_TASK
         return Status.AT_HOME if self.home in ("", self.node) else Status.LEFT
 
+    @property
+    def can_return(self) -> bool:
+        """Whether the task has certainly left its data, and would leave none behind by going back."""
+        return self.status is Status.LEFT and self.is_certain and not self.stays_behind
+
 
 def data_label(service: str, slot: int) -> str:
     """The node label that declares the data of a slot on that node to be current. Its value is the time of that decision."""
@@ -92,14 +99,17 @@ def recorded_nodes(spec: Json) -> dict[int, str]:
     return recorded_slots(spec) or parked
 
 
-def locate_data(workloads: Workloads, hosts: t.Mapping[str, HostStorage]) -> list[TaskData]:
+def locate_data(
+    workloads: Workloads, hosts: t.Mapping[str, HostStorage], claims: Claims | None = None
+) -> list[TaskData]:
     """Locate the data of every replicated service. That of a global service belongs to its node, and a job has no home.
 
     Args:
         workloads: With the ended tasks.
         hosts: What each host that has answered stores, by node ID.
+        claims: What the recovery points know.
     """
-    locator, tasks = DataLocator(workloads, hosts), collections.defaultdict(list)
+    locator, tasks = DataLocator(workloads, hosts, claims), collections.defaultdict(list)
     for task in workloads.tasks:
         tasks[task.service_id].append(task)
     services = sorted(workloads.services, key=lambda service: service["Spec"]["Name"])
@@ -110,11 +120,15 @@ def locate_data(workloads: Workloads, hosts: t.Mapping[str, HostStorage]) -> lis
 class DataLocator:
     """The nodes of a swarm with their copies of data. C(hosts) lacks the nodes that were not inspected."""
 
-    def __init__(self, workloads: Workloads, hosts: t.Mapping[str, HostStorage]) -> None:
-        self._workloads, self._nodes = workloads, workloads.nodes
+    def __init__(self, workloads: Workloads, hosts: t.Mapping[str, HostStorage], claims: Claims | None = None) -> None:
+        self._workloads, self._nodes, self._claims = workloads, workloads.nodes, claims or {}
+        self._claimed_nodes = collections.defaultdict(set)
+        for (name, slot, dummy), node_id in self._claims.items():
+            self._claimed_nodes[name, slot].add(node_id)
         self._hosts = {node_id: host for node_id, host in hosts.items() if node_id in self._nodes}
         self._map = NodeMap({}, self._nodes.values(), {}, {key: host.former_ids for key, host in self._hosts.items()})
         self._containers = {each.task: each.created for host in self._hosts.values() for each in host.tasks}
+        self._named: dict[tuple[str, int, str], tuple[LocalData, ...]] = {}
         self._holders: dict[LocalData, list[str]] = collections.defaultdict(list)
         for node_id, host in self._hosts.items():
             for data in host.stored:
@@ -138,23 +152,49 @@ class DataLocator:
         for task in sorted(tasks, key=lambda task: (task.desired not in REPLACED, task.created)):
             if task.desired != "remove":
                 slots[task.slot].append(task)
-        stays = self._stays(service, slots) or {0: []}
+        active = {slot: task.node_id for slot, own in slots.items() for task in own if is_active(task)}
+        nodes = {slot: self._present(node_id) for slot, node_id in active.items()}
+        return self._of_slots(service, self._stays(service, slots) or {0: []}, nodes)
+
+    def of_stays(self, service: Json, stays: t.Mapping[int, t.Sequence[Stay]]) -> dict[int, TaskData]:
+        """By slot, for a history on present nodes that comes from a raft store. Each task counts as being where it ran last.
+
+        A decision is recorded with the chosen copy. So an answer is only certain if that copy could be examined too.
+        """
+        nodes = {slot: own[-1].node_id for slot, own in stays.items() if own}
+        found = {}
+        for each in self._of_slots(service, stays, nodes):
+            is_examined = all(self._is_examined(service, each.slot, key) for key in (each.home, each.node))
+            found[each.slot] = dataclasses.replace(each, is_certain=each.is_certain and is_examined)
+        return found
+
+    def _is_examined(self, service: Json, slot: int, node_id: str) -> bool:
+        host = self._hosts.get(node_id)
+        copies = [host.copy_of(data) if host else None for data in self._data(service, slot, node_id)]
+        return all(copy is not None and (copy.since or copy.is_empty) for copy in copies)
+
+    def stay_of(self, task: Task) -> Stay:
+        return Stay(task.node_id, _seconds(task.created), self._containers.get(task.id, 0))
+
+    def _of_slots(
+        self, service: Json, stays: t.Mapping[int, t.Sequence[Stay]], nodes: t.Mapping[int, str]
+    ) -> list[TaskData]:
         visitors = collections.defaultdict(set)
         for slot, own in stays.items():
-            for stay in own:
-                for data in self._data(service, slot, stay.node_id):
-                    visitors[stay.node_id, data].add(slot)
-        found = []
-        for slot in sorted(stays):
-            node = next((task.node_id for task in reversed(slots[slot]) if is_active(task)), "")
-            found.append(self._of_slot(service, slot, self._present(node), stays[slot], visitors))
+            for node_id in {*(stay.node_id for stay in own), *self._claimed_nodes[service["Spec"]["Name"], slot]}:
+                for data in self._data(service, slot, node_id):
+                    visitors[node_id, data].add(slot)
+        found = (self._of_slot(service, slot, nodes.get(slot, ""), stays[slot], visitors) for slot in sorted(stays))
         return self._without_exchanges(service, [each for each in found if each.data])
 
     def _data(self, service: Json, slot: int, node_id: str) -> tuple[LocalData, ...]:
         """Without a task, the first slot stands for the service."""
         hostname = self._nodes[node_id].hostname if node_id in self._nodes else ""
-        named = data_on(service, slot or 1, node_id, hostname, self._workloads.policy)
-        return tuple(LocalData(data.kind, posixpath.normpath(data.source)) for data in named)
+        key = service["ID"], slot or 1, node_id
+        if key not in self._named:
+            named = data_on(service, slot or 1, node_id, hostname, self._workloads.policy)
+            self._named[key] = tuple(LocalData(data.kind, posixpath.normpath(data.source)) for data in named)
+        return self._named[key]
 
     def _present(self, node_id: str) -> str:
         """The ID that the host of a node has now. A mere namesake of a listed node may be another machine."""
@@ -168,8 +208,7 @@ class DataLocator:
             recorded = recorded_nodes(service["Spec"])
         found = {}
         for slot in {*slots, *recorded}:
-            started = filter(has_started, slots.get(slot, ()))
-            stays = [Stay(task.node_id, _seconds(task.created), self._containers.get(task.id, 0)) for task in started]
+            stays = [self.stay_of(task) for task in slots.get(slot, ()) if has_started(task)]
             stays = stays or [Stay(recorded.get(slot, ""))]
             moved = (dataclasses.replace(stay, node_id=self._present(stay.node_id)) for stay in stays)
             found[slot] = [stay for stay in moved if stay.node_id]
@@ -226,8 +265,12 @@ class DataLocator:
         visitors: t.Mapping[tuple[str, LocalData], t.AbstractSet[int]],
     ) -> Evidence | None:
         """On one of the mounts of a slot. None if a node has found it to be shared storage."""
-        labelled = self._labelled.get(data_label(service["Spec"]["Name"], slot or 1), {})
-        named = {*(stay.node_id for stay in stays), *labelled}
+        name, claimed = service["Spec"]["Name"], ""
+        labelled = self._labelled.get(data_label(name, slot or 1), {})
+        for node_id in sorted(self._claimed_nodes[name, slot or 1] & self._nodes.keys()):
+            if self._claims.get((name, slot or 1, self._data(service, slot, node_id)[position])) == node_id:
+                claimed = node_id
+        named = {*(stay.node_id for stay in stays), *labelled, claimed} - {""}
         anywhere = self._data(service, slot, "")[position]
         is_per_node = "{{" in anywhere.source
         copies: dict[str, DataCopy] = {}
@@ -245,7 +288,7 @@ class DataLocator:
             other_slots = visitors.get((node_id, data), frozenset()) - {slot}
             if other_slots or self._users.get((node_id, data), set()) - {service["ID"]}:
                 of_others.add(node_id)
-        return Evidence(stays, copies, unknown, labelled, of_others)
+        return Evidence(stays, copies, unknown, labelled, of_others, claimed)
 
     def _without_exchanges(self, service: Json, found: t.Sequence[TaskData]) -> list[TaskData]:
         """Replicas with one volume name are interchangeable: a copy is not left while another replica stays on it."""

@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide on which node each task of a recreated service has to start, to find its local data. Pure.
 
-A task belongs where it last ran. The volumes that the nodes have confirm that, or show where the data was moved.
+data_location.py says where the data of each slot is. This file assigns copies without a history to the remaining slots,
+and checks that each task can start on its node.
 """
 
 from __future__ import annotations
@@ -12,9 +13,13 @@ import collections
 import dataclasses
 import typing as t
 
+from ..engine.host_storage import HostStorage
 from ..engine.placement import Place, may_run, most_per_node
-from ..engine.storage import LocalData, Policy, local_data
+from ..engine.storage import LocalData, Policy
+from ..engine.workload import Workloads
 from ..raft.lookup import PastTask
+from .current_copy import Stay
+from .data_location import DataLocator, Status, TaskData, data_on
 from .node_map import NodeMap
 
 Json = t.Mapping[str, t.Any]
@@ -26,11 +31,11 @@ class Site:
 
     Attributes:
         places: By node ID.
-        volumes: The names of each node's volumes, by node ID. A node that was not inspected is missing.
+        hosts: What each node stores, by node ID. A node that was not inspected is missing.
     """
 
     places: t.Mapping[str, Place]
-    volumes: t.Mapping[str, t.Collection[str]]
+    hosts: t.Mapping[str, HostStorage]
     successors: NodeMap
     policy: Policy
 
@@ -42,10 +47,12 @@ class Whereabouts:
     Attributes:
         nodes: For each slot, the ID that the node had on which it last ran.
         slots: Those that were in use at the end. Scaling down can leave gaps.
+        history: For each slot, the tasks of the service that have run, on the nodes as they were then.
     """
 
     nodes: t.Mapping[int, str]
     slots: t.Collection[int]
+    history: t.Mapping[int, t.Sequence[Stay]] = dataclasses.field(default_factory=dict)
 
     @classmethod
     def of(cls, tasks: t.Iterable[PastTask], service_id: str, removed: int = 0) -> Whereabouts:
@@ -53,7 +60,24 @@ class Whereabouts:
         ordered = sorted(tasks, key=lambda task: task.created)
         nodes = {task.slot: task.node_id for task in ordered if task.has_run}
         own = [task for task in ordered if task.service_id == service_id]
-        return cls(nodes, {task.slot for task in own if not task.retired or 0 < removed < task.retired})
+        history = collections.defaultdict(list)
+        for task in (each for each in own if each.has_run):
+            created = task.created // 10**9
+            history[task.slot].append(Stay(task.node_id, created, container_created=created))
+        return cls(nodes, {task.slot for task in own if not task.retired or 0 < removed < task.retired}, dict(history))
+
+    def stays(self, slot: int) -> list[Stay]:
+        """The history of a slot, which ends on the node where it last ran."""
+        history, last = list(self.history.get(slot, ())), self.nodes.get(slot, "")
+        if history and history[-1].node_id == last:
+            return history
+        return [Stay(last)] if last else []
+
+    def renumbered(self, old_slots: t.Sequence[int]) -> Whereabouts:
+        """With these slots as the slots 1, 2 and so on."""
+        numbers = dict(enumerate(old_slots, 1))
+        nodes = {new: self.nodes[old] for new, old in numbers.items() if old in self.nodes}
+        return Whereabouts(nodes, numbers, {new: self.history.get(old, ()) for new, old in numbers.items()})
 
 
 @dataclasses.dataclass
@@ -118,11 +142,12 @@ class _Search:
         self._spec, self._site, self._expects_data, self._service_id = spec, site, expects_data, service_id
         self.eligible = [node_id for node_id, place in site.places.items() if may_run(place, spec["TaskTemplate"])]
         self.homes = Homes()
+        self._located: dict[int, TaskData] = {}
 
     def replicated(self, was: Whereabouts, kept: t.Mapping[int, str]) -> None:
         replicas = self._spec["Mode"]["Replicated"].get("Replicas") or 0
         new = [slot for slot in _filled(kept, replicas) if slot not in kept]
-        former = was.nodes if kept else self._without_gaps(was, replicas)
+        former = was if kept else self._without_gaps(was, replicas)
         located = self._locate(new, former, kept)
         if not located:
             return
@@ -135,7 +160,9 @@ class _Search:
     def job(self, was: Whereabouts) -> None:
         """Every update runs a job again, so it cannot have a temporary constraint."""
         mode = self._spec["Mode"]["ReplicatedJob"]
-        located = self._locate(range(mode.get("TotalCompletions") or mode.get("MaxConcurrent") or 1), was.nodes, {})
+        located = self._locate(
+            range(mode.get("TotalCompletions") or mode.get("MaxConcurrent") or 1), Whereabouts(was.nodes, was.slots), {}
+        )
         if located and len(self.eligible) > 1:
             self.homes.lines = []
             for slot, node_id in located.items():
@@ -150,24 +177,26 @@ class _Search:
             if absent:
                 self.homes.lines.append(f"task on {self._names([node_id])} with EMPTY {_listed(absent)}")
 
-    def _without_gaps(self, was: Whereabouts, replicas: int) -> t.Mapping[int, str]:
+    def _without_gaps(self, was: Whereabouts, replicas: int) -> Whereabouts:
         """The former node for each new slot. New tasks are numbered from 1 without gaps."""
         old = _filled(was.slots, replicas)
         if self._data(1) == self._data(2):
-            return {new: was.nodes[slot] for new, slot in enumerate(old, 1) if slot in was.nodes}
+            return was.renumbered(old)
         for slot in old:
             if slot > replicas and slot in was.nodes:
                 hostname = self._site.successors.hostname_of(was.nodes[slot])
                 self._problem(
                     slot, f"on {hostname} would be unused, because the new tasks get the slots 1 to {replicas}"
                 )
-        return was.nodes
+        return was
 
-    def _locate(self, slots: t.Iterable[int], former: t.Mapping[int, str], kept: t.Mapping[int, str]) -> dict[int, str]:
+    def _locate(self, slots: t.Iterable[int], was: Whereabouts, kept: t.Mapping[int, str]) -> dict[int, str]:
         """The node of each slot whose data was found, and can be used."""
-        homes, lost = {}, []
-        for slot in filter(self._data, slots):
-            node_id = self._former_home(slot, former.get(slot, ""))
+        homes, lost, former = {}, [], was.nodes
+        wanted = list(filter(self._data, slots))
+        self._located = self._locate_copies(was, [*wanted, *kept])
+        for slot in wanted:
+            node_id = self._former_home(slot)
             if node_id:
                 homes[slot] = node_id
             else:
@@ -189,26 +218,38 @@ class _Search:
                 self._describe(slot, node_id, former.get(slot, ""))
         return usable
 
-    def _former_home(self, slot: int, former_id: str) -> str:
-        """The node on which a slot last ran, unless its data is known to be gone from there."""
-        node = self._site.successors.of(former_id)
-        if node is None:
+    def _locate_copies(self, was: Whereabouts, slots: t.Iterable[int]) -> dict[int, TaskData]:
+        site, stays = self._site, {}
+        for slot in slots:
+            known = was.stays(slot) if site.successors.of(was.nodes.get(slot, "")) else []
+            nodes = [site.successors.of(stay.node_id) for stay in known]
+            stays[slot] = [dataclasses.replace(stay, node_id=node.id) for stay, node in zip(known, nodes) if node]
+        locator = DataLocator(Workloads(places=list(site.places.values()), policy=site.policy), site.hosts)
+        return locator.of_stays({"ID": self._service_id, "Spec": self._spec}, stays)
+
+    def _former_home(self, slot: int) -> str:
+        """The node with the current data of a slot that has run, if it may return there; else where it last ran."""
+        found = self._located.get(slot)
+        if found is None or not found.node:
             return ""
-        has = [self._has(node.id, data) for data in self._data(slot, node.id)]
-        if True in has or (False not in has and node.id == former_id):
-            return node.id
-        return node.id if None in has and not self._holders(slot) else ""
+        if found.can_return and found.home in self.eligible:
+            return found.home
+        has = [self._has(found.node, data) for data in self._data(slot, found.node)]
+        return found.node if True in has or False not in has else ""
 
     def _other_home(self, slot: int, former_id: str, taken: t.Container[str], seekers: int) -> str:
         """The node that has the volumes of a slot instead. C(seekers) slots look for volumes of these names."""
         holders = [node_id for node_id in self._holders(slot) if node_id not in taken]
         holders = [node_id for node_id in holders if node_id in self.eligible] or holders
+        found = self._located.get(slot)
+        if found and found.home in holders and not found.node and seekers == 1:
+            return found.home
         if len(holders) > seekers:
             self._problem(slot, f"exists on {self._names(holders)}, and nothing shows which copy is current")
             return ""
         if holders:
             return holders[0]
-        unseen = [node_id for node_id in self._site.places if node_id not in self._site.volumes]
+        unseen = [node_id for node_id in self._site.places if node_id not in self._site.hosts]
         is_verifiable = all(data.kind == "volume" for data in self._data(slot))
         reason = "was not found on any node" if is_verifiable else "could not be located"
         if former_id:
@@ -243,7 +284,12 @@ class _Search:
                     self.homes.problems.append(f"{data} of task {slot} is on {where}, and its other data on {hostname}")
         line = f"task {slot} on {hostname} with {_listed(parts)}"
         successor = self._site.successors.of(former_id)
-        if former_id and (successor is None or successor.id != node_id):
+        found = self._located.get(slot)
+        if found and found.can_return and found.home == node_id:
+            line += f"; it had left that data, and what it wrote on {self._names([found.node])} stays there"
+        elif found and found.status is Status.LEFT and found.node == node_id:
+            line += f"; it may have left its data on {self._names([found.home])}"
+        elif former_id and (successor is None or successor.id != node_id):
             line += f"; it last ran on {self._site.successors.hostname_of(former_id)}, so this copy may be older"
         self.homes.lines.append(line)
 
@@ -251,22 +297,15 @@ class _Search:
         self.homes.problems.append(f"{_listed(self._data(slot))} of task {slot} {text}")
 
     def _data(self, slot: int, node_id: str = "") -> tuple[LocalData, ...]:
-        """The local data of a task. Without a slot, its node's ID stands for that (moby/swarmkit template/context.go)."""
-        values = {
-            "Service.ID": self._service_id,
-            "Task.Slot": str(slot or node_id),
-            "Node.ID": node_id,
-            "Node.Hostname": node_id and self._names([node_id]),
-        }
-        return local_data(self._spec, self._site.policy, values={name: text for name, text in values.items() if text})
+        hostname = self._names([node_id]) if node_id else ""
+        return data_on({"ID": self._service_id, "Spec": self._spec}, slot, node_id, hostname, self._site.policy)
 
     def _has(self, node_id: str, data: LocalData) -> bool | None:
-        """Whether a node has a volume; None where that is unknown, as for every bind mount."""
+        """Whether a node has a volume, or content at a path; None where that is unknown."""
         if ".Service.ID" in data.source:  # of a service that is yet to be created
             return False
-        if data.kind != "volume" or "{{" in data.source or node_id not in self._site.volumes:
-            return None
-        return data.source in self._site.volumes[node_id]
+        holds = self._site.hosts[node_id].holds(data) if node_id in self._site.hosts else None
+        return holds if data.kind == "volume" else holds or None  # a task may have left its directory empty
 
     def _holders(self, slot: int) -> list[str]:
         """The nodes that have the most of the volumes of a slot."""

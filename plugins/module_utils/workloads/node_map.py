@@ -37,6 +37,7 @@ class Machine:
     addresses: t.AbstractSet[str] = frozenset()
     former_ids: t.AbstractSet[str] = frozenset()  #: the node IDs that it is known to have had
     is_up: bool = True
+    aliases: t.AbstractSet[str] = frozenset()  #: names that may be its host name, if that is unknown
 
     @classmethod
     def of(cls, node: Node, former_ids: t.Iterable[str] = ()) -> Machine:
@@ -46,13 +47,17 @@ class Machine:
         """How strongly this machine is known to replace a former one. Like Swarm, it ignores the case of host names."""
         if former.node_id and former.node_id == self.node_id:
             return Match.NODE_ID
-        if former.node_id in self.former_ids:
+        if former.node_id and former.node_id in self.former_ids:
             return Match.FORMER_ID
-        if former.hostname and former.hostname.lower() == self.hostname.lower():
+        if former.hostname and former.hostname.lower() in map(str.lower, (self.hostname, *self.aliases)):
             return Match.HOSTNAME if self.addresses.isdisjoint(former.addresses) else Match.ADDRESS
         if self.host and self.host == (former.host or former.hostname):
             return Match.INVENTORY_NAME
         return Match.NONE
+
+    def matches(self, node: Node, least: Match) -> bool:
+        """Whether this machine matches a node that strongly, or more."""
+        return self.match(Machine.of(node)) >= least
 
 
 def successor_of(former: Machine, machines: t.Iterable[Machine], least: Match = Match.INVENTORY_NAME) -> Machine | None:

@@ -18,6 +18,7 @@ from ..engine.parking import Parking, Slot, without_parking
 from ..engine.placement import ENDED, REPLACED, may_run
 from ..engine.storage import LocalData
 from ..engine.workload import Workloads
+from .node_map import Machine, successor_of
 
 
 class State(enum.Enum):
@@ -158,14 +159,15 @@ class ParkedService:
             return chosen[0]
         if same is not None and not slot.replaced:
             return same
-        successors = [
-            node
+        with_own_data = [
+            Machine.of(node, self.hosts[key].former_ids)
             for key, node in nodes.items()
-            if key in self.hosts and (key == slot.node or node.hostname == slot.hostname)
             # A volume that is named after its node has another name now.
-            if self.hosts[key].has(self.data(dataclasses.replace(slot, node=key, hostname=node.hostname)))
+            if key in self.hosts
+            and self.hosts[key].has(self.data(dataclasses.replace(slot, node=key, hostname=node.hostname)))
         ]
-        return successors[0] if len(successors) == 1 else None
+        successor = successor_of(Machine(slot.node, slot.hostname), with_own_data)
+        return nodes[successor.node_id] if successor else None
 
     def _has_old_container(self, slot: Slot) -> bool:
         """Whether a task that the swarm no longer wants may still write to the data."""

@@ -16,6 +16,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import DataInfo
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import Claims, TaskData, locate_data
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Use
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.services import MountIndex, Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_settings import reported_settings
@@ -99,6 +100,12 @@ class SwarmData:
         """
         nodes = sorted(self.nodes.values(), key=lambda node: (node.hostname, node.id))
         return [holding for node in nodes for holding in self._holdings_of(node)]
+
+    def locate(self, claims: Claims | None = None) -> list[TaskData]:
+        """Where the current data of each task is."""
+        tasks = [task for service in self.services.values() for task in service.facts.tasks]
+        hosts = {node_id: facts.storage for node_id, facts in self.facts.items() if facts.storage}
+        return locate_data(dataclasses.replace(self.workloads, tasks=tasks), hosts, claims)
 
     @property
     def any_node(self) -> Node:

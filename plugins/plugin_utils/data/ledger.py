@@ -4,18 +4,22 @@
 """Compare the data that a swarm has with what it should have, by its services' specs and its earlier points. Pure.
 
 Data is identified by its lineage (module_utils/data/lineage.py). A task that has run on some data has a claim on it. The
-claim is broken if that data is on no node, or the task runs on other data. It then fails every backup that selects the
-data, until the task is back on it or the user gives it up.
+claim is broken if that data is on no node. Whether a task runs on other data is decided by workloads/data_location.py, to
+which the claims are evidence. Either fails every backup that selects the data, until the task is back on it or the user gives
+it up.
 """
 
 from __future__ import annotations
 
 import collections
 import dataclasses
+import functools
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData, is_system_path
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import Claims, Status
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Machine, Match
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import Holding
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import (
     KnownData,
@@ -61,6 +65,7 @@ class Gap:
     what: str  #: a sentence without its end
     lineage: str = ""  #: empty if no point has that data
     slots: tuple[int, ...] = ()
+    home: str = ""  #: the ID of the node with the data, if a task has left it
 
     @property
     def key(self) -> str:
@@ -68,11 +73,12 @@ class Gap:
 
     def __str__(self) -> str:
         name = f"service/{self.service.name}"
-        remedy = (
-            f"Restore it with quorate.swarm.restore_data -e restore_data={name}"
-            if self.lineage
-            else "Start it on its data"
-        )
+        if self.home:
+            remedy = "Send it back with quorate.swarm.bring_nodes_back"
+        elif self.lineage:
+            remedy = f"Restore it with quorate.swarm.restore_data -e restore_data={name}"
+        else:
+            remedy = "Start it on its data"
         return f"{self.what}. {remedy}, or give the data up with -e backup_data_give_up={name}."
 
 
@@ -95,7 +101,10 @@ class Comparison:
         }
         records = (each.lineage for each in self._swarm.holdings if each.lineage)
         self._replaced = {lineage for record in records for lineage in record.replaced} - self._holders.keys()
-        broken = [gap for known in ledger.data if known.lineage not in self._replaced for gap in self._broken(known)]
+        self._located = self._swarm.locate(self._claimed_nodes())
+        left, self._suspected = self._left_data()
+        lost = [gap for known in ledger.data if known.lineage not in self._replaced for gap in self._lost(known)]
+        broken = [*lost, *left]
         self._absent = list(self._absent_data())
         reported = {gap.key for gap in broken}.union(ledger.given_up)
         gaps = [*broken, *(gap for gap in self._absent if gap.key not in reported)]
@@ -104,6 +113,13 @@ class Comparison:
         self._claimed = {gap.lineage for gap in self._open}
         self.failures = list(dict.fromkeys(str(gap) for gap in self._open if self._is_selected(gap)))
         self.notes = [f"Given up: {gap.what}" for gap in self._given_up] + list(self._vanished())
+        self.notes += [
+            f"{gap.what}. If the task has the right data, add -e backup_data_give_up=service/{gap.service.name} once"
+            for gap in self._suspected
+            if self._is_selected(gap) and not _is_named(gap, give_up)
+        ]
+        self._given_up += [gap for gap in self._suspected if _is_named(gap, give_up)]
+        self._suspected = [gap for gap in self._suspected if not _is_named(gap, give_up)]
 
     # -- which holding is which data -----------------------------------------------------------------------------
 
@@ -130,7 +146,8 @@ class Comparison:
     def _by_name(self, holding: Holding, namesakes: t.Iterable[KnownData]) -> str:
         """The lineage of a holding whose record cannot exist yet, or cannot be read because its node is silent."""
         for known in (each for each in namesakes if not each.is_retired):
-            has_rejoined = known.hostname == holding.node.hostname and known.node_id not in self._swarm.facts
+            is_namesake = Machine.of(holding.node).match(Machine(hostname=known.hostname)) >= Match.HOSTNAME
+            has_rejoined = is_namesake and known.node_id not in self._swarm.facts
             if known.node_id == holding.node.id or (has_rejoined and not known.is_marked):
                 return known.lineage
         return ""
@@ -141,28 +158,54 @@ class Comparison:
 
     # -- what is missing -----------------------------------------------------------------------------------------
 
-    def _broken(self, known: KnownData) -> t.Iterator[Gap]:
+    def _lost(self, known: KnownData) -> t.Iterator[Gap]:
+        """The claims on data that is on no node. A slot that was scaled away has none."""
+        if self._may_exist(known):
+            return
         for claim in known.claims:
             service = self._swarm.services.get(claim.service)
             mounts = [each for each in service.mounts if each["Source"] == claim.template] if service else []
-            if service and mounts and (what := self._breach(known, claim, service)):
+            if not service or not mounts:
+                continue
+            if not service.facts.replicas or any(each.slot in claim.slots for each in service.facts.replicas):
+                what = f"Service {service.name} has lost its {known.data}, which was on {known.hostname}"
                 yield Gap(service, mounts[0], known.data, what, known.lineage, tuple(claim.slots))
 
-    def _breach(self, known: KnownData, claim: Use, service: Service) -> str:
-        """How a claim is broken; empty if it holds. A slot that was scaled away has none."""
-        replicas = [each for each in service.facts.replicas if each.slot in claim.slots]
-        if not self._may_exist(known):
-            if replicas or not service.facts.replicas:
-                return f"Service {service.name} has lost its {known.data}, which was on {known.hostname}"
-            return ""
+    def _place_of(self, known: KnownData) -> Key:
         holder = self._holders.get(known.lineage)
-        if service.is_global or (holder and any(use.slots for use in holder.uses if use.service == service.name)):
-            return ""
-        moved = [each for each in replicas if each.node_id and (holder or each.node_id != known.node_id)]
-        if not moved:
-            return ""
-        task, here = f"{service.name}.{moved[0].slot}", self._swarm.workloads.hostname(moved[0].node_id)
-        return f"Task {task} has left its {known.data} on {holder.node.hostname if holder else known.hostname}, and has other data on {here}"
+        return holder.key if holder else (known.node_id, known.data)
+
+    def _claimed_nodes(self) -> Claims:
+        claims = {}
+        for known in self._known.values():
+            if self._may_exist(known) and known.lineage not in self._replaced:
+                node_id, data = self._place_of(known)
+                claims.update({(claim.service, slot, data): node_id for claim in known.claims for slot in claim.slots})
+        return claims
+
+    def _left_data(self) -> tuple[list[Gap], list[Gap]]:
+        """The data whose task runs, or ran last, on another copy; and the data of which that is only suspected."""
+        lineages = {**{self._place_of(known): known.lineage for known in self._known.values()}, **self.lineages}
+        claims = self._claimed_nodes()
+        certain: list[Gap] = []
+        suspected: list[Gap] = []
+        for task in self._located:
+            service = self._swarm.services[task.service]
+            here = next((each.node_id for each in service.facts.replicas if each.slot == task.slot), "")
+            if not here or task.home in ("", here):
+                continue
+            home, hostname = self._swarm.nodes[task.home], self._swarm.workloads.hostname(here)
+            for mount in service.mounts:
+                data = service.data_of(mount, home, task.slot)
+                is_shared = any(service.mount_names(mount, data, home, slot) for slot in service.slots_on(home.id))
+                if data not in task.data or (is_shared and task.status is not Status.LEFT):
+                    continue
+                is_certain = task.is_certain or claims.get((task.service, task.slot, data)) == home.id
+                verb = "has left" if is_certain else "may have left"
+                what = f"Task {task.name} {verb} its {data} on {home.hostname}, and has other data on {hostname}"
+                gap = Gap(service, mount, data, what, lineages.get((home.id, data), ""), (task.slot,), home.id)
+                (certain if is_certain else suspected).append(gap)
+        return certain, suspected
 
     def _absent_data(self) -> t.Iterator[Gap]:
         """The mounts whose data is on no node. A volume of a service without tasks may just not have been created yet."""
@@ -198,17 +241,66 @@ class Comparison:
             if self._is_retired(known) and not known.is_retired and known.lineage not in self._replaced:
                 yield f"The {known.data} of {known.hostname} no longer exists. Its newest copy stays in the repository"
 
+    # -- which copy is live --------------------------------------------------------------------------------------
+
+    def uses_of(self, holding: Holding) -> list[Use]:
+        """The uses of a holding for its copy. A task that has left its data counts for that data, not for the new volume."""
+        uses = []
+        for use in holding.uses:
+            slots = set(use.slots)
+            for gap in self._moves.get(f"{use.service}:{use.template}", ()):
+                slots = slots.union(gap.slots) if (gap.home, gap.data) == holding.key else slots.difference(gap.slots)
+            uses.append(dataclasses.replace(use, slots=sorted(slots)))
+        return uses
+
+    @functools.cached_property
+    def _moves(self) -> dict[str, list[Gap]]:
+        found = collections.defaultdict(list)
+        for gap in self._open:
+            if gap.home:
+                found[gap.key].append(gap)
+        return found
+
+    @functools.cached_property
+    def _blocked(self) -> set[tuple[str, int]]:
+        """The mounts and slots that get no claim on the data that they have now."""
+        return {(gap.key, slot) for gap in (*self._open, *self._suspected) for slot in gap.slots}
+
+    @functools.cached_property
+    def _taken_over(self) -> dict[tuple[str, int], Holding]:
+        """By mount and slot, the holding that a task has rightly."""
+        return {
+            (f"{use.service}:{use.template}", slot): holding
+            for holding in self._swarm.holdings
+            for use in holding.uses
+            for slot in use.slots
+            if slot and (f"{use.service}:{use.template}", slot) not in self._blocked
+        }
+
+    @functools.cached_property
+    def chosen(self) -> set[Key]:
+        """The holdings that replace other data of their tasks. Their nodes record that for the runs that have no ledger."""
+        changed = {(gap.key, slot) for gap in self._given_up for slot in gap.slots}
+        for known in self._known.values():
+            for claim in known.claims:
+                changed.update((f"{claim.service}:{claim.template}", slot) for slot in self._moved_on(known, claim))
+        return {self._taken_over[each].key for each in changed if each in self._taken_over}
+
+    def _moved_on(self, known: KnownData, claim: Use) -> list[int]:
+        """The slots of a claim that have rightly taken other data."""
+        holdings = {slot: self._taken_over.get((f"{claim.service}:{claim.template}", slot)) for slot in claim.slots}
+        return [slot for slot, each in holdings.items() if each and self.lineages[each.key] != known.lineage]
+
     # -- the next ledger -----------------------------------------------------------------------------------------
 
     def next_ledger(self, stored: t.Collection[Key], images: t.Iterable[str]) -> Ledger:
         """The ledger of a point with copies of these holdings, and the images of these services."""
         entries = {key: self._carried(known) for key, known in self._known.items()}
-        blocked = {(gap.key, slot) for gap in self._open if gap.lineage for slot in gap.slots}
         for holding in self._swarm.holdings:
             lineage, is_stored = self.lineages[holding.key], holding.key in stored
             before = entries.get(lineage)
             if before or is_stored:
-                claims = _claims(holding, before.claims if before else [], blocked)
+                claims = self._claims(holding, before.claims if before else [])
                 is_marked = is_stored or holding.lineage is not None or bool(before and before.is_marked)
                 node, data = holding.node, holding.data
                 entries[lineage] = KnownData(lineage, data.kind, data.source, node.id, node.hostname, claims, is_marked)
@@ -220,19 +312,23 @@ class Comparison:
         if self._is_retired(known):
             return dataclasses.replace(known, claims=[], is_retired=True)
         dropped = {gap.service.name for gap in self._given_up if gap.lineage == known.lineage}
-        claims = [claim for claim in known.claims if claim.service not in dropped]
+        claims = []
+        for claim in known.claims:
+            slots = sorted(set(claim.slots).difference(self._moved_on(known, claim)))
+            if slots and claim.service not in dropped:
+                claims.append(dataclasses.replace(claim, slots=slots))
         return dataclasses.replace(known, claims=claims, is_retired=False)
+
+    def _claims(self, holding: Holding, before: t.Iterable[Use]) -> list[Use]:
+        """A task gets no claim on its new data while its old one is broken. A stopped service keeps its claims."""
+        claims = {(use.service, use.template): use for use in before}
+        for use, counted in zip(holding.uses, self.uses_of(holding)):
+            key = f"{use.service}:{use.template}"
+            slots = [slot for slot in counted.slots if slot not in use.slots or (key, slot) not in self._blocked]
+            if slots:
+                claims[use.service, use.template] = dataclasses.replace(use, slots=slots)
+        return list(claims.values())
 
 
 def _is_named(gap: Gap, selectors: t.Iterable[Selector]) -> bool:
     return any(each.selects_service(gap.service.names) or each.names_data(gap.data) for each in selectors)
-
-
-def _claims(holding: Holding, before: t.Iterable[Use], blocked: t.Container[tuple[str, int]]) -> list[Use]:
-    """A task gets no claim on its new data while its old one is broken. A stopped service keeps its claims."""
-    claims = {(use.service, use.template): use for use in before}
-    for use in holding.uses:
-        slots = [slot for slot in use.slots if (f"{use.service}:{use.template}", slot) not in blocked]
-        if slots:
-            claims[use.service, use.template] = dataclasses.replace(use, slots=slots)
-    return list(claims.values())

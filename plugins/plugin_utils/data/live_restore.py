@@ -11,7 +11,6 @@ import functools
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, is_job
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.parking import Parking
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import constraints_of, may_run
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.restoring_label import (
     excluded_nodes,
@@ -26,14 +25,13 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage impor
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.data.services import replicas_of
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads.lasting import lasting_spec
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads.place import (
-    recorded_slots,
-)
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import recorded_nodes
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_constraints import (
     carried_over,
     constraint_changes,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import NodeMap
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.placing_label import recorded_slots
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import Target, name_on
@@ -93,15 +91,24 @@ class LiveRestore:
 
     def _current_homes(self, service: Service) -> list[tuple[int, str]]:
         """The slots of a service, each with the ID of the node where it belongs; empty if that is unknown."""
-        if recorded := recorded_slots(dict(service.spec)):
+        if recorded := recorded_slots(service.spec):
             return sorted(recorded.items())
         homes = [(replica.slot, replica.node_id) for replica in service.facts.replicas]
         if service.is_global:
             return sorted({*homes, *((0, node_id) for node_id in excluded_nodes(service.spec))})
-        parking = Parking.of(service.spec)
-        parked = {slot.number: "" if slot.replaced else slot.node for slot in parking.slots} if parking else {}
+        # A running task gets its data where it runs. The node that it may have left keeps its copy.
+        stopped = {**self._located.get(service.name, {}), **recorded_nodes(service.spec)}
         running = {replica.slot for replica in service.facts.replicas if replica.task}
-        return [(slot, node_id if slot in running else parked.get(slot, node_id)) for slot, node_id in homes]
+        return [(slot, node_id if slot in running else stopped.get(slot, node_id)) for slot, node_id in homes]
+
+    @functools.cached_property
+    def _located(self) -> dict[str, dict[int, str]]:
+        """By service and slot, the node that certainly has its current data."""
+        found: dict[str, dict[int, str]] = collections.defaultdict(dict)
+        for each in self._swarm.locate():
+            if each.home and each.is_certain and not each.stays_behind:
+                found[each.service][each.slot] = each.home
+        return found
 
     def _usable(self, node_id: str) -> Node | None:
         node = self._swarm.nodes.get(node_id)

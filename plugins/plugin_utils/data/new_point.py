@@ -131,7 +131,7 @@ class NewPoint:
                 yield Copy(
                     **vars(found),
                     node_id=holding.node.id,
-                    uses=holding.uses,
+                    uses=self.comparison.uses_of(holding),
                     lineage=lineage,
                     path=holding.path,
                     is_proven=True,

@@ -37,6 +37,7 @@ class Target:
     copy: Copy
     host: str
     source: str  #: the name of the volume there, or its path
+    is_current: bool = True  #: False if its tasks used another copy, which is restored too
 
     @property
     def data(self) -> LocalData:
@@ -55,6 +56,7 @@ class VolumeStep:
     options: dict[str, str]
     labels: dict[str, str]
     lineage: str = ""
+    chosen: bool = False  #: whether it becomes the current copy of its tasks
 
 
 @dataclasses.dataclass(frozen=True)
@@ -120,7 +122,7 @@ def host_steps(
     by_snapshot: dict[tuple[str, str], list[Target]] = collections.defaultdict(list)
     taken: dict[tuple[str, LocalData], Copy] = {}
     steps: dict[str, HostSteps] = collections.defaultdict(HostSteps)
-    for target in targets:
+    for target in _with_currency(list(targets)):
         copy, first = target.copy, taken.setdefault((target.host, target.data), target.copy)
         if first is not copy:
             cause = f"{point.describe(first)} and {point.describe(copy)} would both be restored on {target.host}"
@@ -143,9 +145,21 @@ def host_steps(
     return {host: dataclasses.replace(own, hostname=play.infos[host].hostname) for host, own in steps.items()}
 
 
+def _with_currency(targets: t.Sequence[Target]) -> list[Target]:
+    """A copy that no task used is the current one only if no other copy of its mounts is restored."""
+    counts = collections.Counter((use.service, use.template) for each in targets for use in each.copy.uses)
+    return [
+        dataclasses.replace(
+            each, is_current=any(use.slots or counts[use.service, use.template] == 1 for use in each.copy.uses)
+        )
+        for each in targets
+    ]
+
+
 def dumping_service(point: Point, copy: Copy) -> str:
     """The name of the service that has made a dump; empty for any other copy."""
-    writers = (use.service for use in copy.uses if use.slots and not use.read_only and copy.method == "dump")
+    uses = [use for use in copy.uses if use.slots] or copy.uses  # none has slots if the task had left its data
+    writers = (use.service for use in uses if not use.read_only and copy.method == "dump")
     return next((name for name in writers if has_restore_command(point.services[name])), "")
 
 
@@ -167,6 +181,7 @@ def snapshot_step(
             options=each.copy.options,
             labels=each.copy.labels,
             lineage=each.copy.lineage,
+            chosen=each.is_current,
         )
         for each in targets
     ]

@@ -9,10 +9,12 @@ import dataclasses
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Machine, successor_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils import host_names
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Point, PointNode, SavedImage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import Target, name_on
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.machines import machine_of
 
 #: In a map of nodes, the replacement of one whose data is left out.
 NONE = "none"
@@ -68,15 +70,9 @@ class Succession:
         return named[0]
 
     def _same_host(self, node: PointNode) -> str:
-        answering = {host: info for host, info in self.infos.items() if not info.is_silent}
-        for candidates in (
-            [host for host, info in answering.items() if info.node_id == node.id],
-            [host for host, info in answering.items() if info.hostname == node.hostname],
-            [host for host in answering if host == (node.host or node.hostname)],
-        ):
-            if len(candidates) == 1:
-                return candidates[0]
-        return ""
+        answering = (machine_of(info, host=host) for host, info in self.infos.items() if not info.is_silent)
+        found = successor_of(Machine(node.id, node.hostname, node.host), answering)
+        return found.host if found else ""
 
     def renamed(self) -> dict[str, str]:
         """The new host name of each node that gets another one, by node ID."""

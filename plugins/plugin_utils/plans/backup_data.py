@@ -41,6 +41,7 @@ class DataStep:
     kind: str
     source: str
     lineage: str
+    chosen: bool
 
 
 @dataclasses.dataclass(frozen=True)
@@ -191,7 +192,10 @@ def transfers(play: Play) -> TransfersPlan:
 
 def _group_steps(point: NewPoint, node_id: str) -> t.Iterator[GroupStep]:
     for group in point.selection.groups.get(node_id, ()):
-        data = [DataStep(each.kind, each.source, point.comparison.lineages[node_id, each]) for each in group.data]
+        lineages, chosen = point.comparison.lineages, point.comparison.chosen
+        data = [
+            DataStep(each.kind, each.source, lineages[node_id, each], (node_id, each) in chosen) for each in group.data
+        ]
         yield GroupStep(group.method, data, group.task, group.dump, group.targets)
 
 

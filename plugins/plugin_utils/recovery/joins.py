@@ -15,9 +15,11 @@ from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.mer
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.rules import is_unconfigured
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import SwarmInfo
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Match
 from ansible_collections.quorate.swarm.plugins.plugin_utils import host_names, joining, node_changes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.machines import machine_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.node_steps import JoinStep
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.bring_nodes_back import BringNodesBackOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
@@ -140,6 +142,5 @@ def _wiped_workers(info: HostInfo, nodes: t.Iterable[Node]) -> list[Node]:
     """Return the absent workers with the name and address of a host that has lost its swarm state and node ID."""
     if info.node_id:
         return []
-    names = {info.hostname} if info.hostname else info.aliases  # a stopped engine reports none
     absent = [node for node in nodes if node.role == "worker" and node.state != "ready" and not node.manager]
-    return [node for node in absent if node.hostname in names and node.address in info.aliases]
+    return [node for node in absent if machine_of(info).matches(node, Match.ADDRESS)]

@@ -73,6 +73,7 @@
         archive_name: "{{ __swarm_archive_taken.name | default(swarm_archive) }}"
         allow_other_swarm: "{{ swarm_creation.allow_other_swarm }}"
         volumes: "{{ __swarm_plan.volumes }}"
+        host_storage: "{{ __swarm_plan.host_storage }}"
         disposable_volumes: "{{ swarm_disposable_volumes }}"
         shared_volumes: "{{ swarm_shared_volumes }}"
         allow_empty_volumes: "{{ swarm_allow_empty_volumes }}"

@@ -16,6 +16,7 @@ from simulated_swarm import Json, World
 from ansible_collections.quorate.swarm.plugins.module_utils.data.lineage import Lineage
 from ansible_collections.quorate.swarm.plugins.module_utils.data.lock import Holder
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.restoring_label import RESTORING, with_restoring
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
@@ -66,7 +67,8 @@ def data_facts(call: Call) -> DataInfo:
     lineages = [Lineage("volume", each.name, recorded[each.name]) for each in volumes if each.name in recorded]
     services = [service_data(*each) for each in applications_of(call)]
     lock = Holder(**call.host["data_lock"]) if "data_lock" in call.host else None
-    return DataInfo(volumes, [], keeps_digests=False, services=services, lineages=lineages, lock=lock)
+    storage = HostStorage(call.name, call.host["node"] or "", [each.name for each in volumes])
+    return DataInfo(volumes, [], keeps_digests=False, services=services, lineages=lineages, lock=lock, storage=storage)
 
 
 def note_start(world: World, swarm: Json) -> None:

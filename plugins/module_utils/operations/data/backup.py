@@ -47,6 +47,7 @@ class _Item:
     location: Location
     allocated: int
     lineage: str
+    is_chosen: bool
 
     def __str__(self) -> str:
         return str(self.location)
@@ -147,7 +148,7 @@ class DataBackup:
                     )
                     raise Refused(f"back up {location}", f"{reason}, and every node can read the repository", remedy)
             return [
-                _Item(location, trees.allocated_bytes(location.path), data["lineage"])
+                _Item(location, trees.allocated_bytes(location.path), data["lineage"], data["chosen"])
                 for location, data in zip(locations, group["data"])
             ]
 
@@ -242,7 +243,7 @@ class DataBackup:
             self._result.stored.append(stored)
         for item in items:
             if item.lineage:
-                write_lineage(self._volumes, item.location, item.lineage)
+                write_lineage(self._volumes, item.location, item.lineage, is_chosen=item.is_chosen)
 
 
 def _names(items: t.Iterable[object]) -> str:

@@ -42,6 +42,7 @@ _SNAPSHOT: dict[str, t.Any] = {
             "options": {"type": "dict", "default": {}},
             "labels": {"type": "dict", "default": {}},
             "lineage": {"type": "str", "default": ""},
+            "chosen": {"type": "bool", "default": False},
         },
     },
 }

@@ -261,7 +261,8 @@ class _DataRestore:
             self._volumes.create(location.data.source, labels=location.labels, options=location.options)
         for each in self._layout.destinations:
             if each.given["lineage"] and each.download not in self._problems and each.staging.is_in_place:
-                write_lineage(self._volumes, each.location, each.given["lineage"], is_restore=True)
+                lineage, is_chosen = each.given["lineage"], each.given["chosen"]
+                write_lineage(self._volumes, each.location, lineage, is_restore=True, is_chosen=is_chosen)
         records = RestoreRecords(self._volumes.root)
         paths = [destination.location.path for destination in self._layout.destinations]
         for path in (*paths, *(Path(os.path.realpath(path)) for path in self._params["required_paths"])):

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import collections
+import dataclasses
 import os
 import typing as t
 from pathlib import Path
@@ -20,9 +21,8 @@ from ...engine.placement import REPLACED
 from ...engine.storage import BACKUP, bound_path, is_system_path
 from ...engine.workload import shared_storage, volumes_of
 from ...results.data_info import DataInfo, ImageInfo, Replica, ServiceDataInfo, StandaloneWriter, VolumeInfo
-
-#: States of a task that has had a container with its volumes.
-_HAS_STARTED = ("starting", "running", "complete", "shutdown", "failed", "orphaned")
+from ...workloads.data_location import has_started
+from ..recovery.read_storage import storage_of
 
 
 def data_facts(engine: Engine, is_manager: bool, root: Path) -> DataInfo:
@@ -49,6 +49,7 @@ def data_facts(engine: Engine, is_manager: bool, root: Path) -> DataInfo:
         links={os.path.normpath(path): real for path, real in sorted(real_paths.items()) if real != path},
         writers=list(_standalone_writers(containers)),
         lock=holder(),
+        storage=storage_of(engine, root),
     )
 
 
@@ -106,6 +107,7 @@ def service_data(service: Json, tasks: t.Iterable[Task]) -> ServiceDataInfo:
     for task in tasks:
         if task.desired != "remove":
             positions[task.position].append(task)
+    history = [task for own in positions.values() for task in own]
     return ServiceDataInfo(
         id=service["ID"],
         stack=labels.get("com.docker.stack.namespace", ""),
@@ -114,11 +116,12 @@ def service_data(service: Json, tasks: t.Iterable[Task]) -> ServiceDataInfo:
         settings={name[len(prefix) :]: value for name, value in labels.items() if name.startswith(prefix)},
         replicas=sorted(map(_replica, positions.values()), key=lambda each: (each.slot, each.node_id)),
         environment=data_environment(service["Spec"]),
+        tasks=[dataclasses.replace(task, error="") for task in history] if container.get("Mounts") else [],
     )
 
 
 def _replica(history: t.Sequence[Task]) -> Replica:
-    started = (task for task in history if task.node_id and task.state in _HAS_STARTED)
+    started = filter(has_started, history)
     last = max(started, key=lambda task: (task.desired not in REPLACED, task.created), default=None)
     if last is None:
         return Replica(history[0].slot, "")

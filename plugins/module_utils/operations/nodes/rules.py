@@ -11,6 +11,7 @@ import typing as t
 from ...engine.model import Node, find_nodes
 from ...engine.quorum import Reason, majority, managers_of
 from ...errors import Refused
+from ...workloads.node_map import Machine, former_nodes
 
 Json = t.Mapping[str, t.Any]
 
@@ -204,16 +205,12 @@ def succession(nodes: t.Sequence[Node], node: Node, replaces: t.Sequence[str]) -
         give; and its former nodes.
     """
 
-    def is_former(other: Node) -> bool:
-        same_host = other.hostname == node.hostname and bool(node.places & other.places)
-        return other.id in replaces or (same_host and other.state == "down" and other.manager is None)
-
     def rank(other: Node) -> tuple[int, bool, int]:
         """Those that are named come first, then managers, then those that were changed last."""
         place = replaces.index(other.id) if other.id in replaces else len(replaces)
         return (place, other.role != "manager", -other.version)
 
-    former = sorted((other for other in nodes if other.id != node.id and is_former(other)), key=rank)
+    former = sorted(former_nodes(Machine.of(node, replaces), nodes), key=rank)
     for other in former:
         if other.manager is not None:
             attempted = f"let {node.name} take the place of {other.id}"

@@ -8,6 +8,7 @@ This file plans: it refuses before any change, and reports whatever is left out 
 
 from __future__ import annotations
 
+import dataclasses
 import functools
 import typing as t
 
@@ -24,6 +25,7 @@ from ...engine.creation import (
     with_created,
     with_ids,
 )
+from ...engine.host_storage import HostStorage
 from ...engine.model import Node
 from ...engine.placement import Place, may_run, qualifies
 from ...engine.restoring_label import restored_point
@@ -270,7 +272,10 @@ class BringBack:
     @functools.cached_property
     def site(self) -> Site:
         places = {node["ID"]: Place.from_api(node) for node in self._nodes()}
-        return Site(places, self.params["volumes"], self.successors, Policy.from_options(self.params))
+        hosts = {host.node_id: host for host in map(HostStorage.from_facts, self.params["host_storage"])}
+        for node_id, names in self.params["volumes"].items():  # these include what a restore will bring
+            hosts[node_id] = dataclasses.replace(hosts.get(node_id, HostStorage("", node_id)), volumes=names)
+        return Site(places, hosts, self.successors, Policy.from_options(self.params))
 
     @functools.cached_property
     def cluster_volumes(self) -> set[str]:
@@ -319,7 +324,7 @@ class BringBack:
         homes = find_homes(
             spec,
             site,
-            Whereabouts({**occupied, **was.nodes}, recorded or occupied or was.slots),
+            Whereabouts({**occupied, **was.nodes}, recorded or occupied or was.slots, was.history),
             expects_data=self._expects_data() and not recorded,
             service_id=now["ID"],
             kept=kept,
@@ -342,7 +347,8 @@ class BringBack:
 
         was = read(self.source)
         if self.is_same_swarm or change.now:  # its tasks may have moved since the archive was made
-            return Whereabouts({**was.nodes, **read(self.here).nodes}, was.slots)
+            since = read(self.here)
+            return Whereabouts({**was.nodes, **since.nodes}, was.slots, {**was.history, **since.history})
         return was
 
     def _require_possible(self, changes: t.Sequence[Change]) -> None:

@@ -23,12 +23,15 @@ from ...engine.host_storage import HostStorage
 from ...engine.impact import Event, Impact, impact_of
 from ...engine.model import Json, Task
 from ...engine.parking import NO_PLATFORM, PARKED, Parking, Slot, without_parking
-from ...engine.placement import ENDED, REPLACED, Place
+from ...engine.placement import ENDED, REPLACED, Place, qualifies
 from ...engine.storage import Policy, mounts_of
 from ...engine.workload import Workloads
 from ...moment import moment
 from ...raft import edits
 from ...raft.workloads import StoredWorkloads, api_node, api_service, api_task, has_container, has_other_spec, is_plugin
+from ...workloads.current_copy import Stay
+from ...workloads.data_location import DataLocator
+from ...workloads.node_map import Machine, successor_of
 from .renaming import Renaming
 
 _REASON = "parked after a forced new cluster; the playbook quorate.swarm.bring_nodes_back releases it"
@@ -89,8 +92,7 @@ class ParkingPlan:
         for service in sorted(self._workloads.services, key=lambda each: each["Spec"]["Name"]):
             if "Replicated" not in service["Spec"]["Mode"] or PARKED in service["Spec"]["Labels"]:
                 continue
-            numbers = sorted({task.slot for task in self._tasks[service["ID"]] if task.desired not in REPLACED})
-            slots = tuple(self._slot(service, number) for number in numbers)
+            slots = self._slots(service)
             blocked = any(self._data(service, slot) for slot in slots)
             is_marked = not {PARKED, HOLD}.isdisjoint(self._services[service["ID"]]["Spec"]["Labels"])
             # Releasing a service would resume its paused update.
@@ -212,6 +214,48 @@ class ParkingPlan:
             slot = dataclasses.replace(slot, replaced=True)
         return slot
 
+    def _slots(self, service: Json) -> tuple[Slot, ...]:
+        """The slots of a service. One that has stopped after it had left its data starts on that data again."""
+        numbers = sorted({task.slot for task in self._tasks[service["ID"]] if task.desired not in REPLACED})
+        slots = [self._slot(service, number) for number in numbers]
+        located = self._locator.of_stays(service, {slot.number: self._stays(service, slot) for slot in slots})
+        places = {place.node.id: place for place in self._workloads.places}
+        for position, slot in enumerate(slots):
+            found = located.get(slot.number)
+            if found is None or not found.can_return or self._may_survive(service, slot):
+                continue
+            if qualifies(places[found.home], service["Spec"]["TaskTemplate"]):
+                hostname = self._workloads.hostname(found.home)
+                is_replaced = found.home == self._node_id != self._here.node_id
+                slots[position] = dataclasses.replace(slot, node=found.home, hostname=hostname, replaced=is_replaced)
+        return tuple(slots)
+
+    def _stays(self, service: Json, slot: Slot) -> list[Stay]:
+        """The history of a slot in the store, and the node on which a host has run it since."""
+        own = [task for task in self._tasks[service["ID"]] if task.slot == slot.number and self._has_run(task)]
+        stays = [self._locator.stay_of(task) for task in sorted(own, key=lambda task: task.created)]
+        if not stays or stays[-1].node_id != slot.node:
+            stays.append(Stay(slot.node, int(time.time())))
+        return [stay for stay in stays if stay.node_id in self._workloads.nodes]
+
+    def _may_survive(self, service: Json, slot: Slot) -> bool:
+        """Whether the task of a slot may survive the recovery. That of a manager stops with its engine."""
+        node, host = self._workloads.nodes.get(slot.node), self._host_of.get(slot.node)
+        if node is not None and node.role == "manager":
+            return False
+        return host is None or any(each.running for each in host.containers_of(service["ID"], slot.number))
+
+    @functools.cached_property
+    def _host_of(self) -> dict[str, HostStorage]:
+        """The inspected host that is, or will replace, each node of the store. Of two reports of a host, the later counts."""
+        hosts = {Machine(host.node_id, host.hostname): host for host in self._hosts}
+        found = {key: successor_of(Machine.of(node), hosts) for key, node in self._workloads.nodes.items()}
+        return {self._node_id: self._here, **{key: hosts[machine] for key, machine in found.items() if machine}}
+
+    @functools.cached_property
+    def _locator(self) -> DataLocator:
+        return DataLocator(self._workloads, self._host_of)
+
     def _stored_slot(self, service: Json, number: int, last: Task | None) -> Slot:
         """A slot as the store has it. An earlier parking or hold may know more than the task history."""
         spec = self._services[service["ID"]]["Spec"]
@@ -247,7 +291,7 @@ class ParkingPlan:
             return f"{slot.hostname}: {name} (running job) will run again WITHOUT its data ({data}) if that node does not reconnect"
         return (
             f"{slot.hostname}: {name} (running job) will run again only on that node, and stay pending if the node or its data "
-            f"({data}) is lost; docker service update --force {name} runs it anywhere"
+            f"({data}) is lost; docker service update --force {name} runs it on any node, WITHOUT that data"
         )
 
     def _prospect(self, service: Json, slot: Slot) -> str:

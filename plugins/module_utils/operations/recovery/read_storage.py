@@ -26,12 +26,15 @@ _LABEL = "com.docker.swarm."
 
 
 def read_storage(host: Host, paths: t.Iterable[str] = ()) -> HostStorage:
+    return storage_of(host.engine, host.state.path.parent, paths)
+
+
+def storage_of(engine: Engine, root: Path, paths: t.Iterable[str] = ()) -> HostStorage:
     """Ask the engine of this host, or read its data root if it does not answer.
 
     An empty volume whose restore has failed is left out, so that its service does not start on it.
     """
-    engine, root, paths = host.engine, host.state.path.parent, list(paths)
-    records = RestoreRecords(root)
+    paths, records = list(paths), RestoreRecords(root)
     filled = [path for path in paths if records.has_data(Path(path))]
     try:
         local = engine.local_state(timeout=PATIENT)

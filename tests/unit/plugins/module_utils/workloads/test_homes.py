@@ -7,12 +7,15 @@ from __future__ import annotations
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import Place
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import Policy
+from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.lookup import PastTask
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.homes import Site, Whereabouts, find_homes
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import NodeMap
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_node
+from ansible_collections.quorate.swarm.tests.unit.task_history import History
 
 PER_SLOT = "db{{.Task.Slot}}"
 
@@ -27,7 +30,11 @@ def homes(spec, ran, volumes, *, b=None, expects_data=True, **options):
     """On the nodes a, b and c. Volumes of None stand for a node that was not inspected."""
     places = {node["ID"]: Place.from_api(node) for node in (api_node("a"), api_node("b", **(b or {})), api_node("c"))}
     successors = NodeMap({f"id-{name}": name for name in ran.values()}, [place.node for place in places.values()], {})
-    listed = {f"id-{name}": volumes.get(name, []) for name in "abc" if volumes.get(name, []) is not None}
+    listed = {
+        f"id-{name}": HostStorage(name, volumes=volumes.get(name, []))
+        for name in "abc"
+        if volumes.get(name, []) is not None
+    }
     was = Whereabouts({slot: f"id-{name}" for slot, name in ran.items()}, ran)
     return find_homes(spec, Site(places, listed, successors, Policy()), was, expects_data=expects_data, **options)
 
@@ -106,4 +113,30 @@ def test_a_slot_was_where_its_last_task_ran():
         PastTask("s", "db", 1, "ran-first", created=1, has_run=True, retired=20),
         PastTask("s", "db", 2, "scaled-away", created=1, has_run=True, retired=40),
     ]
-    assert Whereabouts.of(tasks, "s", removed=50) == Whereabouts({1: "ran-last", 2: "scaled-away"}, {1})
+    was = Whereabouts.of(tasks, "s", removed=50)
+    assert (was.nodes, was.slots) == ({1: "ran-last", 2: "scaled-away"}, {1})
+    assert [stay.node_id for stay in was.stays(1)] == ["ran-first", "ran-last"]
+
+
+@pytest.mark.parametrize(
+    ("history", "constraints", "expected", "is_named"),
+    [
+        (History().visit("ab"), [], "a", True),
+        (History().visit("aba"), [], "a", False),
+        (History().visit("ab").give_up_for("b"), [], "b", False),
+        (History().start("a").write("b").start("b"), [], "b", False),
+        (History().visit("ab"), ["node.hostname!=a"], "b", True),
+        (History(limit=1).visit("ab"), [], "b", True),
+    ],
+)
+def test_a_task_that_had_left_its_data_comes_back_on_it(history, constraints, expected, is_named):
+    workloads = history.workloads()
+    tasks = [
+        PastTask("s", "db", 1, task.node_id, int(moment(f"{task.created[:19]}Z")) * 10**9, has_run=True, retired=0)
+        for task in workloads.tasks
+    ]
+    places = {place.node.id: place for place in workloads.places}
+    site = Site(places, history.hosts(), NodeMap({}, workloads.nodes.values()), Policy())
+    found = find_homes(service("data", constraints=constraints), site, Whereabouts.of(tasks, "s"), expects_data=True)
+    assert (found.slots, found.problems) == ({1: f"id-{expected}"}, [])
+    assert (";" in found.lines[0]) == is_named

@@ -5,8 +5,12 @@
 
 from __future__ import annotations
 
+import dataclasses
+
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import Status, data_label
+from ansible_collections.quorate.swarm.tests.unit import task_history
 from ansible_collections.quorate.swarm.tests.unit.data_history import History
 
 
@@ -140,3 +144,54 @@ def test_the_specs_tell_what_is_missing_from_the_first_backup(tmp_path, source, 
     swarm.run("other", *nodes, source=source)
     assert failures(swarm).partition(". ")[0] == expected
     assert [failures(swarm, "service/web"), failures(swarm, give_up=["other"]), failures(swarm)] == ["", "", ""]
+
+
+def displaced(tmp_path, history):
+    """A swarm whose first backup comes after this history of db, whose hosts a and b are w1 and w2."""
+    swarm = History(tmp_path)
+    swarm.run("db", "w1", source="data")
+    swarm.run("db", "w2")
+    names = {"id-a": "id-w1", "id-b": "id-w2"}
+    swarm.tasks["db"] = [dataclasses.replace(task, node_id=names[task.node_id]) for task in history.tasks]
+    swarm.ages = {"w1": history.copies["a"]["data"], "w2": history.copies["b"]["data"]}
+    return swarm
+
+
+def slots_by_node(point):
+    return {copy.node_id: copy.uses[0].slots for copy in point.copies}
+
+
+def test_the_first_backup_does_not_take_a_new_volume_for_the_live_data(tmp_path):
+    swarm = displaced(tmp_path, task_history.History().visit("ab"))
+    point = swarm.back_up().point
+    assert ["db.1" in each and "w1" in each and "w2" in each for each in point.failures] == [True]
+    assert slots_by_node(point) == {"id-w1": [1], "id-w2": []}
+    del swarm.tasks["db"]  # Swarm has trimmed the history
+    assert "Task db.1 has left" in failures(swarm)
+
+
+def test_a_suspicion_is_a_warning_until_the_old_data_is_given_up(tmp_path):
+    swarm = displaced(tmp_path, task_history.History(limit=1).visit("ab"))
+    for dummy in range(2):
+        assert failures(swarm) == "" and ["db.1" in each and "w1" in each for each in swarm.notes] == [True]
+    assert failures(swarm, give_up=["service/db"]) == ""
+    assert failures(swarm) == "" and swarm.notes == []
+
+
+def test_giving_up_is_recorded_for_runs_without_a_ledger(tmp_path):
+    swarm = displaced(tmp_path, task_history.History().visit("ab"))
+    assert swarm.status() is Status.LEFT
+    point = swarm.back_up(give_up=["service/db"]).point
+    assert (point.failures, slots_by_node(point)) == ([], {"id-w1": [], "id-w2": [1]})
+    assert swarm.status() is Status.AT_HOME
+    assert failures(swarm) == ""
+
+
+def test_a_label_on_the_node_moves_the_claim(swarm, source):
+    assert failures(swarm) == ""
+    swarm.run("db", "w2")
+    assert failures(swarm)
+    swarm.labels["w2"] = {data_label("db", 1): "2026-01-02T00:00:00Z"}
+    assert failures(swarm) == ""
+    del swarm.labels["w2"], swarm.data["w1"][source]
+    assert failures(swarm) == ""

@@ -65,3 +65,10 @@ def test_the_plan_says_that_an_old_dump_lacks_the_files_of_another_writer():
     shared = copy_of("db", "w1", use("db", "db", 1), use("web", "db", 1), method="dump")
     plan, dummy = planned(point_of(shared, db="load"))
     assert any("db and web write to volume db of w1" in line for line in plan.lines)
+
+
+def test_only_the_copy_that_a_task_used_becomes_the_current_one():
+    alone = copy_of("web", "w2", use("web", "web"))
+    plan, dummy = planned(point_of(DB, copy_of("db", "w2", use("db", "db")), alone, db="load"))
+    chosen = {each.snapshot: each.data[0].chosen for steps in plan.hosts.values() for each in steps.snapshots}
+    assert chosen == {"db@w1": True, "db@w2": False, "web@w2": True}

@@ -10,13 +10,18 @@ import dataclasses
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage, TaskContainer
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import (
+    DataCopy,
+    HostStorage,
+    TaskContainer,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.parking import Parking
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import Policy
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery.park import ParkingPlan
+from ansible_collections.quorate.swarm.plugins.module_utils.raft import edits
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.editor.cut import append
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.objects import creation
-from ansible_collections.quorate.swarm.plugins.module_utils.raft.protobuf import message
+from ansible_collections.quorate.swarm.plugins.module_utils.raft.protobuf import Region, message
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.workloads import (
     api_service,
     api_task,
@@ -113,3 +118,26 @@ def test_parking_again_keeps_what_was_known_and_one_standby_task(store):
     assert (slot.replaced, store.parking().platforms) == (True, ())
     new = [key for key, task in store.read().tasks.items() if api_task(task)["Status"]["State"] == "new"]
     assert new == [slot.standby]
+
+
+@pytest.mark.parametrize(
+    ("running", "fields", "hostname"),
+    [
+        (False, {}, "m1"),
+        (False, {"chosen": 1 << 31}, "w1"),
+        (False, {"created": 0, "filled": 0}, "w1"),
+        (True, {}, "w1"),
+    ],
+)
+def test_a_stopped_task_that_had_left_its_data_is_parked_for_that_data(store, running, fields, hostname):
+    node = store.read().nodes[store.node_id]
+    worker = edits.renamed_node(node, "w1")
+    spec = node.part(3).replaced({2: [0]})  # NodeSpec{desired_role=2}
+    store.write([creation("nodes", Region.of(worker).replaced({1: [b"id-w1"], 3: [spec], 6: [], 9: [0]}))])
+    moved = int(store.state.recorded) + 3600
+    container = TaskContainer(store.service_id, 1, "other", "id-w1", moved, running)
+    new = dataclasses.replace(DataCopy("volume", "data1", created=moved, filled=moved), **fields)
+    here = HostStorage("m1", store.node_id, ["data1"], copies=[DataCopy("volume", "data1", created=1, filled=1)])
+    store.write(store.plan(here, [HostStorage("w1", "id-w1", ["data1"], tasks=[container], copies=[new])]).entries())
+    (slot,) = store.parking().slots
+    assert slot.hostname == hostname

@@ -7,7 +7,8 @@
 from __future__ import annotations
 
 from .errors import LabError
+from .host import Host
 from .kinds import DEFAULT_ENGINE, engine_under_test
-from .lab import Host, Lab
+from .lab import Lab
 
 __all__ = ["DEFAULT_ENGINE", "Host", "Lab", "LabError", "engine_under_test"]

@@ -11,20 +11,22 @@ import json
 import os
 import sys
 from collections.abc import Sequence
+from operator import methodcaller
 
 from . import image, state
 from .errors import LabError
 from .kinds import DEFAULT_ENGINE
-from .lab import Host, Lab
+from .lab import Lab
 from .process import in_parallel
 
+#: Commands that call the method of the same name on each host.
 HOST_ACTIONS = {
-    "stop": (Host.stop, "shut hosts down in order"),
-    "start": (Host.start, "start hosts that are down"),
-    "reboot": (Host.reboot, "reboot hosts in order"),
-    "pause": (Host.pause, "stop all processes of hosts where they are"),
-    "resume": (Host.resume, "let paused hosts go on"),
-    "cut": (Host.cut, "pull the network cables of hosts"),
+    "stop": "shut hosts down in order",
+    "start": "start hosts that are down",
+    "reboot": "reboot hosts in order",
+    "pause": "stop all processes of hosts where they are",
+    "resume": "let paused hosts go on",
+    "cut": "pull the network cables of hosts",
 }
 
 # what `lab status` shows of a host
@@ -58,7 +60,7 @@ def _parser() -> argparse.ArgumentParser:
     up = command("up", _up, "boot the hosts and form the swarm; repairs what an interrupted run left")
     up.add_argument("--managers", type=int, default=3)
     up.add_argument("--workers", type=int, default=1)
-    engines = f"{', '.join(image.ENGINES)}, with options such as {DEFAULT_ENGINE}+containerd"
+    engines = f"{', '.join(image.ENGINES)}, optionally followed by +containerd or +kernel"
     up.add_argument("--engine", default=DEFAULT_ENGINE, type=_engine, help=f"{engines} (default: %(default)s)")
     dockerd = "path of an engine to run instead, with the programs of Docker beside it"
     up.add_argument("--dockerd", dest="engine", metavar="PATH", type=os.path.abspath, help=dockerd)
@@ -82,10 +84,10 @@ def _parser() -> argparse.ArgumentParser:
     ssh.add_argument("host")
     ssh.add_argument("command", nargs=argparse.REMAINDER)
 
-    for name, (action, text) in HOST_ACTIONS.items():
+    for name, text in HOST_ACTIONS.items():
         sub = command(name, _host_action, text)
         sub.add_argument("hosts", nargs="+", metavar="HOST")
-        sub.set_defaults(action=action)
+        sub.set_defaults(action=methodcaller(name))
     kill = command("kill", _kill, "cut the power of hosts")
     kill.add_argument("hosts", nargs="+", metavar="HOST")
     kill.add_argument("--lose-unsynced", action="store_true", help="and lose what has not reached their disks")

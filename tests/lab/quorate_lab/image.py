@@ -13,7 +13,7 @@ import os
 import sys
 import tarfile
 import tempfile
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
@@ -132,28 +132,29 @@ def build(home: Path, engine: str) -> Path:
     an interrupted build leaves nothing that would be taken for an image. Raises LabError.
     """
     engine = version(engine)
-    tree = path(home, engine)
+    return build_once(path(home, engine), ENGINES[engine])
+
+
+def build_once(
+    tree: Path, recipe: Recipe, common: Sequence[str] = PACKAGES, finish: Callable[[Path], None] | None = None
+) -> Path:
+    """Build *tree*, which is called NAME-DIGEST, unless it is there. *finish* may change it before it gets that name."""
     if tree.is_dir():
         return tree
+    name = tree.name.rpartition("-")[0]
     tree.parent.mkdir(parents=True, exist_ok=True)
-    with _exclusive(tree.parent / f"{engine}.lock"):
+    with _exclusive(tree.parent / f"{name}.lock"):
         if not tree.is_dir():
-            _remove_unused(tree.parent, engine)
-            print(f"building the image of engine {engine} (once)", file=sys.stderr, flush=True)
-            _build(ENGINES[engine], tree)
+            _remove_unused(tree.parent, name)
+            print(f"building the image {name} (once)", file=sys.stderr, flush=True)
+            _build(recipe, tree, common, finish)
     return tree
 
 
 def plain_tree(home: Path, name: str, suite: str, packages: tuple[str, ...]) -> Path:
     """Return a Debian tree with these packages and no engine, for use with chroot. It is built once. Raises LabError."""
     digest = hashlib.sha256(repr((suite, packages)).encode()).hexdigest()[:8]
-    tree = home / "images" / f"{name}-{digest}"
-    tree.parent.mkdir(parents=True, exist_ok=True)
-    with _exclusive(tree.parent / f"{name}.lock"):
-        if not tree.is_dir():
-            _remove_unused(tree.parent, name)
-            _build(Recipe(suite, packages), tree, common=())
-    return tree
+    return build_once(home / "images" / f"{name}-{digest}", Recipe(suite, packages), common=())
 
 
 def remove_unfinished(home: Path) -> None:
@@ -209,7 +210,7 @@ def _remove_unused(images: Path, engine: str) -> None:
             mounts.remove_tree(tree)
 
 
-def _build(recipe: Recipe, tree: Path, common: Sequence[str] = PACKAGES) -> None:
+def _build(recipe: Recipe, tree: Path, common: Sequence[str], finish: Callable[[Path], None] | None) -> None:
     mirror = sources.debian_mirror()
     work = Path(tempfile.mkdtemp(prefix=f"{tree.name}.", suffix=".unfinished", dir=tree.parent))
     try:
@@ -239,6 +240,8 @@ def _build(recipe: Recipe, tree: Path, common: Sequence[str] = PACKAGES) -> None
         execute(argv, timeout=900, env={**os.environ, "LC_ALL": "C.UTF-8", "PATH": "/usr/sbin:/usr/bin:/sbin:/bin"})
         _adapt(root)
         root.chmod(0o755)
+        if finish:
+            finish(root)
         root.rename(tree)
     finally:
         mounts.remove_tree(work)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The kinds of hosts. A kind is written as an engine with options: `26.1`, `28.5+containerd`."""
+"""The kinds of hosts. A kind is written as an engine with options: `26.1`, `28.5+containerd`, `26.1+kernel`."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from .errors import LabError
 
 #: The engine of Debian stable.
 DEFAULT_ENGINE = "26.1"
-OPTIONS = ("containerd",)
+OPTIONS = ("containerd", "kernel")
 
 
 @dataclass(frozen=True)
@@ -24,6 +24,8 @@ class Kind:
     engine: str
     #: Whether the engine uses the containerd image store, as new installations of Engine 29 do.
     containerd_store: bool
+    #: Whether the host is a guest with a kernel of its own.
+    own_kernel: bool
 
     @classmethod
     def parse(cls, text: str) -> Kind:
@@ -34,7 +36,9 @@ class Kind:
             options.add(option)
         if engine == "20.10" and "containerd" in options:
             raise LabError(f"engine {text}: 20.10 has no containerd image store. Use a newer engine")
-        return cls(engine, containerd_store="containerd" in options)
+        if engine.startswith("/") and "kernel" in options:
+            raise LabError(f"engine {text}: a host with its own kernel runs only packaged engines. Name a version")
+        return cls(engine, containerd_store="containerd" in options, own_kernel="kernel" in options)
 
     @property
     def engine_settings(self) -> dict[str, object]:

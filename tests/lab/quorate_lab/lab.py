@@ -2,217 +2,28 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The lab as tests and the command use it: which hosts there are, and what can happen to each."""
+"""The lab as tests and the command use it: which hosts there are, and what happens to several at once."""
 
 from __future__ import annotations
 
 import ipaddress
-import json
 import re
-import shlex
-import subprocess
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from . import cgroup, engine, image, inventory, mounts, swarm
+from . import cgroup, guest_image, image, inventory, mounts, swarm
 from .errors import LabError
+from .guest_host import GuestHost
+from .host import Host, end_connection
 from .kinds import DEFAULT_ENGINE, Kind
-from .machine import Machine, remove_traces, traces
+from .machine import remove_traces, traces
 from .network import RESERVED_NAMES, Network
-from .process import execute, in_parallel, wait_until
+from .process import in_parallel
 from .state import Files, HostState, LabState
 
 INOTIFY_INSTANCES = Path("/proc/sys/fs/inotify/max_user_instances")
-HOST_ENVIRONMENT = {
-    "HOME": "/root",
-    "LANG": "C.UTF-8",
-    "PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
-    "USER": "root",
-}
-
-
-class Host:
-    """One host of a lab; made by `Lab`."""
-
-    def __init__(self, lab: Lab, name: str, state: HostState, base: Path) -> None:
-        self.lab = lab
-        self.name = name
-        self.address = state.address
-        self.engine = state.engine
-        self.kind = Kind.parse(state.engine)
-        self.machine = Machine(
-            name=lab.network.namespace(name),
-            hostname=name,
-            directory=lab.files.host(name),
-            image=base,
-            programs=image.programs(base, self.kind.engine),
-            own_disk=lab.disks,
-        )
-
-    def __repr__(self) -> str:
-        return f"Host({self.name!r}, {self.address!r})"
-
-    @property
-    def pid(self) -> int | None:
-        """The process ID of the host's PID 1 as this machine sees it; None when it is down."""
-        return self.machine.pid()
-
-    @property
-    def disk(self) -> Path:
-        """The host's root directory as this machine sees it; without /var/lib/docker while the host is down."""
-        pid = self.pid
-        return Path(f"/proc/{pid}/root") if pid else self.machine.root
-
-    @property
-    def docker_directory(self) -> Path:
-        """The directory of this machine that is /var/lib/docker of the host, running or not."""
-        return self.machine.disk / "docker"
-
-    def run(
-        self, cmd: str | Sequence[str], check: bool = True, input: str | None = None, timeout: float | None = 120
-    ) -> subprocess.CompletedProcess[str]:
-        """Run *cmd* (a shell command line, or an argument list) as root in the host, without the network.
-
-        Works on a host that is cut off. Raises LabError when the host is down, when the command fails and *check* is
-        true, or when it does not end in *timeout* seconds.
-        """
-        argv = ["/bin/sh", "-c", cmd] if isinstance(cmd, str) else list(cmd)
-        prefix = ["nsenter", "-t", str(self._running_pid("run a command")), "-a", "-r", "-w"]
-        return execute([*prefix, *argv], check=check, input=input, timeout=timeout, env=HOST_ENVIRONMENT)
-
-    def ssh(
-        self, cmd: str | Sequence[str], check: bool = True, input: str | None = None, timeout: float | None = 120
-    ) -> subprocess.CompletedProcess[str]:
-        """Run *cmd* over ssh, as Ansible does; otherwise as `run`."""
-        line = cmd if isinstance(cmd, str) else shlex.join(cmd)
-        return execute([*self.ssh_command(), line], check=check, input=input, timeout=timeout)
-
-    def ssh_command(self) -> list[str]:
-        """Return the ssh command with options and destination, to which a remote command can be added."""
-        return ["ssh", *inventory.SSH_OPTIONS, "-i", str(self.lab.files.key), f"root@{self.address}"]
-
-    def docker(self, *args: str, check: bool = True, timeout: float | None = 120) -> str:
-        """Run the docker command with *args* in the host and return its standard output, stripped."""
-        return self.run(["docker", *args], check=check, timeout=timeout).stdout.strip()
-
-    def api(self, method: str, path: str, body: object = None, timeout: float = 25) -> tuple[int, Any]:
-        """Send one request to the host's Engine API through its socket; see `engine.request`."""
-        socket = Path(f"/proc/{self._running_pid(f'{method} {path}')}/root/run/docker.sock")
-        return engine.request(socket, method, path, body, timeout)
-
-    def start(self, wait: bool = True) -> None:
-        """Start the host; nothing happens when it runs.
-
-        Returns when it accepts ssh and its engine answers, or at once without *wait*. An engine answers late (20 s)
-        when it is in a swarm that it cannot reach.
-        """
-        self.lab.network.set_power(self.name, on=True)
-        self.machine.boot()
-        if wait:
-            self._wait()
-
-    def stop(self) -> None:
-        """Shut the host down in order; returns when it is down."""
-        self.forget_connections()
-        self.machine.power_off()
-        self.lab.network.set_power(self.name, on=False)
-
-    def kill(self, *, lose_unsynced: bool = False) -> None:
-        """Cut the power of the host: nobody hears of it any more, not even that its connections end.
-
-        The disk keeps what was written. With *lose_unsynced* it only has what had reached it, as after a real power cut:
-        what was synced, and by chance some of the rest, as long as that is older than some seconds.
-        """
-        if lose_unsynced and not self.machine.own_disk:
-            raise LabError(
-                f"lose what {self.name} has not synced: it has no disk of its own. Bring the lab up with --disks"
-            )
-        self.forget_connections()
-        self.lab.network.set_power(self.name, on=False)
-        self.machine.kill(lose_unsynced=lose_unsynced)
-
-    def reboot(self) -> None:
-        """Reboot the host in order; returns when it accepts ssh and its engine answers."""
-        self.forget_connections()
-        self.machine.reboot()
-        self._wait()
-
-    def pause(self) -> None:
-        """Stop all processes of the host where they are."""
-        cgroup.set_frozen(self.machine.name, True)
-
-    def resume(self) -> None:
-        """Let a paused host go on."""
-        cgroup.set_frozen(self.machine.name, False)
-
-    def cut(self) -> None:
-        """Pull the network cable."""
-        self.lab.network.set_cable(self.name, plugged=False)
-
-    def heal(self) -> None:
-        """Plug the network cable in, and end every partition between this host and others."""
-        self.lab.network.set_cable(self.name, plugged=True)
-        self.lab.network.find(self.name)
-        for other in self.lab.hosts.values():
-            if other is not self:
-                self.lab.network.find(other.name, [self.address])
-
-    def power(self) -> str:
-        """Return running, paused or stopped."""
-        if cgroup.is_frozen(self.machine.name):
-            return "paused"
-        return "running" if self.pid else "stopped"
-
-    def prepare(self) -> None:
-        """Give the host its disk and its cable, as far as it does not have them."""
-        self.lab.network.attach(self.name, self.address)
-        self.machine.prepare(self.lab.files.public_key())
-        settings = self.machine.root / "etc/docker/daemon.json"
-        if self.kind.engine_settings and not settings.exists():
-            settings.parent.mkdir(exist_ok=True)
-            settings.write_text(json.dumps(self.kind.engine_settings))
-
-    def destroy(self) -> None:
-        """Pull the cable of the host, cut its power and drop its disk."""
-        self.forget_connections()
-        self.lab.network.detach(self.name)
-        self.machine.destroy()
-
-    def is_plugged(self) -> bool:
-        """Tell whether the network cable is in."""
-        return self.lab.network.is_plugged(self.name)
-
-    def load_busybox(self) -> None:
-        """Import the local image busybox:latest, for want of a registry."""
-        if self.api("GET", "/images/busybox:latest/json")[0] == 200:
-            return
-        url = "/images/create?fromSrc=-&repo=busybox&tag=latest&changes=CMD%20%5B%22sh%22%5D"
-        status, answer = self.api("POST", url, image.busybox_layer(self.machine.image), timeout=60)
-        if status != 200 or "error" in str(answer):
-            raise LabError(f"import the busybox image on {self.name}: {status} {answer}")
-
-    def _running_pid(self, purpose: str) -> int:
-        pid = self.pid
-        if pid is None:
-            raise LabError(f"{purpose} on {self.name}: the host is down. Start it first")
-        return pid
-
-    def _wait(self) -> None:
-        self.machine.wait_for_boot()
-
-        def answers() -> bool:
-            try:
-                return self.api("GET", "/_ping")[0] == 200
-            except (OSError, LabError):
-                return False
-
-        wait_until(answers, timeout=90, what=f"the engine of {self.name}")
-
-    def forget_connections(self) -> None:
-        """End the shared ssh connection, so that the next command does not wait on one to a host that was."""
-        _end_connection(self.lab.files.control_socket(self.name))
 
 
 class Lab:
@@ -242,7 +53,18 @@ class Lab:
         self.network = Network(self.files.prefix, self._state.subnet)
         self.hosts: dict[str, Host] = {}
         for name, host in self._state.hosts.items():
-            self.hosts[name] = Host(self, name, host, image.path(self.files.home, host.engine))
+            self.hosts[name] = self._make_host(name, host)
+
+    def _make_host(self, name: str, state: HostState) -> Host:
+        if Kind.parse(state.engine).own_kernel:
+            return GuestHost(self, name, state, guest_image.path(self.files.home, state.engine))
+        return Host(self, name, state, image.path(self.files.home, state.engine))
+
+    def _build_image(self, engine: str) -> None:
+        if Kind.parse(engine).own_kernel:
+            guest_image.build(self.files.home, engine)
+        else:
+            image.build(self.files.home, engine)
 
     @property
     def prefix(self) -> str:
@@ -288,7 +110,7 @@ class Lab:
                 return
             self._remove_all()
             self._claim(names)
-            image.build(self.files.home, self.engine)
+            self._build_image(self.engine)
             raise_inotify_limit()
             self.files.public_key()
             self.network.create()
@@ -331,7 +153,7 @@ class Lab:
                 f"{', '.join(RESERVED_NAMES)} are taken"
             )
         engine = engine or (self.hosts[disk_from].engine if disk_from else self.engine)
-        base = image.build(self.files.home, engine)
+        self._build_image(engine)
         with self.files.lock():
             self._reload()
             taken = {host.address for host in self.hosts.values()}
@@ -346,7 +168,7 @@ class Lab:
                 raise LabError(f"add {name}: the subnet {self.subnet} is full")
             self._state.hosts[name] = HostState(free, engine)
             self.files.save(self._state)
-            host = self.hosts[name] = Host(self, name, self._state.hosts[name], base)
+            host = self.hosts[name] = self._make_host(name, self._state.hosts[name])
         if disk_from:
             self.hosts[disk_from].machine.copy_disk_to(host.machine)
         self._boot_new(host)
@@ -370,6 +192,8 @@ class Lab:
 
     def partition(self, names: Sequence[str]) -> None:
         """Let nothing pass between the hosts *names* and the others; the lab machine still reaches all."""
+        if any(host.kind.own_kernel for host in self.hosts.values()):
+            raise LabError(f"partition lab {self.prefix}: it has hosts with their own kernel. Cut their cables instead")
         inside = [self.host(name) for name in names]
         outside = [host for host in self.hosts.values() if host not in inside]
         for group, others in ((inside, outside), (outside, inside)):
@@ -468,7 +292,7 @@ class Lab:
 
     def _sweep(self) -> None:
         for socket in self.files.control_socket("").glob("*"):
-            _end_connection(socket)
+            end_connection(socket)
         groups = cgroup.groups(f"{self.prefix}-")
         in_parallel(cgroup.kill, groups)
         in_parallel(cgroup.remove, groups)
@@ -477,13 +301,6 @@ class Lab:
         self.network.remove()
         for path in (self.files.directory, *traces(f"{self.prefix}-")):
             mounts.remove_tree(path)
-
-
-def _end_connection(socket: Path) -> None:
-    """End the shared ssh connection behind the control *socket*, if there is one."""
-    if socket.exists():
-        execute(["ssh", "-o", f"ControlPath={socket}", "-O", "exit", "host"], check=False)
-        socket.unlink(missing_ok=True)
 
 
 def raise_inotify_limit(limit: int = 8192) -> None:

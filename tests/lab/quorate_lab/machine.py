@@ -97,7 +97,21 @@ class Machine:
             return
         cgroup.create(self.name)
         supervisor = cgroup.entry_files(self.name, cgroup.SUPERVISOR)
-        nspawn = [
+        machine = cgroup.entry_files(self.name, cgroup.MACHINE)
+        arguments = [str(self.log), str(len(machine)), *supervisor, *machine, *self._command()]
+        execute(
+            ["/bin/sh", "-e", "-c", LAUNCH, "launch", *arguments],
+            env={
+                "LANG": "C.UTF-8",
+                "PATH": "/usr/sbin:/usr/bin:/sbin:/bin",
+                "SUPERVISE": SUPERVISE,
+                "SYSTEMD_NSPAWN_API_VFS_WRITABLE": "1",
+            },
+        )
+
+    def _command(self) -> list[str]:
+        """Return the command that runs for as long as the host does."""
+        return [
             *("systemd-nspawn", "--quiet", "--boot", f"--directory={self.root}"),
             # without a name of its own a killed host could not start again
             *(f"--machine={self.name}", f"--hostname={self.hostname}"),
@@ -109,16 +123,6 @@ class Machine:
             # for PID 1 of the host: newer systemd boots on cgroup v1 only when told so
             "SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1",
         ]
-        machine = cgroup.entry_files(self.name, cgroup.MACHINE)
-        execute(
-            ["/bin/sh", "-e", "-c", LAUNCH, "launch", str(self.log), str(len(machine)), *supervisor, *machine, *nspawn],
-            env={
-                "LANG": "C.UTF-8",
-                "PATH": "/usr/sbin:/usr/bin:/sbin:/bin",
-                "SUPERVISE": SUPERVISE,
-                "SYSTEMD_NSPAWN_API_VFS_WRITABLE": "1",
-            },
-        )
 
     def is_running(self) -> bool:
         """Tell whether anything of the host runs."""
@@ -195,16 +199,17 @@ class Machine:
     def wait_for_boot(self, timeout: float = 90) -> None:
         """Return when the host accepts ssh. Raises LabError with the end of its console after *timeout* seconds."""
         end = time.monotonic() + timeout
-        while True:
-            pid = self.pid()
-            if pid is not None and Path(f"/proc/{pid}/root/run/sshd.pid").exists():
-                return
+        while not self._accepts_ssh():
             running = self.is_running()
             if time.monotonic() > end or not running:
                 console = self.log.read_text(errors="replace")[-2000:] if self.log.exists() else ""
                 cause = f"it is not up after {timeout:g} s" if running else "it went down again"
                 raise LabError(f"boot {self.name}: {cause}. The end of its console:\n{console}")
             time.sleep(0.03)
+
+    def _accepts_ssh(self) -> bool:
+        pid = self.pid()
+        return pid is not None and Path(f"/proc/{pid}/root/run/sshd.pid").exists()
 
 
 def traces(prefix: str) -> list[Path]:

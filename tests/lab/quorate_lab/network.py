@@ -23,6 +23,7 @@ RESERVED_NAMES = ("br0", "lo", "switch", "uplink")
 NAMESPACES = Path("/run/netns")
 # Belongs to no host: what is sent there is lost without a word, as on a broken line.
 NOWHERE = "02:00:00:00:00:00"
+TAP = "tap0"
 
 
 class Network:
@@ -65,23 +66,32 @@ class Network:
             _batch("link set uplink master br0", "link set uplink up", namespace=self.switch)
 
     def attach(self, host: str, address: str) -> None:
-        """Make the namespace of *host* and plug it in; does nothing when that is so.
+        """Make the namespace of *host* and plug it in; does nothing when that is so."""
+        self._plug_in(
+            host,
+            f"link set eth0 address {mac_address(address)}",
+            f"address add {address}/{self.subnet.prefixlen} dev eth0",
+        )
 
-        The MAC address follows from *address*: a host that takes over the address of another is found at once.
-        """
+    def attach_guest(self, host: str) -> None:
+        """As `attach`, for a host with its own kernel: its cable ends at the device TAP in its namespace."""
+        self._plug_in(
+            host,
+            "link add br0 up type bridge mcast_snooping 0",
+            f"tuntap add {TAP} mode tap",
+            f"link set {TAP} master br0 up",
+            "link set eth0 master br0",
+        )
+
+    def _plug_in(self, host: str, *commands: str) -> None:
+        """Lay a cable to eth0 in the namespace of *host*, and set that end up with the ip(8) *commands*."""
         namespace = self.namespace(host)
         if not (NAMESPACES / namespace).exists():
             _batch(f"netns add {namespace}")
         if _link_exists(host, self.switch):
             return
-        mac = ":".join(["02", "51", *(f"{octet:02x}" for octet in ipaddress.IPv4Address(address).packed)])
-        _batch(f"link add {host} type veth peer name eth0 address {mac} netns {namespace}", namespace=self.switch)
-        _batch(
-            "link set lo up",
-            f"address add {address}/{self.subnet.prefixlen} dev eth0",
-            "link set eth0 up",
-            namespace=namespace,
-        )
+        _batch(f"link add {host} type veth peer name eth0 netns {namespace}", namespace=self.switch)
+        _batch("link set lo up", *commands, "link set eth0 up", namespace=namespace)
         _batch(f"link set {host} master br0", f"link set {host} up", namespace=self.switch)
 
     def detach(self, host: str) -> None:
@@ -137,6 +147,11 @@ class Network:
     def namespaces(self) -> list[str]:
         """Return the names of all network namespaces of the lab that exist."""
         return sorted(path.name for path in NAMESPACES.glob(f"{self.prefix}-*"))
+
+
+def mac_address(address: str) -> str:
+    """Return the MAC address for an IPv4 address: a host that takes over the address of another is found at once."""
+    return ":".join(["02", "51", *(f"{octet:02x}" for octet in ipaddress.IPv4Address(address).packed)])
 
 
 def _link_exists(name: str, namespace: str = "") -> bool:

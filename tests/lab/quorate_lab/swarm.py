@@ -6,8 +6,8 @@
 
 from __future__ import annotations
 
+import subprocess
 from collections.abc import Mapping, Sequence
-from pathlib import Path
 from typing import Any, Protocol
 
 from .errors import LabError
@@ -25,9 +25,8 @@ class EngineHost(Protocol):
     def api(self, method: str, path: str, body: object = None, timeout: float = 25) -> tuple[int, Any]:
         """Send a request to the engine of the host."""
 
-    @property
-    def disk(self) -> Path:
-        """The root directory of the host as this machine sees it."""
+    def run(self, cmd: str, check: bool = True) -> subprocess.CompletedProcess[str]:
+        """Run a shell command on the host."""
 
 
 def _ask(host: EngineHost, method: str, path: str, body: object = None, timeout: float = 60) -> Any:
@@ -98,5 +97,6 @@ def _is_ready(manager: EngineHost, *, managers: int, nodes: int) -> bool:
 
 
 def _is_sealed(manager: EngineHost) -> bool:
-    key = manager.disk / "var/lib/docker/swarm/certificates/swarm-node.key"
-    return "ENCRYPTED" in key.read_text()
+    return (
+        manager.run("grep -q ENCRYPTED /var/lib/docker/swarm/certificates/swarm-node.key", check=False).returncode == 0
+    )

@@ -25,7 +25,7 @@ import yaml
 
 from quorate_lab import Host, Lab, databases
 from quorate_lab.database_scripts import ACCOUNTS, EMPTY_VOLUME
-from quorate_lab.lab import HOST_ENVIRONMENT
+from quorate_lab.host import HOST_ENVIRONMENT
 from quorate_lab.process import execute, in_parallel, wait_until
 
 RECIPES = Path(__file__).resolve().parents[3] / "docs/examples/data"

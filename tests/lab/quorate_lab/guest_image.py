@@ -1,0 +1,75 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Build the disk image that all guests with one engine version share: a base tree, adapted to user-mode Linux."""
+
+from __future__ import annotations
+
+import hashlib
+import shutil
+from dataclasses import replace
+from pathlib import Path
+
+from . import image
+from .errors import LabError
+from .process import execute
+
+#: Both come from the package user-mode-linux of this machine.
+KERNEL = Path("/usr/bin/linux.uml")
+MODULES = Path("/usr/lib/uml/modules")
+
+#: The file in the tree that has the tree itself as an ext4 file system.
+DISK = "disk.ext4"
+DISK_SIZE = "6G"
+PACKAGES = ("ipvsadm", "nfs-kernel-server")
+#: Every process is expensive in a guest. A test that needs NFS starts nfs-server.service.
+DISABLED_UNITS = "cron fsidd nfs-blkmap nfs-client.target nfs-server rpcbind rpcbind.socket writable-cgroups".split()
+MASKED_UNITS = "e2scrub_reap ldconfig systemd-journal-catalog-update systemd-sysusers systemd-timesyncd".split()
+
+INIT = "/usr/sbin/lab-init"
+#: PID 1 until systemd takes over. `Guest.prepare` writes the files; the kernel passes the variables from its command line.
+INIT_SCRIPT = """\
+#!/bin/sh -e
+if [ ! -e /etc/hostname ]; then
+    mount -t hostfs -o ro none /mnt
+    cp -R /mnt/. /
+    umount /mnt
+    sync
+fi
+ip address add "$lab_address" dev eth0
+ip link set eth0 up
+exec /sbin/init
+"""
+
+
+def path(home: Path, engine: str) -> Path:
+    """Return where the guests' tree for *engine* is or will be below *home*. Raises LabError."""
+    base = image.path(home, engine).name
+    parts = (base, sorted(MODULES.glob("*")), DISK_SIZE, PACKAGES, DISABLED_UNITS, MASKED_UNITS, INIT_SCRIPT)
+    return home / "images" / f"guest{image.version(engine)}-{hashlib.sha256(repr(parts).encode()).hexdigest()[:8]}"
+
+
+def build(home: Path, engine: str) -> Path:
+    """Return the guests' tree for *engine* below *home*, built first when it is not there. Raises LabError."""
+    if not KERNEL.exists():
+        raise LabError(f"boot a guest: there is no {KERNEL}. Run tools/setup tests/kernel/packages.txt")
+    recipe = image.ENGINES[image.version(engine)]
+    recipe = replace(recipe, packages=(*recipe.packages, *PACKAGES))
+    return image.build_once(path(home, engine), recipe, finish=_make_disk)
+
+
+def _make_disk(root: Path) -> None:
+    shutil.copytree(MODULES, root / "usr/lib/modules", symlinks=True, dirs_exist_ok=True)
+    init = root / INIT.lstrip("/")
+    init.write_text(INIT_SCRIPT)
+    init.chmod(0o755)
+    execute(["chroot", str(root), "systemctl", "--root=/", "disable", *DISABLED_UNITS])
+    execute(["chroot", str(root), "systemctl", "--root=/", "mask", *MASKED_UNITS])
+    for name in ("iptables", "ip6tables"):  # the kernel has no nftables for IPv4
+        execute(["chroot", str(root), "update-alternatives", "--set", name, f"/usr/sbin/{name}-legacy"])
+    disk = root.with_name(DISK)
+    # Lazy initialization would make every guest write the inode tables.
+    options = ["-q", "-m", "0", "-E", "lazy_itable_init=0"]
+    execute(["mkfs.ext4", *options, "-d", str(root), str(disk), DISK_SIZE], timeout=900)
+    disk.rename(root / DISK)

@@ -13,7 +13,6 @@ from typing import Any
 import pytest
 from conftest import LabFactory
 from helpers.backup import ask
-from helpers.power import prepared
 from helpers.runner import STATS, AnsibleRun, RunPlaybook
 
 from quorate_lab import Host, Lab
@@ -67,7 +66,7 @@ class Scene:
 
 @pytest.fixture(scope="module")
 def scene(lab_factory: LabFactory, playbook: RunPlaybook) -> Scene:
-    return Scene(prepared(lab_factory(managers=1, workers=1, autolock=True), debug=False), playbook)
+    return Scene(lab_factory(managers=1, workers=1, autolock=True), playbook)
 
 
 def test_after_a_power_failure_a_task_waits_for_its_node(scene: Scene) -> None:

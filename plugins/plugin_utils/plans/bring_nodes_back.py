@@ -32,6 +32,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_re
     plan_send_back,
     send_back_report,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.network import KEYS_DIFFER, PEER_MISSING
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_addresses import is_cut_off, manager_addresses
@@ -298,9 +299,10 @@ def report(play: Play) -> Plan:
 
 
 def expected_applications(play: Play) -> Expected:
+    """A node that takes no part in the gossip is not back, however long that has been so."""
     cluster_id = play.required("managers", ManagersPlan).through.cluster_id
     named = parse_list(play.options_for(BringNodesBackOptions).send_back, names=True)
-    return Expected(swarms=[cluster_id], services=[*named, *moved_in_outage(play)])
+    return Expected(swarms=[cluster_id], services=[*named, *moved_in_outage(play)], kinds=[PEER_MISSING, KEYS_DIFFER])
 
 
 def _seen_from_play(play: Play, swarm: Swarm) -> Swarm:

@@ -33,7 +33,7 @@ BAD = {
     "list": (*([text] for text in HOSTILE), {"a": "dictionary"}),
 }
 #: What the first choice of the option state needs besides.
-REQUIRED_BY_STATE = {"swarm_data_services": {"recovery_point": "20260131T020304Z"}}
+REQUIRED_BY_STATE = {"swarm_data_services": {"recovery_point": "20260131T020304Z"}, "swarm_hold": {"node": "w1"}}
 
 
 def valid(name: str) -> dict[str, Any]:

@@ -12,6 +12,8 @@
   ansible.builtin.include_role:
     name: quorate.swarm.swarm
     tasks_from: bring_nodes_back
+  vars:
+    __swarm_also_gather: [applications, overlay] # noqa var-naming[no-role-prefix] -- for the final check
 
 - name: Send tasks back to their data
   when: bring_nodes_back_send_back | length > 0

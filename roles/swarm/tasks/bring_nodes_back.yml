@@ -5,7 +5,7 @@
   ansible.builtin.include_tasks: wake.yml
   vars:
     swarm_operation: bring_nodes_back
-    swarm_gather: [nodes, identity, addresses, workloads, volumes, applications, overlay]
+    swarm_gather: "{{ ['nodes', 'identity', 'addresses', 'workloads', 'volumes'] + __swarm_also_gather | default([]) }}"
 
 - name: Decide which managers join
   quorate.swarm.swarm_plan:

@@ -35,9 +35,22 @@ options:
       - V(reserved) only takes or renews the reservation for O(run).
       - V(moved) moves such downloads into place, and needs no repository.
       - V(cleaned) removes the downloads and the records of the progress.
+      - V(listed) only returns RV(staged). It searches all volumes, the paths that have been backed up, and O(data).
+      - V(reverted) takes back the moves of an unfinished restore for O(data). Its previous data is then in place again.
+      - V(discarded) removes the downloads and records that V(listed) finds. Reverted data that was written to is set aside.
     type: str
-    choices: [restored, downloaded, reserved, moved, cleaned]
+    choices: [restored, downloaded, reserved, moved, cleaned, listed, reverted, discarded]
     default: restored
+  data:
+    description: Volumes and bind mounts, for the states that cancel a restore and need no O(snapshots).
+    type: list
+    elements: dict
+    default: []
+    version_added: 1.1.0
+    suboptions:
+      kind: {description: What it is., type: str, choices: [volume, bind mount], default: volume}
+      source: {description: Its name or path., type: str, required: true}
+      options: {description: The driver options of a volume that may not exist., type: dict, default: {}}
   existing:
     description:
       - What to do with a destination that has content. V(keep) leaves it as it is, and does not restore it.
@@ -127,17 +140,30 @@ missing_paths:
   elements: str
   version_added: 1.1.0
 notes:
-  description: What happens to each file system that is mounted inside the restored data.
+  description: What happens to each file system that is mounted inside the restored data, and to reverted data that is kept.
   returned: success
   type: list
   elements: str
   version_added: 1.1.0
+staged:
+  description: What an unfinished restore had left before this call, with O(state=listed), O(state=reverted) and O(state=discarded).
+  returned: success
+  type: list
+  elements: dict
+  version_added: 1.1.0
+  contains:
+    kind: {description: V(volume) or V(bind mount)., type: str}
+    source: {description: Its name or path., type: str}
+    path: {description: The real path of its content., type: str}
+    progress: {description: "V(downloaded), V(moving), V(moved), or V(unused) if there is nothing whole to move.", type: str}
+    set_aside: {description: The volume or path for the previous content. Empty before the move and without such content., type: str}
 steps: {description: The C(step) and the C(seconds) of each phase., returned: success, type: list, elements: dict}
 """
 
 import typing as t
 
 from ..module_utils.argspec import DAEMON, DOCKER, WAIT
+from ..module_utils.data.locations import DATA_OPTIONS
 from ..module_utils.data.lock import RUN_OPTION
 from ..module_utils.data.repository import REPOSITORY_OPTIONS
 from ..module_utils.module import run
@@ -147,8 +173,14 @@ from ..module_utils.operations.data.restore import restore_data
 ARGUMENTS: dict[str, t.Any] = {
     "state": {
         "type": "str",
-        "choices": ["restored", "downloaded", "reserved", "moved", "cleaned"],
+        "choices": ["restored", "downloaded", "reserved", "moved", "cleaned", "listed", "reverted", "discarded"],
         "default": "restored",
+    },
+    "data": {
+        "type": "list",
+        "elements": "dict",
+        "default": [],
+        "options": {**DATA_OPTIONS, "options": {"type": "dict", "default": {}}},
     },
     "existing": {"type": "str", "choices": ["keep", "set_aside"], "default": "keep"},
     "services": {"type": "list", "elements": "str", "default": []},

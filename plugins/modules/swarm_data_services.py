@@ -43,6 +43,7 @@ options:
         type: list
         elements: str
         version_added: 1.1.0
+      recovery_point: {description: Replaces O(recovery_point) for this service., type: str, version_added: 1.1.0}
       replicas:
         description: The replicas that the service had when O(services[].nodes) was chosen. If they have changed, the new number stays.
         type: int
@@ -81,6 +82,7 @@ SERVICE: dict[str, t.Any] = {
     "nodes": {"type": "list", "elements": "str", "required": True},
     "constraints": {"type": "list", "elements": "str"},
     "former_nodes": {"type": "list", "elements": "str"},
+    "recovery_point": {"type": "str"},
     "replicas": {"type": "int"},
 }
 ARGUMENTS: dict[str, t.Any] = {

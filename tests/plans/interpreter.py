@@ -422,7 +422,8 @@ class Run:
                 self.on_step(target, name)
             if name.startswith("swarm_"):
                 options = module_options(name.removeprefix("swarm_"), options, settings_of(variables))
-            if name in ("swarm_data_backup", "swarm_data_restore"):
+            is_transfer = options.get("state", "restored") in ("restored", "downloaded")
+            if name in ("swarm_data_backup", "swarm_data_restore") and is_transfer:
                 repository = Repository.parse(settings_of(variables).get("swarm_data_repository"))
                 options = {**repository.node_options(repository.address(VOLUMES)), **options}
             answer = self._module(name, options, target, check)

@@ -108,6 +108,14 @@ class Volumes:
             raise Refused(f"use {data}", f"it is not a local volume ({obstacle})", "Use the tools of its storage")
         return Location(data, content_path(volume), volume.get("Options") or {}, volume.get("Labels") or {})
 
+    def locate_all(self) -> list[Location]:
+        """The local volumes of the engine, but for those of this collection."""
+        return [
+            Location(LocalData("volume", each["Name"]), content_path(each), each.get("Options") or {})
+            for each in volumes_of(self._engine)
+            if not obstacle_of(each, ()) and OWN_VOLUME not in (each.get("Labels") or {})
+        ]
+
     def directory(self, name: str) -> Path:
         """The entry of a volume in the data root, which may be a link."""
         return self.root / "volumes" / name / "_data"

@@ -18,20 +18,25 @@ from pathlib import Path
 from ..errors import Refused
 from ..host.disk import replace_file, sync_directory
 from . import trees
+from .lineage import lineage_file
 from .locations import OWN_VOLUME, Location, Volumes
 from .workspace import Workspace
 
 #: The entry of a workspace that has the downloaded data.
 CONTENT = "content"
 #: Written once the download is on disk. It has the ID of the snapshot.
-_READY = "ready"
+READY = "ready"
 #: Written before existing data is moved. It has the name of the volume or the path that receives it.
-_ASIDE = "aside"
+ASIDE = "aside"
 #: Written before entries are moved around holes. It has their relative paths, since a later run may be given others.
-_HOLES = "holes"
+HOLES = "holes"
 _HOLES_VERSION = 1
 #: Written when the old entries have been moved away one by one.
-_EMPTIED = "emptied"
+EMPTIED = "emptied"
+#: The content, once all its entries have been moved.
+REST = "rest"
+#: Written before existing data is moved. It has the lineage record of that data, or nothing.
+LINEAGE = "lineage"
 
 
 class Staging:
@@ -53,7 +58,7 @@ class Staging:
     @property
     def is_ready(self) -> bool:
         """Whether this snapshot has been downloaded. It may be in place too."""
-        return self._read(_READY) == self._snapshot
+        return self._read(READY) == self._snapshot
 
     @property
     def is_in_place(self) -> bool:
@@ -62,18 +67,18 @@ class Staging:
     @property
     def is_half_moved(self) -> bool:
         """Whether a run was interrupted while it moved entries, so that the location has only a part of the data."""
-        has_begun = self._has(_HOLES) or (self._is_mount_point and self._has(_ASIDE))
+        has_begun = self._has(HOLES) or (self._is_mount_point and self._has(ASIDE))
         return has_begun and self.content.exists()
 
     @property
     def was_moved(self) -> bool:
         """Whether content has been moved into place. A mount for which a snapshot has nothing is in place without that."""
-        return self.is_in_place and self._has(_ASIDE)
+        return self.is_in_place and self._has(ASIDE)
 
     @property
     def set_aside(self) -> str:
         """The volume or the path with the previous data; empty if there was none."""
-        return self._read(_ASIDE)
+        return self._read(ASIDE)
 
     @property
     def has_content(self) -> bool:
@@ -96,12 +101,12 @@ class Staging:
 
     def mark_ready(self) -> None:
         trees.flush(self.workspace.path)
-        replace_file(self.workspace.path / _READY, self._snapshot.encode())
+        replace_file(self.workspace.path / READY, self._snapshot.encode())
 
     def discard(self) -> None:
         """Remove the workspace. The mark goes first: with it, a partly removed download would pass for a whole one."""
-        if self._has(_READY):
-            (self.workspace.path / _READY).unlink()
+        if self._has(READY):
+            (self.workspace.path / READY).unlink()
             sync_directory(self.workspace.path)
         self.workspace.remove()
 
@@ -110,8 +115,10 @@ class Staging:
         location = self.location
         if self.is_in_place:
             return
-        if not self._has(_ASIDE):
-            replace_file(self.workspace.path / _ASIDE, os.fsencode(self._aside_name() if self.has_content else ""))
+        if not self._has(ASIDE):
+            record = lineage_file(self._volumes, location)
+            replace_file(self.workspace.path / LINEAGE, record.read_bytes() if record.exists() else b"")
+            replace_file(self.workspace.path / ASIDE, os.fsencode(self._aside_name() if self.has_content else ""))
         if location.data.kind == "volume" and not self._volumes.exists(location.data.source):
             self._volumes.create(location.data.source, labels=location.labels, options=location.options)
         if self._is_mount_point or self.holes:
@@ -132,7 +139,7 @@ class Staging:
 
     def _recorded_aside(self) -> str:
         if not self.set_aside:
-            replace_file(self.workspace.path / _ASIDE, os.fsencode(self._aside_name()))
+            replace_file(self.workspace.path / ASIDE, os.fsencode(self._aside_name()))
         return self.set_aside
 
     def _clear_path(self) -> None:
@@ -152,7 +159,7 @@ class Staging:
     def _unused_target(self, aside: str) -> Path:
         """The name is taken if the location got new content after an interrupted run had moved the old one."""
         if not self.workspace.volume:
-            return _unused_path(aside)
+            return unused_path(aside)
         return next(path for path in map(self._aside_volume, _numbered(aside)) if not os.listdir(path))
 
     def _aside_volume(self, name: str) -> Path:
@@ -162,17 +169,17 @@ class Staging:
         path = self.location.path
         if self.holes:
             holes = sorted(str(hole.relative_to(path)) for hole in self.holes)
-            replace_file(self.workspace.path / _HOLES, json.dumps({"version": _HOLES_VERSION, "holes": holes}).encode())
+            replace_file(self.workspace.path / HOLES, json.dumps({"version": _HOLES_VERSION, "holes": holes}).encode())
         if not path.is_dir():
             self._clear_path()
             path.mkdir()
-        if not self._has(_EMPTIED):
+        if not self._has(EMPTIED):
             self._empty(path)
             trees.flush(path)
-            replace_file(self.workspace.path / _EMPTIED, b"")
+            replace_file(self.workspace.path / EMPTIED, b"")
         self._fill(path)
         trees.flush(path)
-        self.content.rename(self.workspace.path / "rest")
+        self.content.rename(self.workspace.path / REST)
         sync_directory(self.workspace.path)
 
     def _empty(self, directory: Path) -> None:
@@ -198,7 +205,7 @@ class Staging:
             if os.path.lexists(entry):  # written after an interrupted run
                 self._set_entry_aside(entry)
             (source / name).rename(entry)
-        _copy_attributes(source, directory)
+        copy_attributes(source, directory)
 
     def _set_entry_aside(self, entry: Path) -> None:
         if not self.set_aside and trees.has_only_directories(entry):
@@ -211,13 +218,13 @@ class Staging:
             original, directory = original / name, directory / name
             if not directory.exists():
                 directory.mkdir(mode=0o700)
-                _copy_attributes(original, directory)
-        entry.rename(_unused_path(str(directory / entry.name)))
+                copy_attributes(original, directory)
+        entry.rename(unused_path(str(directory / entry.name)))
 
     def _recorded_holes(self) -> set[Path]:
-        if not self._has(_HOLES):
+        if not self._has(HOLES):
             return set()
-        record = json.loads(self._read(_HOLES))
+        record = json.loads(self._read(HOLES))
         if record["version"] != _HOLES_VERSION:
             cause = "a newer release of this collection was interrupted while it moved the files"
             raise Refused(f"restore {self.location}", cause, "Finish the restore with that release")
@@ -230,7 +237,7 @@ class Staging:
         return os.fsdecode((self.workspace.path / name).read_bytes()) if self._has(name) else ""
 
 
-def _copy_attributes(source: Path, target: Path) -> None:
+def copy_attributes(source: Path, target: Path) -> None:
     status = source.stat()
     os.chown(target, status.st_uid, status.st_gid)
     shutil.copystat(source, target)
@@ -241,5 +248,5 @@ def _numbered(name: str) -> t.Iterator[str]:
     yield from (f"{name}.{number}" for number in itertools.count(2))
 
 
-def _unused_path(path: str) -> Path:
+def unused_path(path: str) -> Path:
     return Path(next(each for each in _numbered(path) if not os.path.lexists(each)))

@@ -24,6 +24,17 @@ class RestoredData:
     problem: str = ""  #: why it failed, with the remedy
 
 
+@dataclasses.dataclass(frozen=True)
+class StagedData:
+    """How far an unfinished restore has come with a volume or a bind mount."""
+
+    kind: str
+    source: str
+    path: str  #: of its content, without symbolic links
+    progress: t.Literal["unused", "downloaded", "moving", "moved"]
+    set_aside: str = ""  #: the volume or path for the previous data, once the move has begun; empty if there was none
+
+
 @dataclasses.dataclass
 class DataRestoreResult:
     data: list[RestoredData] = dataclasses.field(default_factory=list)
@@ -35,6 +46,7 @@ class DataRestoreResult:
         default_factory=list
     )  #: the required paths that do not exist afterwards
     notes: list[str] = dataclasses.field(default_factory=list)  #: sentences on the mounts inside the restored data
+    staged: list[StagedData] = dataclasses.field(default_factory=list)
 
 
 @dataclasses.dataclass(frozen=True)

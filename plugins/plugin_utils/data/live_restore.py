@@ -52,6 +52,7 @@ class ServiceStep:
     constraints: list[str] | None = None  #: only if they change
     former_nodes: list[str] | None = None  #: of the slots before the restore
     replicas: int | None = None
+    recovery_point: str | None = None  #: only if the services of one run have different ones
 
 
 class LiveRestore:

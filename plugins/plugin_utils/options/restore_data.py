@@ -12,5 +12,6 @@ import typing as t
 @dataclasses.dataclass(frozen=True)
 class RestoreDataOptions:
     restore_data: list[str] = dataclasses.field(default_factory=list)
+    cancel: bool = False
     nodes: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     confirmed: bool = False

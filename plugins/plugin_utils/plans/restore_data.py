@@ -26,27 +26,48 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring impor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import Selector
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.succession import Succession
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.unfinished_restore import (
+    UnfinishedRestores,
+    places_to_search,
+    stopped_services,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.restore_data import RestoreDataOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runs import Run, overlap, this_run
 
 SETTINGS = ("data",)
-_RUN_AGAIN = "The services stay stopped until you run the same command again."
+_RUN_AGAIN = "The services stay stopped until you run the same command again, or with restore_data_cancel=true."
 
 
 @dataclasses.dataclass(kw_only=True)
 class Request(Plan):
+    """Its steps are the places in which each host looks for an unfinished restore."""
+
+    cancels: bool
     manager: str
     cluster_id: str
     run: Run
 
 
 @dataclasses.dataclass(kw_only=True)
-class RestoreDataPlan(Plan):
-    steps: dict[str, HostSteps] = dataclasses.field(default_factory=dict)
+class Restarted(Plan):
+    """The services that a run starts again."""
+
     point: str
     services: list[ServiceStep]
     names: list[str]  #: of these services
+
+
+@dataclasses.dataclass(kw_only=True)
+class CancelPlan(Restarted):
+    """Its steps are the data that each host reverts."""
+
+    outcome: list[str]  #: the lines for the report
+
+
+@dataclasses.dataclass(kw_only=True)
+class RestoreDataPlan(Restarted):
+    steps: dict[str, HostSteps] = dataclasses.field(default_factory=dict)
     resume: bool  #: whether an earlier run has stopped services for this point, and not started them
     description: list[str]  #: shown with what the hosts find
 
@@ -70,12 +91,22 @@ def _selectors(play: Play) -> list[Selector]:
 
 def begin(play: Play) -> Request:
     """Validate the options, refuse to overlap with another run, and choose a manager."""
-    _selectors(play)
+    options = play.options_for(RestoreDataOptions)
+    selectors = Selector.parse(options.restore_data, "restore_data") if options.cancel else _selectors(play)
     swarm = recreation.only_swarm(play, ATTEMPTED)
     run = this_run("restore_data", swarm.infos)
     if refusal := overlap(run, swarm.infos, ATTEMPTED):
         raise refusal
-    return Request(manager=str(swarm.host), cluster_id=swarm.cluster_id, run=run)
+    request = Request(cancels=options.cancel, manager=str(swarm.host), cluster_id=swarm.cluster_id, run=run)
+    data = SwarmData(play, swarm)
+    if options.cancel or stopped_services(data):
+        request.steps = places_to_search(data, [each.text for each in selectors if each.text.startswith("/")])
+    return request
+
+
+def _unfinished(play: Play, swarm: SwarmData) -> UnfinishedRestores:
+    results = {host: outcome.value for host, outcome in play.outcomes("staged", DataRestoreResult).items()}
+    return UnfinishedRestores(swarm, {host: result.staged for host, result in results.items() if result})
 
 
 def plan(play: Play) -> RestoreDataPlan:
@@ -102,6 +133,9 @@ def plan(play: Play) -> RestoreDataPlan:
     ]
     stopped = {step.id for step in live.services}
     unfinished = {name: found for name, each in swarm.services.items() if (found := restored_point(each.spec))}
+    if mixed := _unfinished(play, swarm).mixed_with_other_point(point.id):
+        cause = f"the restore of another recovery point has replaced only a part of the data of {', '.join(mixed)}"
+        raise Refused(ATTEMPTED, cause, "Finish that restore first, or cancel it with restore_data_cancel=true")
     others = [name for name in unfinished if swarm.services[name].facts.id not in stopped]
     lines = restoring.point_lines(chosen, [each.copy for each in targets])
     lines += [*succession.left_out(point, omitted), *choice.lines, *live.lines]
@@ -174,8 +208,8 @@ def replaced(play: Play) -> Plan:
 
 def expected_applications(play: Play) -> Expected:
     """Every service that was stopped must work on its data, even if it did not before."""
-    cluster_id, planned = play.required("begin", Request).cluster_id, play.required("plan", RestoreDataPlan)
-    return Expected(swarms=[cluster_id], services=planned.names)
+    cluster_id, names = play.required("begin", Request).cluster_id, play.required("plan", Restarted).names
+    return Expected(swarms=[cluster_id], services=names)
 
 
 def report(play: Play) -> Plan:
@@ -196,4 +230,58 @@ def report(play: Play) -> Plan:
     if any(set_aside.values()):
         summary.lines.append("Remove the previous data when you no longer need it: docker volume rm NAME, on its node")
     summary.stats = RestoreDataStats(not summary.failures, planned.point, services, set_aside)
+    return summary
+
+
+def cancel(play: Play) -> CancelPlan:
+    """Decide which data gets its previous content back, and where the stopped services start."""
+    swarm = SwarmData(play, recreation.only_swarm(play, ATTEMPTED))
+    unfinished = _unfinished(play, swarm)
+    planned = CancelPlan(point="", services=[], names=[], outcome=unfinished.data_lines(is_done=True))
+    planned.failures = _host_failures(play, "staged")
+    planned.failures += [
+        f"Service {name} has been deployed, and uses partly restored data. Finish the restore instead of cancelling it."
+        for name in unfinished.running_on_mixture()
+    ]
+    if planned.failures:
+        return planned
+    planned.lines = unfinished.data_lines()
+    for service, step, line in unfinished.restarts():
+        planned.point = restored_point(service.spec)
+        planned.services.append(step)
+        planned.names.append(service.name)
+        planned.lines.append(line)
+    for node_id, data in unfinished.to_revert():
+        planned.steps.setdefault(swarm.hosts[node_id], []).append({"kind": data.kind, "source": data.source})
+    if planned.lines:
+        planned.intent = "The unfinished restore will be cancelled."
+    else:
+        planned.lines.append("No restore is unfinished")
+    unseen = sorted(node.hostname for node in swarm.nodes.values() if node.id not in swarm.facts)
+    planned.lines += [f"WARNING: {name} was not searched for downloads" for name in unseen]
+    return planned
+
+
+def reverted(play: Play) -> Plan:
+    """Start no task while any data is half replaced."""
+    failures = _host_failures(play, "reverted")
+    return Plan(failures=[*failures, "The services stay stopped."] if failures else [])
+
+
+def _host_failures(play: Play, name: str) -> list[str]:
+    outcomes = play.outcomes(name, DataRestoreResult).items()
+    return [f"{host}: {each.cause or 'the host did not answer'}." for host, each in outcomes if each.value is None]
+
+
+def cancelled(play: Play) -> Plan:
+    """Report which data is in place, and whether the services run."""
+    planned = play.required("plan", CancelPlan)
+    summary = Plan(lines=list(planned.outcome), failures=_host_failures(play, "discarded"))
+    for host, outcome in play.outcomes("discarded", DataRestoreResult).items():
+        summary.lines += [f"{host}: {note}" for note in (outcome.value.notes if outcome.value else ())]
+    if planned.names:
+        summary.lines.append(f"Running again: {', '.join(planned.names)}")
+    if checked := play.outcome("applications", ApplicationsPlan).value:
+        summary.failures += checked.failures
+    summary.stats = RestoreDataStats(not summary.failures, "", planned.names, {})
     return summary

@@ -10,10 +10,17 @@ argument_specs:
       restore_data:
         description:
           - The data to restore, as comma-separated C(volume/NAME), C(service/NAME), C(stack/NAME), host paths of bind
-            mounts, or V(all).
+            mounts, or V(all). It is required unless O(restore_data_cancel=true).
         type: list
         elements: str
-        required: true
+        default: []
+      restore_data_cancel:
+        description:
+          - Cancel every unfinished restore of the swarm instead. Stopped services start on their present data, and
+            the downloads are removed. If only a part of their data was replaced, the previous data is put back first.
+        type: bool
+        default: false
+        version_added: 1.1.0
       restore_data_nodes:
         description:
           - Maps nodes of the recovery point to the hosts that get their data, such as V(worker1=worker2). The host

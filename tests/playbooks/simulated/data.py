@@ -29,6 +29,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore
     DataRestoreResult,
     DataServicesResult,
     RestoredData,
+    StagedData,
 )
 from simulated.call import Call, Failed
 from simulated.restic import Restic
@@ -51,7 +52,9 @@ def applications_of(call: Call) -> list[tuple[Json, list[Task]]]:
             "TaskTemplate": {"ContainerSpec": {"Image": f"{name}:1", "Mounts": mounts}},
         }
         if RESTORING in application:
-            spec, slots = confined(with_restoring(spec, application[RESTORING]), slots, {}, list(swarm["nodes"])), {}
+            notes = {"former_nodes": application["former_nodes"]} if "former_nodes" in application else {}
+            labelled = with_restoring(spec, application[RESTORING], notes=notes)
+            spec, slots = confined(labelled, slots, {}, list(swarm["nodes"])), {}
         running = {"ServiceID": f"id-of-{name}", "Status": {"State": "running"}, "DesiredState": "running"}
         tasks = [
             Task.from_api({"ID": f"{name}.{slot}", "Slot": slot, "NodeID": node, **running})
@@ -120,6 +123,8 @@ def swarm_data_restore(call: Call) -> Json:
     host, options, result = call.host, call.options, DataRestoreResult()
     if options["state"] == "reserved":
         return encode(result)
+    if options["state"] in ("listed", "reverted", "discarded"):
+        return encode(_cancel(call))
     if options["state"] == "cleaned":
         host.pop("downloads", None)
         return encode(DataRestoreResult(changed=host.pop("downloaded", None) is not None))
@@ -133,6 +138,25 @@ def swarm_data_restore(call: Call) -> Json:
             result.data.append(RestoredData("volume", source, action, f"{source}.before-restore" if is_aside else ""))
             result.changed |= action != "kept"
     return encode(result)
+
+
+def _cancel(call: Call) -> DataRestoreResult:
+    host, state = call.host, call.options["state"]
+    result, data = DataRestoreResult(), host.get("data", {})
+    for source, progress in host.get("downloaded", {}).items():
+        aside = max((name for name in data if name.startswith(f"{source}.before-restore")), default="")
+        described = ("moved", aside) if progress == "in place" else ("downloaded", "")
+        result.staged.append(StagedData("volume", source, f"/volumes/{source}", *described))
+    named = [each["source"] for each in call.options["data"]]
+    for staged in result.staged if state == "reverted" else ():
+        if staged.source in named and staged.progress == "moved":
+            _require_unused(call, staged.source)
+            data[staged.source] = data.pop(staged.set_aside)
+            host["downloaded"][staged.source], result.changed = "ready", True
+    if state == "discarded":
+        host.pop("downloads", None)
+        result.changed = host.pop("downloaded", None) is not None
+    return result
 
 
 def _problem(call: Call, snapshot: Json, source: str) -> str:
@@ -200,7 +224,10 @@ def swarm_data_services(call: Call) -> Json:
         before = dict(application)
         if call.options["state"] == "stopped":
             application.update({"slots": wanted["nodes"], RESTORING: call.options["recovery_point"]})
+            if wanted.get("former_nodes") not in (None, wanted["nodes"]):
+                application.setdefault("former_nodes", wanted["former_nodes"])
         elif application.pop(RESTORING, None):
+            application.pop("former_nodes", None)
             note_start(call.world, swarm)
         changed += [name] if application != before else []
     return encode(DataServicesResult(bool(changed), changed))

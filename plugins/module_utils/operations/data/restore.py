@@ -13,7 +13,7 @@ from pathlib import Path
 from ...data import trees
 from ...data.layout import Destination, Download, Layout
 from ...data.lineage import write_lineage
-from ...data.locations import Volumes, name_of
+from ...data.locations import Volumes
 from ...data.lock import exclusive
 from ...data.restore_records import RestoreRecords
 from ...data.staging import Staging
@@ -25,18 +25,21 @@ from ...host.disk import require_room
 from ...module import Host
 from ...results.data_restore import DataRestoreResult, RestoredData
 from ...results.steps import steps_taken
-from ...wait import watch
 from ..recovery.obstacles import Obstacles
+from .cancel import CANCEL_STEPS
 from .download import Downloader, image_name
-from .restore_checks import RestoreChecks, require_movable
+from .restore_checks import RestoreChecks, require_movable, require_unused
 
 _ATTEMPTED = "restore data on this node"
 
 
 def restore_data(host: Host) -> DataRestoreResult:
     state = host.params["state"]
-    has_next_step = state in ("downloaded", "reserved", "moved")
-    with ended_with_controller(), exclusive(host.params["run"], reserve=has_next_step, check=host.check):
+    has_next_step = state in ("downloaded", "reserved", "moved", "reverted")
+    only_reads = host.check or state == "listed"
+    with ended_with_controller(), exclusive(host.params["run"], reserve=has_next_step, check=only_reads):
+        if state in CANCEL_STEPS:
+            return CANCEL_STEPS[state](host)
         if state == "reserved":
             return DataRestoreResult()
         return _DataRestore(host).run()
@@ -233,17 +236,11 @@ class _DataRestore:
             self._layout.require_same_approaches(mount)
 
     def _put_in_place(self) -> None:
-        stagings, timeout = self._stagings, self._params["wait_timeout"]
-        users: dict[Staging, list[Json]] = watch(
-            lambda: self._checks.users(stagings), lambda found: not found, first={}, timeout=timeout
-        )
-        if users:
-            cause = f"{_names_of(users)} still uses the data after {timeout} s"
-            raise Refused(_ATTEMPTED, cause, "Stop it, and run again")
+        stagings = self._stagings
+        require_unused(self._volumes, stagings, replaces=self._replaces, timeout=self._params["wait_timeout"])
         with self._steps.step("move into place"), uninterrupted():
             for staging in sorted(stagings, key=lambda each: each.location.path):  # an outer one first
-                if users := self._checks.users([staging]):
-                    raise Refused(_ATTEMPTED, f"{_names_of(users)} has started meanwhile", "Stop it, and run again")
+                require_unused(self._volumes, [staging], replaces=self._replaces, timeout=0)  # a deployment is quick
                 staging.put_in_place()
 
     def _unregistered(self) -> list[Destination]:
@@ -342,10 +339,6 @@ class _DataRestore:
                     staging.discard()
                     former.remove()
         return is_found
-
-
-def _names_of(users: t.Mapping[Staging, list[Json]]) -> str:
-    return ", ".join(sorted({name_of(container) for containers in users.values() for container in containers}))
 
 
 @contextlib.contextmanager

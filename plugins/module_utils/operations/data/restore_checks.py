@@ -19,6 +19,7 @@ from ...engine.model import Json
 from ...errors import Refused, SwarmError
 from ...host.disk import require_room
 from ...module import Host
+from ...wait import watch
 from .download import Downloader, image_name
 
 _IMAGE_REMEDY = (
@@ -35,26 +36,7 @@ class RestoreChecks:
         self._image_problems: dict[str, str] = {}
 
     def users(self, stagings: t.Iterable[Staging]) -> dict[Staging, list[Json]]:
-        """The started containers that use each location, if there are any.
-
-        One that mounts a directory around the location counts only if data may be replaced. Otherwise a running service would
-        keep an inner copy from being restored to a place that is still empty.
-        """
-        at, at_or_below = collections.defaultdict(list), collections.defaultdict(list)
-        for path, container in self._volumes.users():
-            if any(name.startswith(trees.OWN_PREFIX) for name in path.parts):
-                continue  # the restore command of a killed run, in its workspace
-            at[path].append(container)
-            for directory in (path, *path.parents):
-                at_or_below[directory].append((path, container))
-        found = {}
-        for staging in stagings:
-            containers = [container for path, container in at_or_below[staging.location.path] if staging.covers(path)]
-            if self._host.params["existing"] == "set_aside":
-                containers += [container for parent in staging.location.path.parents for container in at[parent]]
-            if containers:
-                found[staging] = list({name_of(each): each for each in containers}.values())
-        return found
+        return users_of(self._volumes, stagings, replaces=self._host.params["existing"] == "set_aside")
 
     def in_use(self, stagings: t.Iterable[Staging]) -> t.Iterator[SwarmError]:
         """An error for each location with a user that is not stopped for the restore."""
@@ -118,3 +100,42 @@ def require_movable(staging: Staging) -> None:
         raise Refused(attempted, f"{disk} is not a directory", "Move it away, and run again")
     if not os.access(disk, os.W_OK):
         raise Refused(attempted, f"{disk} is read-only", "Make it writable, and run again")
+
+
+def users_of(volumes: Volumes, stagings: t.Iterable[Staging], *, replaces: bool) -> dict[Staging, list[Json]]:
+    """The started containers that use each location, if there are any.
+
+    One that mounts a directory around the location counts only if data may be replaced. Otherwise a running service would
+    keep an inner copy from being restored to a place that is still empty.
+    """
+    at, at_or_below = collections.defaultdict(list), collections.defaultdict(list)
+    for path, container in volumes.users():
+        if any(name.startswith(trees.OWN_PREFIX) for name in path.parts):
+            continue  # the restore command of a killed run, in its workspace
+        at[path].append(container)
+        for directory in (path, *path.parents):
+            at_or_below[directory].append((path, container))
+    found = {}
+    for staging in stagings:
+        containers = [container for path, container in at_or_below[staging.location.path] if staging.covers(path)]
+        if replaces:
+            containers += [container for parent in staging.location.path.parents for container in at[parent]]
+        if containers:
+            found[staging] = list({name_of(each): each for each in containers}.values())
+    return found
+
+
+def require_unused(volumes: Volumes, stagings: t.Sequence[Staging], *, replaces: bool, timeout: float) -> None:
+    """Wait until no container uses these locations. Raises Refused."""
+    users: dict[Staging, list[Json]] = users_of(volumes, stagings, replaces=replaces)
+    if users and timeout:
+        users = watch(
+            lambda: users_of(volumes, stagings, replaces=replaces),
+            lambda found: not found,
+            first=users,
+            timeout=timeout,
+        )
+    if users:
+        names = sorted({name_of(container) for containers in users.values() for container in containers})
+        cause = f"{', '.join(names)} still uses the data after {timeout:g} s"
+        raise Refused("restore data on this node", cause, "Stop it, and run again")

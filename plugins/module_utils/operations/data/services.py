@@ -49,7 +49,9 @@ def stop(host: Host) -> DataServicesResult:
     _require_no_maintenance(host, nodes)
     for wanted in host.params["services"]:
         now = engine.service(wanted["id"])["Spec"]
-        stopped = _stopped(now, wanted, host.params["recovery_point"], [node.id for node in nodes])
+        stopped = _stopped(
+            now, wanted, wanted["recovery_point"] or host.params["recovery_point"], [node.id for node in nodes]
+        )
         if _essence(stopped) != _essence(now):
             changed.append(now["Name"])
             if not host.check:

@@ -1,0 +1,104 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The steps on one host that cancel an unfinished restore. They need neither its plan nor the repository."""
+
+from __future__ import annotations
+
+import contextlib
+import typing as t
+
+from ...data import trees
+from ...data.docker_command import DockerCommand
+from ...data.leftover import Leftover
+from ...data.lineage import read_lineages
+from ...data.locations import Location, Volumes
+from ...data.workspace import remove_leftovers
+from ...engine.storage import LocalData
+from ...errors import Refused
+from ...host.critical import uninterrupted
+from ...module import Host
+from ...results.data_restore import DataRestoreResult, StagedData
+from .restore_checks import require_unused
+
+_ATTEMPTED = "cancel the restore on this node"
+
+
+def list_staged(host: Host) -> DataRestoreResult:
+    return DataRestoreResult(staged=[_described(each) for each in _search(host, _volumes_of(host))])
+
+
+def revert(host: Host) -> DataRestoreResult:
+    """Give the locations of the option data their previous data back."""
+    volumes = _volumes_of(host)
+    given = (Leftover(volumes, volumes.locate(data)) for data in host.params["data"])
+    begun = [each for each in given if each.progress in ("moving", "moved")]
+    for leftover in begun:
+        if leftover.lacks_previous_data:
+            cause = f"the previous data of {leftover.location} is no longer in {leftover.set_aside}"
+            raise Refused(_ATTEMPTED, cause, "Put it back there, or finish the restore")
+    result = DataRestoreResult(changed=bool(begun), staged=[_described(each) for each in begun])
+    if host.check:
+        return result
+    require_unused(volumes, begun, replaces=True, timeout=host.params["wait_timeout"])
+    with uninterrupted():
+        for leftover in begun:
+            require_unused(volumes, [leftover], replaces=True, timeout=0)
+            leftover.revert()
+    return result
+
+
+def discard(host: Host) -> DataRestoreResult:
+    """Remove all downloads and records of restores."""
+    volumes = _volumes_of(host)
+    found = _search(host, volumes)
+    for leftover in found:
+        if leftover.progress == "moving":
+            raise Refused(_ATTEMPTED, f"{leftover.location} is half replaced", "Revert it first")
+    result = DataRestoreResult(changed=bool(found), staged=[_described(each) for each in found])
+    if host.check:
+        return result
+    if any(each.progress == "unused" for each in found):  # the restore command of a killed run may still write there
+        DockerCommand(host.params).remove_one_off()
+    for leftover in found:
+        if kept := leftover.keep_if_written():
+            result.notes.append(f"The restored data of {leftover.location} has been written to, and is kept in {kept}.")
+        leftover.discard()
+    remove_leftovers(volumes, "restore")  # for volumes that do not exist
+    return result
+
+
+CANCEL_STEPS: dict[str, t.Callable[[Host], DataRestoreResult]] = {
+    "listed": list_staged,
+    "reverted": revert,
+    "discarded": discard,
+}
+
+
+def _volumes_of(host: Host) -> Volumes:
+    host.engine.version()  # fails with the reason if the engine is down
+    return Volumes(host.engine, host.state.path.parent)
+
+
+def _search(host: Host, volumes: Volumes) -> list[Leftover]:
+    """The workspaces of all volumes, of the given and the backed-up paths, and of the mounts inside these."""
+    locations = {each.data: each for each in volumes.locate_all()}
+    recorded = ({"kind": each.kind, "source": each.source} for each in read_lineages(volumes.root))
+    for data in (*host.params["data"], *recorded):
+        if LocalData(data["kind"], data["source"]) not in locations:
+            with contextlib.suppress(Refused):  # no restore can have used it either
+                location = volumes.locate(data)
+                locations[location.data] = location
+    paths = {each.path for each in locations.values()}
+    for path in trees.mount_points():
+        if not paths.isdisjoint(path.parents):
+            mount = LocalData("bind mount", str(path))
+            locations.setdefault(mount, Location(mount, path))
+    leftovers = (Leftover(volumes, locations[data]) for data in sorted(locations))
+    return [each for each in leftovers if each.workspace.path.exists()]
+
+
+def _described(leftover: Leftover) -> StagedData:
+    location = leftover.location
+    set_aside = leftover.set_aside
+    return StagedData(location.data.kind, location.data.source, str(location.path), leftover.progress, set_aside)

@@ -1,0 +1,160 @@
+---
+- name: Read the recovery point
+  quorate.swarm.swarm_recovery_point:
+    step: read
+    with_retired: true
+    cluster_ids: ["{{ __restore_data_begin.cluster_id }}"]
+  register: __restore_data_point
+  run_once: true
+
+- name: Decide where the data goes
+  quorate.swarm.swarm_plan:
+    operation: restore_data
+    seen: [__restore_data_info, __restore_data_staged, __restore_data_point]
+  register: __restore_data_plan
+  run_once: true
+
+- name: Check the repository, the snapshots and the free space
+  quorate.swarm.swarm_data_restore: &data
+    state: downloaded
+    snapshots: "{{ __restore_data_plan.steps[inventory_hostname].snapshots }}"
+    images: "{{ __restore_data_plan.steps[inventory_hostname].images }}"
+    services: "{{ __restore_data_plan.services | map(attribute='id') | list }}"
+    existing: set_aside
+    resume: "{{ __restore_data_plan.resume }}"
+    run: "{{ __restore_data_begin.run }}"
+  check_mode: true
+  changed_when: false
+  register: __restore_data_checked
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- the next task names the obstacles of all hosts
+  when: inventory_hostname in __restore_data_plan.steps
+
+- name: Show the plan, and check that it was confirmed
+  quorate.swarm.swarm_plan:
+    operation: restore_data
+    phase: ask
+    seen: [__restore_data_plan, __restore_data_checked]
+  run_once: true
+
+- name: Replace the data
+  when: not ansible_check_mode
+  block:
+    - name: Download the data while the services still run
+      quorate.swarm.swarm_data_restore: *data
+      register: __restore_data_downloaded
+      ignore_unreachable: true
+      ignore_errors: true # noqa ignore-errors -- likewise
+      when: inventory_hostname in __restore_data_plan.steps
+
+    - name: Renew the reservation of the hosts that have waited for others
+      quorate.swarm.swarm_data_restore:
+        state: reserved
+        run: "{{ __restore_data_begin.run }}"
+      register: __restore_data_reserved
+      ignore_unreachable: true
+      ignore_errors: true # noqa ignore-errors -- likewise
+      when:
+        - inventory_hostname in __restore_data_plan.steps
+        - __restore_data_downloaded is success
+
+    - name: Check that every host has its data
+      quorate.swarm.swarm_plan:
+        operation: restore_data
+        phase: downloaded
+        seen: [__restore_data_plan, __restore_data_downloaded, __restore_data_reserved]
+      run_once: true
+
+    - name: Stop the services that use the data
+      quorate.swarm.swarm_data_services: &stop
+        state: stopped
+        services: "{{ __restore_data_plan.services }}"
+        recovery_point: "{{ __restore_data_plan.point }}"
+      delegate_to: "{{ __restore_data_begin.manager }}"
+      run_once: true
+      when: __restore_data_plan.services | length > 0
+
+    - name: Set the current data aside, and move the restored data into place
+      quorate.swarm.swarm_data_restore: &move
+        state: moved
+        snapshots: "{{ __restore_data_plan.steps[inventory_hostname].snapshots }}"
+        services: "{{ __restore_data_plan.services | map(attribute='id') | list }}"
+        existing: set_aside
+        resume: true
+        run: "{{ __restore_data_begin.run }}"
+      register: __restore_data_restored
+      ignore_unreachable: true
+      ignore_errors: true # noqa ignore-errors -- likewise
+      when: inventory_hostname in __restore_data_plan.steps
+
+    - name: Stop the services that a deployment has started meanwhile
+      quorate.swarm.swarm_data_services: *stop
+      delegate_to: "{{ __restore_data_begin.manager }}"
+      register: __restore_data_stopped_again
+      run_once: true
+      ignore_unreachable: true
+      ignore_errors: true # noqa ignore-errors -- likewise
+      when: __restore_data_plan.services | length > 0
+
+    - name: Move the data that their tasks have kept in use
+      quorate.swarm.swarm_data_restore: *move
+      register: __restore_data_moved_again
+      ignore_unreachable: true
+      ignore_errors: true # noqa ignore-errors -- likewise
+      when:
+        - inventory_hostname in __restore_data_plan.steps
+        - __restore_data_stopped_again is changed
+
+    - name: Check that all data is in place
+      quorate.swarm.swarm_plan:
+        operation: restore_data
+        phase: replaced
+        seen: [__restore_data_plan, __restore_data_restored, __restore_data_stopped_again, __restore_data_moved_again]
+      run_once: true
+
+    - name: Start the services on the nodes with their data
+      quorate.swarm.swarm_data_services:
+        state: started
+        services: "{{ __restore_data_plan.services }}"
+        recovery_point: "{{ __restore_data_plan.point }}"
+      delegate_to: "{{ __restore_data_begin.manager }}"
+      register: __restore_data_started
+      run_once: true
+      ignore_unreachable: true
+      ignore_errors: true # noqa ignore-errors -- the report fails
+      when: __restore_data_plan.services | length > 0
+
+    - name: Remove the records of the progress
+      quorate.swarm.swarm_data_restore:
+        state: cleaned
+        run: "{{ __restore_data_begin.run }}"
+        snapshots: "{{ __restore_data_plan.steps[inventory_hostname].snapshots }}"
+      ignore_unreachable: true
+      when:
+        - inventory_hostname in __restore_data_plan.steps
+        - __restore_data_started is success
+        - __restore_data_started is not unreachable
+
+    - name: Check the applications
+      ansible.builtin.include_role:
+        name: quorate.swarm.swarm
+        tasks_from: applications/check.yml
+      vars:
+        swarm_operation: restore_data
+        swarm_seen: [__restore_data_info, __restore_data_begin, __restore_data_plan]
+      when: __restore_data_started is success
+
+    - name: Report what was restored
+      quorate.swarm.swarm_plan:
+        operation: restore_data
+        phase: report
+        seen: [__restore_data_plan, __restore_data_restored, __restore_data_moved_again, __restore_data_started,
+               __swarm_applications]
+      register: __restore_data_report
+      run_once: true
+
+    - name: Fail when a service does not run
+      ansible.builtin.fail:
+        msg: "{{ __restore_data_report.failures | join('\n') }}"
+      run_once: true
+      when: __restore_data_report.failures | length > 0

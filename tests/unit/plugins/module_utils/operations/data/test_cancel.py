@@ -1,0 +1,144 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""An unfinished restore is found on the host without its plan, and can be taken back from any point."""
+
+from __future__ import annotations
+
+import hashlib
+import itertools
+import os
+import time
+
+import pytest
+
+from ansible_collections.quorate.swarm.tests.unit.data_node import Copies, DataNode, bind, files, volume, write
+
+OLD = {"both": "old", "only old": "old", "sub/file": "old"}
+NEW = {"both": "new", "only new": "new", "sub/other": "new"}
+
+
+@pytest.fixture
+def node(tmp_path, api, monkeypatch, run_module, clock):
+    made = DataNode(tmp_path, api, monkeypatch, run_module)
+    made.copies = Copies(monkeypatch)
+    return made
+
+
+def download(node, kind, name="db"):
+    """Returns the data as the module takes it, its snapshots, and its path."""
+    path = node.data(name) if kind == "volume" else node.srv / name
+    if kind == "volume":
+        node.add_volume(name, OLD)
+    elif kind == "mount point":
+        node.mount(path, OLD)
+    else:
+        write(path, OLD)
+    data = [volume(name) if kind == "volume" else bind(path)]
+    snapshots = [node.copies.tree({**data[0], "lineage": "restored"}, NEW)]
+    if kind == "nested":
+        data.append(bind(path / "sub"))
+        snapshots.append(node.copies.tree(data[1], {"other": "new"}))
+    assert node.restore(*snapshots, state="downloaded", existing="set_aside")["changed"]
+    return data, snapshots, path
+
+
+def move(node, snapshots):
+    return node.restore(*snapshots, state="moved", existing="set_aside", resume=True)
+
+
+def progress(node, data=()):
+    return {each["source"]: each["progress"] for each in node.restore(state="listed", data=list(data))["staged"]}
+
+
+def cancel(node, data):
+    for state in ("reverted", "discarded"):
+        result = node.restore(state=state, data=data)
+        assert not result.get("failed"), result["msg"]
+    return result
+
+
+def test_the_progress_of_each_volume_is_listed(node):
+    download(node, "volume", "waiting")
+    move(node, download(node, "volume", "done")[1])
+    node.add_volume("untouched", OLD)
+    assert progress(node) == {"waiting": "downloaded", "done": "moved"}
+
+
+@pytest.mark.parametrize("kind", ["volume", "directory", "mount point", "nested"])
+def test_a_move_that_is_killed_at_any_change_is_taken_back(node, kind):
+    for changes in itertools.count():
+        data, snapshots, path = download(node, kind, f"db{changes}")
+        was_killed = node.killed_after(changes, lambda own=snapshots: move(node, own))
+        if files(path) not in (OLD, NEW):
+            states = set(progress(node, data).values())
+            assert "moving" in states or states == {"moved", "downloaded"}
+        cancel(node, data)
+        assert files(path, everything=True) == OLD and not node.leftovers(), changes
+        assert not [*node.folder.rglob("*before-restore*"), *node.folder.rglob("quorate-swarm-lineage*.json")]
+        assert not list(node.root.glob("quorate-swarm-lineage/*.json"))
+        if not was_killed:
+            break
+
+
+@pytest.mark.parametrize("kind", ["volume", "nested"])
+@pytest.mark.parametrize("then", ["cancel", "finish"])
+def test_a_killed_cancellation_can_be_repeated_and_the_restore_can_still_be_finished(node, kind, then):
+    for changes in itertools.count():
+        data, snapshots, path = download(node, kind, f"db{changes}")
+        move(node, snapshots)
+        was_killed = node.killed_after(changes, lambda own=data: node.restore(state="reverted", data=own))
+        if then == "finish":
+            move(node, snapshots)
+            assert files(path) == NEW, changes
+        cancel(node, data)
+        assert files(path) == OLD, changes
+        if not was_killed:
+            break
+
+
+def test_restored_data_that_was_written_to_is_set_aside(node):
+    data, snapshots, path = download(node, "directory")
+    move(node, snapshots)
+    write(path / "order", "acknowledged")
+    os.utime(path / "order", (time.time() + 5, time.time() + 5))
+    (note,) = cancel(node, data)["notes"]
+    (aside,) = node.srv.glob("db.before-restore-*")
+    assert files(path) == OLD and (aside / "order").read_text() == "acknowledged" and str(aside) in note
+
+
+def test_nothing_is_taken_back_under_a_container_or_without_the_previous_data(node):
+    data, snapshots, path = download(node, "directory")
+    move(node, snapshots)
+    node.start("app", path)
+    assert "app" in node.restore(state="reverted", data=data, wait_timeout=3)["msg"]
+    node.containers.clear()
+    next(node.srv.glob("db.before-restore-*")).rename(node.srv / "elsewhere")
+    assert node.restore(state="reverted", data=data)["error"] == "refused" and files(path) == NEW
+
+
+def test_check_mode_changes_nothing(node):
+    data, snapshots, path = download(node, "volume")
+    move(node, snapshots)
+    assert all(node.restore(state=state, data=data, check=True)["changed"] for state in ("reverted", "discarded"))
+    assert files(path) == NEW and progress(node) == {"db": "moved"}
+
+
+def test_half_moved_data_is_not_discarded(node):
+    data, snapshots, dummy = download(node, "mount point")
+    node.killed_after(5, lambda: move(node, snapshots))
+    assert list(progress(node, data).values()) == ["moving"]
+    assert node.restore(state="discarded", data=data)["error"] == "refused" and node.leftovers()
+
+
+def test_the_files_of_the_first_release_are_understood(node):
+    """Release 1.0.0 was killed in a mount point, after it had moved one of the restored files into place."""
+    path = node.srv / "disk"
+    aside = path / ".quorate-swarm-before-restore-20260131T091500Z"
+    workspace = path / f".quorate-swarm-restore-{hashlib.sha256(f'bind mount {path}'.encode()).hexdigest()[:12]}"
+    node.mount(path, {"both": "new"})
+    write(aside, OLD)
+    write(workspace, {"content": {"only new": "new"}, "ready": "ab" * 32, "aside": str(aside), "emptied": ""})
+    assert progress(node, [bind(path)]) == {str(path): "moving"}
+    cancel(node, [bind(path)])
+    assert files(path, everything=True) == OLD

@@ -313,7 +313,6 @@ data:
     storage: {description: What M(quorate.swarm.swarm_storage_info) returns as C(storage)., type: dict}
 applications:
   description: What the applications are judged by, with O(gather=applications). Null when it cannot be read.
-    local_networks: {description: "The networks of this engine alone, each with C(name) and C(subnets).", type: list, elements: dict}
   returned: success
   type: dict
   version_added: 1.1.0
@@ -321,6 +320,7 @@ applications:
     storage: {description: "The volumes and task containers of this host, as M(quorate.swarm.swarm_storage_info) returns them.", type: dict}
     local_tasks: {description: IDs of the tasks whose containers run on this host., type: list, elements: str}
     listening: {description: "The ports bound on all addresses, such as V(8080/tcp). Null for a remote engine.", type: list, elements: str}
+    local_networks: {description: "The networks of this engine alone, each with C(name) and C(subnets).", type: list, elements: dict}
     history: {description: "On a manager, all tasks, including those that have ended.", type: list, elements: dict}
     running: {description: "On a manager, the IDs of the tasks that count in RV(services[].running).", type: list, elements: str}
     on_probation: {description: Those of them that started less than 10 seconds ago., type: list, elements: str}

@@ -1,0 +1,116 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Runs playbooks as an operator does, and keeps their output."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import shutil
+import signal
+import subprocess
+import sys
+import time
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from pathlib import Path
+from typing import Any
+
+from soak.promises import Run
+
+_REUSE_MODULES = Path(__file__).resolve().parents[1] / "scenarios/helpers/callback/reuse_modules.py"
+#: Seconds after which a run counts as hanging.
+TIME_LIMIT = 420
+#: A line of the summary callback for a step that has changed something or takes long.
+_PROGRESS = re.compile(r"^\[\d\d:\d\d\] ", re.MULTILINE)
+
+
+class Process:
+    """A playbook that is running."""
+
+    def __init__(self, playbook: str, process: subprocess.Popen[bytes], log: Path) -> None:
+        self.playbook = playbook
+        self.log = log
+        self.has_hung = False
+        self.began = time.monotonic()
+        self._process = process
+
+    def wait_for_step(self, number: int) -> bool:
+        """Wait until it has reported so many steps. Returns False if it ends before."""
+        while self._process.poll() is None and time.monotonic() < self.began + TIME_LIMIT:
+            if len(_PROGRESS.findall(self.log.read_text(errors="replace"))) >= number:
+                return True
+            time.sleep(0.05)
+        return False
+
+    def kill(self) -> None:
+        """Kill it with its workers, each of which has a session of its own since ansible-core 2.19."""
+        if self._process.poll() is not None:
+            return
+        pid = self._process.pid
+        with suppress(OSError):
+            os.kill(pid, signal.SIGSTOP)
+            for worker in Path(f"/proc/{pid}/task/{pid}/children").read_text().split():
+                with suppress(OSError):
+                    os.killpg(int(worker), signal.SIGKILL)
+        with suppress(OSError):
+            os.killpg(pid, signal.SIGKILL)
+
+    def finish(self) -> Run:
+        try:
+            self._process.wait(max(0, self.began + TIME_LIMIT - time.monotonic()))
+        except subprocess.TimeoutExpired:
+            self.has_hung = True
+            self.kill()
+        return Run(self.playbook, self._process.wait(), self.log.read_text(errors="replace"))
+
+
+class Controller:
+    """Runs the collection below *collections* in the directory *home*. Packed modules are kept in *cache*."""
+
+    def __init__(self, collections: Path, home: Path, cache: Path) -> None:
+        self.home = home
+        self.inventory = home / "inventory"
+        self._roles = collections / "ansible_collections/quorate/swarm/roles"
+        (home / "ansible.cfg").touch()
+        (home / "callback").mkdir()
+        shutil.copy(_REUSE_MODULES, home / "callback")
+        self._environment = {
+            "ANSIBLE_CALLBACK_PLUGINS": str(home / "callback"),
+            "ANSIBLE_COLLECTIONS_PATH": str(collections),
+            "ANSIBLE_FORKS": "10",
+            "ANSIBLE_NOCOLOR": "true",
+            "ANSIBLE_STDOUT_CALLBACK": "quorate.swarm.summary",
+            "HOME": str(home),
+            "LC_ALL": "C.UTF-8",
+            "PATH": os.environ["PATH"],
+            "PYTHONUNBUFFERED": "1",
+            "QUORATE_MODULE_CACHE": str(cache),
+        }
+
+    def has(self, playbook: str) -> bool:
+        """An earlier release lacks some playbooks."""
+        return (self._roles / playbook).is_dir()
+
+    def takes_confirmation(self, playbook: str) -> bool:
+        return f" {playbook}_confirmed:" in (self._roles / playbook / "meta/argument_specs.yml").read_text()
+
+    def start(self, playbook: str, variables: Mapping[str, Any], args: Sequence[str], log: Path) -> Process:
+        file = self.home / f"{log.stem}.json"
+        file.write_text(json.dumps(variables))
+        program = str(Path(sys.executable).with_name("ansible-playbook"))
+        command = [program, "-i", str(self.inventory), "-e", f"@{file}", *args, f"quorate.swarm.{playbook}"]
+        with log.open("w") as output:
+            process = subprocess.Popen(
+                ["setpriv", "--pdeathsig=KILL", *command],
+                cwd=self.home,
+                env=self._environment,
+                stdin=subprocess.DEVNULL,
+                stdout=output,
+                stderr=subprocess.STDOUT,
+                start_new_session=True,
+            )
+        return Process(playbook, process, log)

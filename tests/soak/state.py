@@ -1,0 +1,186 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What can be seen of a lab at one moment, through the Engine API, on the disks, and by requests between tasks."""
+
+from __future__ import annotations
+
+import hashlib
+import http.client
+import json
+import os
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+from soak.records import SUFFIX, Copy, copies_in
+from soak.stacks import MESH, NETWORK, PAGE_SIZE, Json
+
+from quorate_lab import Host, LabError
+from quorate_lab.process import in_parallel
+
+
+@dataclass(frozen=True)
+class Task:
+    """A running container of a service. The slot of a global service is the name of its host."""
+
+    service: str
+    slot: str
+    host: str
+    container: str
+    #: What it reads in its mounts, by stream.
+    copies: dict[str, Copy] = field(default_factory=dict)
+    is_paused: bool = False
+    pid: int = 0
+    address: str = ""
+
+
+@dataclass(frozen=True)
+class Machine:
+    """A host. Of one without power, only its disks are seen."""
+
+    name: str
+    #: `manager`, `worker`, or the engine's word for any other state; `down` if it does not answer.
+    role: str = "down"
+    node_id: str = ""
+    #: Changes when the engine restarts.
+    engine: str = ""
+    tasks: tuple[Task, ...] = ()
+    #: The labels of each volume.
+    volumes: dict[str, dict[str, str]] = field(default_factory=dict)
+    #: All records on its disks, whether a task uses them or not.
+    copies: tuple[Copy, ...] = ()
+    #: Directories of swarm state beside the one in use.
+    states_set_aside: frozenset[str] = frozenset()
+    archives: frozenset[str] = frozenset()
+
+
+@dataclass(frozen=True)
+class Swarm:
+    """The answers of a manager that has a quorum."""
+
+    manager: str
+    settings: Json
+    nodes: list[Json]
+    services: dict[str, Json]
+    #: The IDs of secrets and networks, by name.
+    objects: dict[str, str]
+
+
+@dataclass(frozen=True)
+class State:
+    machines: dict[str, Machine]
+    swarm: Swarm | None = None
+
+    @property
+    def tasks(self) -> list[Task]:
+        return [task for machine in self.machines.values() for task in machine.tasks]
+
+
+def get(host: Host, path: str, timeout: float = 15) -> Any:
+    """The engine's answer, or None if there is none or it is an error."""
+    try:
+        status, answer = host.api("GET", path, timeout=timeout)
+    except (OSError, LabError, http.client.HTTPException):
+        return None
+    return answer if status == 200 else None
+
+
+def observe(hosts: Sequence[Host], *, has_quorum: bool = True) -> State:
+    """Look at the hosts. Without *has_quorum*, managers are not asked what they would not answer."""
+    machines = {machine.name: machine for machine in in_parallel(_machine, hosts)}
+    managers = [host for host in hosts if has_quorum and machines[host.name].role == "manager"]
+    return State(machines, next(filter(None, map(_swarm, managers)), None))
+
+
+def _swarm(host: Host) -> Swarm | None:
+    answers = []
+    for path in ("/swarm", "/nodes", "/services", "/secrets", "/networks"):
+        answers.append(get(host, path))
+        if answers[-1] is None:
+            return None
+    settings, nodes, services, secrets, networks = answers
+    objects = {secret["Spec"]["Name"]: secret["ID"] for secret in secrets}
+    objects |= {network["Name"]: network["Id"] for network in networks if network["Scope"] == "swarm"}
+    return Swarm(host.name, settings, nodes, {service["Spec"]["Name"]: service for service in services}, objects)
+
+
+def _machine(host: Host) -> Machine:
+    on_disk: Json = {
+        "copies": tuple(_copies_below(host.docker_directory / "volumes", host.disk / "srv")),
+        "states_set_aside": frozenset(path.name for path in host.docker_directory.glob("swarm.*")),
+        "archives": frozenset(path.name for path in host.disk.glob("var/backups/quorate-swarm*/*")),
+    }
+    try:  # a request would start a stopped engine through its socket
+        engine = (host.disk / "run/docker.pid").read_text().strip()
+    except OSError:
+        return Machine(host.name, **on_disk)
+    info = get(host, "/info", timeout=30) if (host.disk / "proc" / engine).exists() else None
+    if info is None:
+        return Machine(host.name, **on_disk)
+    role = info["Swarm"]["LocalNodeState"]
+    if role == "active":
+        role = "manager" if info["Swarm"]["ControlAvailable"] else "worker"
+    tasks = filter(None, (_task(host, container) for container in get(host, "/containers/json") or []))
+    volumes = {each["Name"]: each["Labels"] or {} for each in (get(host, "/volumes") or {}).get("Volumes") or []}
+    return Machine(host.name, role, info["Swarm"]["NodeID"], f"{host.pid}/{engine}", tuple(tasks), volumes, **on_disk)
+
+
+def _copies_below(*roots: Path) -> Iterator[Copy]:
+    for root in roots:
+        for directory, dummy, names in os.walk(root):
+            for name in names:
+                if name.endswith(SUFFIX):
+                    yield from _copies_of(Path(directory, name))
+
+
+def _copies_of(file: Path) -> list[Copy]:
+    with suppress(OSError):
+        return copies_in(file.read_bytes())
+    return []
+
+
+def _task(host: Host, container: Json) -> Task | None:
+    name = container["Labels"].get("com.docker.swarm.task.name")
+    details = get(host, f"/containers/{container['Id']}/json") if name else None
+    if not details or not details["State"]["Pid"]:
+        return None
+    service, slot, dummy = name.split(".")
+    pid = details["State"]["Pid"]
+    root = host.disk / f"proc/{pid}/root"
+    files = [root / mount["Destination"].lstrip("/") / f"{service}{SUFFIX}" for mount in details["Mounts"]]
+    return Task(
+        service=service,
+        slot=slot if slot.isdigit() else host.name,
+        host=host.name,
+        container=container["Id"][:12],
+        copies={copy.stream: copy for file in files for copy in _copies_of(file)},
+        is_paused=details["State"]["Paused"],
+        pid=pid,
+        address=details["NetworkSettings"]["Networks"].get(NETWORK, {}).get("IPAddress", ""),
+    )
+
+
+def broken_links(hosts: Sequence[Host], state: State) -> list[tuple[str, str]]:
+    """The pairs of hosts where the task on the first cannot resolve the task on the second, or fetch its page."""
+    by_name = {host.name: host for host in hosts}
+    tasks = [task for task in state.tasks if task.service == MESH]
+
+    def unreached(task: Task) -> list[tuple[str, str]]:
+        peers = [peer for peer in tasks if peer.host != task.host]
+        script = f"""
+            for address in $(timeout 3 nslookup -type=a tasks.{MESH} | sed -n 's/^Address: //p'); do
+                echo $address $(timeout 3 wget -qO- http://$address/page | wc -c) &
+            done; wait"""
+        enter = ["nsenter", f"--target={task.pid}", "--net", "--mount", "/bin/sh", "-c", script]
+        answers = by_name[task.host].run(enter, check=False).stdout.splitlines() if peers else []
+        return [(task.host, peer.host) for peer in peers if f"{peer.address} {PAGE_SIZE}" not in answers]
+
+    return [pair for pairs in in_parallel(unreached, tasks) for pair in pairs]
+
+
+def digest(value: object) -> str:
+    return hashlib.sha256(json.dumps(value, sort_keys=True, default=sorted).encode()).hexdigest()[:12]

@@ -155,6 +155,18 @@ def test_maintain_stops_after_the_first_node_that_breaks_something(site):
     assert "published_port_closed" in run.failures["m1"]
 
 
+def test_maintain_ends_with_a_check_on_all_hosts(site):
+    run_web(site.world, port=8080)
+
+    def the_last_node_breaks_another(host, module):
+        if host == "w2":
+            site.world.hosts["w1"]["closed_ports"] = [8080]
+
+    options = {"maintain_engine_version": "newest", "maintain_allow_outage": True, "maintain_confirmed": True}
+    run = Run(site.world, "maintain", options, on_step=the_last_node_breaks_another)
+    assert "published_port_closed" in run.failures["m1"]
+
+
 def test_a_remedy_of_health_fails_if_it_breaks_a_service(tmp_path):
     site = Site(tmp_path, None)
     site.world.add_swarm(RED, ["m1", "m2", "m3"])

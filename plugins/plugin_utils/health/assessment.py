@@ -62,6 +62,7 @@ CHECKS: tuple[t.Callable[[Context], Findings], ...] = (
     engines.check_versions,
     engines.check_known_defects,
     network.check_ingress,
+    network.check_host_networking,
     services.check_tasks,
     services.check_stuck_tasks,
     services.check_left_data,

@@ -18,6 +18,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.model im
     NEW_TURNS,
     TURNS,
     AbandonedNode,
+    Checked,
     CleanupPlan,
     InspectionPlan,
     MaintainPlan,
@@ -153,9 +154,19 @@ def report(play: Play) -> MaintainReport:
             f", because {options.minutes} minutes have passed. Run again to continue" if is_out_of_time(play) else ""
         )
         result.lines.append(f"not started: {', '.join(waiting)}{reason}")
-    result.failures += [*decided.left_out, *backup_problems(play).values()]
+    result.failures += [*decided.left_out, *backup_problems(play).values(), *_broken_at_the_end(play, decided)]
     result.rebalance = options.rebalance and bool(decided.nodes) and not waiting and not play.check
     return result
+
+
+def _broken_at_the_end(play: Play, decided: MaintainPlan) -> list[str]:
+    """The failures of the last check of the applications, in the swarms that no earlier check has stopped."""
+    if not decided.nodes:  # then there was no check
+        return []
+    checked = play.outcome("applications", Checked).value or Checked({})
+    steps = decided.nodes.items()
+    stopped = {step.cluster_id for host, step in steps if NodeProgress(play, host).broken_applications(step.cluster_id)}
+    return [text for cluster_id, texts in checked.broken.items() if cluster_id not in stopped for text in texts]
 
 
 def _cleaned_up(play: Play) -> set[str]:

@@ -153,6 +153,15 @@
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the report has it
 
+- name: Check the applications on all hosts
+  ansible.builtin.include_role:
+    name: quorate.swarm.swarm
+    tasks_from: applications/check.yml
+  vars:
+    swarm_operation: maintain
+    swarm_seen: [__health_info, __health_again]
+  when: __maintain_plan.nodes | length > 0
+
 - name: Report the result for each node
   quorate.swarm.swarm_plan:
     operation: maintain
@@ -171,6 +180,7 @@
       - ansible_failed_task
       - __maintain_now
       - __maintain_rest
+      - __swarm_applications
   register: __maintain_report
   run_once: true
 
@@ -181,12 +191,3 @@
     rebalance_services: ["*"]
   when: __maintain_report.rebalance
   run_once: "{{ not __maintain_report.rebalance }}" # skipped once, not for each host
-
-- name: Check the applications
-  ansible.builtin.include_role:
-    name: quorate.swarm.swarm
-    tasks_from: applications/after.yml
-  vars:
-    swarm_operation: maintain
-    swarm_seen: [__health_info, __health_again]
-  when: __maintain_plan.nodes | length > 0

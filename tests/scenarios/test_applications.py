@@ -26,7 +26,7 @@ def lab(lab_factory: LabFactory) -> Lab:
     return lab
 
 
-def test_a_drained_node_loses_its_global_task_and_keeps_its_ports(lab: Lab, playbook: RunPlaybook) -> None:
+def test_a_drained_node_loses_its_global_task_without_a_problem(lab: Lab, playbook: RunPlaybook) -> None:
     create_service(lab.hosts["m1"], "agent", "--mode", "global")
     run = playbook(lab, "drain_managers", env=STATS)
     checked = run.stats["quorate_applications"]

@@ -80,8 +80,9 @@ class Comparison:
         return sorted(map(self._judge, found), key=lambda each: not each.fails)
 
     def fails_by_network(self) -> bool:
-        """Whether a problem of the overlay networks would fail the operation."""
-        return any(self._judge(problem).fails for problem in network.problems(self.now))
+        """Whether a problem of the overlay networks, which include the routing mesh, would fail the operation."""
+        ports = [problem for problem in tasks.problems(self.now) if problem.kind == tasks.PORT_CLOSED]
+        return any(self._judge(problem).fails for problem in (*network.problems(self.now), *ports))
 
     def to_watch(self) -> list[Task]:
         """Return the tasks that have just started, and whose crash would fail the operation."""

@@ -86,8 +86,12 @@ def _closed_ports(seen: Observation) -> t.Iterator[Problem]:
     listening: dict[str, set[str]] = {}
     for node in seen.nodes:
         info = seen.info_of(node)
-        ports = info.facts.applications.listening if info and info.facts.applications else None
-        if ports is not None and node.state == "ready":
+        if info is None or info.facts.applications is None or node.state != "ready":
+            continue
+        ports, overlay = info.facts.applications.listening, info.facts.overlay
+        if ports is not None and (
+            overlay is None or overlay.ipvs
+        ):  # without IPVS, which network.py reports, none opens
             listening[seen.name_of(node)] = set(ports)
     for published in seen.applications.published if seen.applications else ():
         if published.mode != "ingress" or published.protocol not in _LISTED_PROTOCOLS:

@@ -136,6 +136,15 @@ def test_a_problem_on_a_host_that_had_not_answered_may_be_old() -> None:
     assert verdict(before, after) == {"published_port_closed": False}
 
 
+@pytest.mark.parametrize("ipvs", [True, False])
+def test_a_closed_port_waits_for_the_overlay_unless_the_kernel_lacks_ipvs(ipvs: bool) -> None:
+    after = swarm()
+    after["n1"]["applications"]["listening"] = []
+    after["n1"]["overlay"] = {"checked_at": 0, "networks": [], "ipvs": ipvs}
+    assert ("published_port_closed" in verdict(swarm(), after)) is ipvs
+    assert bool(phases.decide("applications", play_of(swarm(), after), Expected()).overlay_seconds) is ipvs
+
+
 @pytest.mark.parametrize(("result", "fails"), [({"state": "quorum_lost"}, True), ({"unreachable": True}, False)])
 def test_a_swarm_without_an_answering_manager_is_named(result: dict[str, Any], fails: bool) -> None:
     after = swarm()

@@ -1,0 +1,37 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Backups and bring_back tell the data of a task from the volume that Swarm has created for it on another node."""
+
+from __future__ import annotations
+
+from helpers import markers
+from helpers.data import failure_of
+from helpers.markers import Site
+
+from quorate_lab.process import wait_until
+
+
+def test_the_data_that_a_task_has_left_stays_the_current_one(lab_factory, playbook, tmp_path):
+    with lab_factory(1, 1) as lab:
+        site, manager = Site(lab, playbook, tmp_path / "points"), lab.hosts["m1"]
+        manager.docker("node", "update", "--availability=pause", "m1")
+        markers.create(manager, "db", "db")
+        markers.create(manager, "cache", "cache")
+        before = markers.tasks(lab, 2)
+        manager.docker("node", "update", "--availability=active", "m1")
+        manager.docker("node", "update", "--availability=drain", "w1")
+        wait_until(lambda: {each.host for each in markers.tasks(lab, 2).values()} == {"m1"}, timeout=60, what="a move")
+        manager.docker("node", "update", "--availability=active", "w1")
+        moved = markers.tasks(lab, 2)
+
+        failure = failure_of(site.run("backup_data", "backup_data_give_up=service/cache", check_rc=False))
+        assert "db.1 has left its volume db on w1" in failure
+        assert "cache.1 has left" not in failure
+
+        manager.docker("service", "rm", "db", "cache")
+        markers.tasks(lab, 0)
+        site.run("bring_back", "bring_back=service/db,service/cache", "bring_back_confirmed=true")
+        found = markers.identities(markers.tasks(lab, 2))
+        assert found == {"db.1": before["db.1"].identity, "cache.1": moved["cache.1"].identity}
+        site.back_up()

@@ -140,11 +140,6 @@ def _holds(workloads: Workloads, impact: Impact) -> list[HeldNode]:
     return [HeldNode(node_id, shared_volumes(workloads, node_id)) for node_id in sorted(node_ids)]
 
 
-def possible_hostnames(info: HostInfo) -> frozenset[str]:
-    """The engine's host name, or the host's aliases if the engine is stopped and reports none."""
-    return frozenset([info.hostname]) if info.hostname else info.aliases
-
-
 def predecessor(info: HostInfo, view: HostInfo, removed: t.Sequence[NodeDocument]) -> Node | None:
     """The first removed node of this host's name with labels or an availability to pass on, unless the host has its own."""
 

@@ -11,8 +11,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import enco
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Match
 from ansible_collections.quorate.swarm.plugins.plugin_utils import joining, node_changes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.machines import machine_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.node_steps import HeldNode, JoinStep, delegated_info
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.membership import MembershipOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
@@ -99,8 +101,7 @@ def _is_former(options: MembershipOptions, info: HostInfo, node: Node) -> bool:
     if node.manager or node.id == info.node_id:
         return not node.manager and info.state == "daemon_down"
     is_named = any(entry.get("id") == node.id for entry in options.former)
-    has_name = node.hostname in joining.possible_hostnames(info)
-    return has_name and (is_named or node.address in info.own_addresses)
+    return machine_of(info).matches(node, Match.HOSTNAME if is_named else Match.ADDRESS)
 
 
 def _with_host(play: Play, attempted: str) -> Play:

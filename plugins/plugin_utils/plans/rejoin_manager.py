@@ -11,8 +11,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.address import host_
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.other_runs import run_in_progress
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Match
 from ansible_collections.quorate.swarm.plugins.plugin_utils import joining, node_changes, swarms
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.machines import machine_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.node_changes import NodeRef, node_refs
 from ansible_collections.quorate.swarm.plugins.plugin_utils.node_steps import (
     FinishPlan,
@@ -167,7 +169,7 @@ def _describe_cleanup(target: str, info: HostInfo, swarm: Swarm, replaced: list[
 
 def _is_former(info: HostInfo, node: Node) -> bool:
     """Whether a node has the host's name and one of its addresses."""
-    return node.hostname in joining.possible_hostnames(info) and _is_at(info, node)
+    return machine_of(info).matches(node, Match.ADDRESS)
 
 
 def _is_at(info: HostInfo, node: Node) -> bool:

@@ -68,3 +68,13 @@ def test_a_deployment_after_the_stop_does_not_keep_the_service_from_its_restored
     assert not run.failures
     assert deployments and case.done() and queue_of(site)["slots"] == slots
     assert any("WARNING" in line and "queue" in line for line in run.lines)
+
+
+def test_a_service_that_keeps_crashing_on_the_restored_data_fails_the_restore(site):
+    case = restore_data(site)
+
+    def crash(host, module):
+        site.world.swarms[RED]["running"] = {"queue": {"state": "crashing"}}
+
+    run = Run(site.world, "restore_data", case.options, on_step=crash)
+    assert "queue" in run.failures["m1"] and run.answers["quorate_restore_data"]["good"] is False

@@ -11,6 +11,7 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.other_runs import require_no_restore_on
 from ansible_collections.quorate.swarm.plugins.plugin_utils import swarms
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import expectations
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
@@ -42,6 +43,7 @@ def plan(play: Play) -> DrainPlan:
         workloads = workloads_of(play, swarm.view, swarm.infos.values())
         impact = impact_of(workloads, [node.id for node in targets], Event.DRAIN)
         impact.require_data_stays(_ATTEMPTED, prefix=SITE_PREFIX)
+        require_no_restore_on(_ATTEMPTED, workloads.services, [node.id for node in targets])
         for node in targets:
             unmatched -= _aliases(node, hosts)
             result.lines.append(_describe(node, play.infos.get(hosts.get(node.id, ""), HostInfo())))

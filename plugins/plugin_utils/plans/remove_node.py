@@ -10,6 +10,7 @@ import dataclasses
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.other_runs import require_no_restore_on
 from ansible_collections.quorate.swarm.plugins.plugin_utils import node_changes, swarms
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import expectations
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
@@ -60,6 +61,8 @@ def plan(play: Play) -> RemovalPlan:
     workloads = workloads_of(play, infos[through], infos.values())
     impact = impact_of(workloads, [node_id], Event.DRAIN)
     impact.require_data_stays(f"remove {name}", prefix=SITE_PREFIX)
+    if node and node.state == "ready":
+        require_no_restore_on(f"remove {name}", workloads.services, [node_id])
     result.shared_volumes = shared_volumes(workloads, node_id)
     result.lines = [f"{name}: {through} will remove it from swarm {cluster_id}", *impact.lines()]
     given_up = services_with_data_on(Observation(play, _swarm_of(infos, through)), node_id)

@@ -10,10 +10,11 @@ import typing as t
 
 from ...engine.client import Engine
 from ...engine.model import Json, Node
-from ...engine.restoring_label import being_restored
+from ...engine.restoring_label import being_restored, excluded_nodes, restored_point
 from ...errors import Refused
 from ...moment import moment
 from ..workloads.outage import seconds_of
+from ..workloads.place import recorded_slots
 from .rules import Absence
 
 #: Seconds after which a label is taken for that of an interrupted run.
@@ -29,6 +30,19 @@ def restore_in_progress(attempted: str, services: t.Iterable[Json]) -> Refused |
         return None
     remedy = "Run again when that run has ended. If it was interrupted, run it again, or with restore_data_cancel=true"
     return Refused(attempted, f"restore_data is replacing the data of {', '.join(names)}", remedy, services=names)
+
+
+def require_no_restore_on(attempted: str, services: t.Iterable[Json], node_ids: t.Collection[str]) -> None:
+    """Refuse to take away a node on which a restore will start a task again. Until then, no task shows that need."""
+    restored = (each for each in services if restored_point(each["Spec"]))
+    needing = [
+        each
+        for each in restored
+        if any(key in node_ids for key in (*recorded_slots(each["Spec"]).values(), *excluded_nodes(each["Spec"])))
+    ]
+    refusal = restore_in_progress(attempted, needing)
+    if refusal:
+        raise refusal
 
 
 def run_in_progress(attempted: str, nodes: t.Iterable[Node], services: t.Iterable[Json], now: float) -> Refused | None:

@@ -237,7 +237,7 @@ services:
     id: {description: Service ID., type: str}
     name: {description: Service name., type: str}
     mode: {description: "V(replicated), V(global), V(replicated_job) or V(global_job).", type: str}
-    desired: {description: Desired number of tasks., type: int}
+    desired: {description: Desired number of tasks. A global task that waits for its restart is included., type: int}
     running:
       description:
         - Number of tasks that should run and do run. Unlike in C(docker service ls), a task does not count if its node

@@ -37,6 +37,7 @@ def test_a_drained_node_loses_its_global_task_without_a_problem(lab: Lab, playbo
 def test_maintain_stops_after_the_node_on_which_a_task_crash_loops(
     lab: Lab, playbook: RunPlaybook, tmp_path: Path
 ) -> None:
+    lab.hosts["m1"].docker("node", "update", "--availability", "drain", "m1")
     lab.hosts["m1"].docker(
         *("service", "create", "--quiet", "--no-resolve-image", "--name", "fragile", "--mode", "global"),
         *("--stop-grace-period", "1s", "--mount", "type=bind,source=/srv,target=/host,readonly"),
@@ -47,6 +48,7 @@ def test_maintain_stops_after_the_node_on_which_a_task_crash_loops(
     options = {"maintain_tasks": str(tasks), "maintain_allow_outage": True, "maintain_confirmed": True}
     run = playbook(lab, "maintain", {**options, "swarm_wait_timeout": 25}, check_rc=False, env=STATS)
     assert run.rc != 0
+    assert "quorate_applications" in run.stats, run.readable()
     failed = [each for each in run.stats["quorate_applications"]["problems"] if each["failed"]]
     assert [(each["kind"], each["subject"]) for each in failed] == [("service_below_replicas", "fragile")]
     maintained = [name for name, host in lab.hosts.items() if host.run("ls /srv").stdout.split().count("broken")]

@@ -64,3 +64,20 @@ def is_on_probation(task: Task) -> bool:
 def desired_count(service: Json) -> int:
     """The number of tasks that an entry of GET /services?status=true should have."""
     return int((service.get("ServiceStatus") or {}).get("DesiredTasks") or 0)
+
+
+def with_true_counts(services: t.Iterable[Json], tasks: t.Iterable[Task], running: t.Iterable[Task]) -> list[Json]:
+    """Correct the ServiceStatus of each service.
+
+    Docker leaves a global task out of the desired ones while it waits for its restart, so a crash loop shows as 0/0.
+    """
+    counts = collections.Counter(task.service_id for task in running)
+    wanted = {task.position for task in tasks if task.desired not in REPLACED}
+    positions = collections.Counter(service_id for service_id, dummy in wanted)
+    corrected: list[Json] = []
+    for service in services:
+        status = {**(service.get("ServiceStatus") or {}), "RunningTasks": counts[service["ID"]]}
+        if "Global" in (service["Spec"].get("Mode") or {}):
+            status["DesiredTasks"] = positions[service["ID"]]
+        corrected.append({**service, "ServiceStatus": status})
+    return corrected

@@ -15,7 +15,7 @@ import typing as t
 from ...engine.client import Engine
 from ...engine.model import Json, Node, Task, subnets_of
 from ...engine.placement import REPLACED
-from ...engine.running_tasks import PROBATION, desired_count, is_on_probation, running_tasks
+from ...engine.running_tasks import PROBATION, desired_count, is_on_probation, running_tasks, with_true_counts
 from ...errors import QuorumLost, TimedOut, Unsettled
 from ...host.listening import listening_ports
 from ...module import Host
@@ -37,13 +37,9 @@ class Services:
 
     @functools.cached_property
     def listed(self) -> list[Json]:
-        """The services as the API lists them, but with the number of tasks that really run."""
+        """The services as the API lists them, but with the tasks that really run and really should."""
         services = self.engine.services()
-        counts = collections.Counter(task.service_id for task in self.running) if services else {}
-        return [
-            {**each, "ServiceStatus": {**(each.get("ServiceStatus") or {}), "RunningTasks": counts.get(each["ID"], 0)}}
-            for each in services
-        ]
+        return with_true_counts(services, self.tasks, self.running) if services else []
 
     @functools.cached_property
     def tasks(self) -> list[Task]:

@@ -103,6 +103,16 @@ def test_a_task_between_two_crashes_does_not_run(swarm: Swarm) -> None:
     assert [problem["error"] for problem in swarm.info(gather=["applications"])["task_problems"]] == [EXIT]
 
 
+def test_a_global_task_is_desired_while_it_waits_for_its_restart(swarm: Swarm) -> None:
+    """Docker shows 0/0 then, because the replacement has the desired state ready."""
+    swarm.service.update(api_service("db", mode={"Global": {}}), ServiceStatus={"RunningTasks": 0, "DesiredTasks": 0})
+    swarm.add(9, 2, slot=0, state="failed", desired="shutdown", error=EXIT)
+    swarm.add(2, 2, slot=0, state="ready", desired="ready")
+    swarm.add(600, 600, node="dead", slot=0, desired="shutdown")
+    (service,) = swarm.info()["services"]
+    assert (service["running"], service["desired"]) == (0, 1)
+
+
 @pytest.mark.parametrize(
     ("crashes", "age"),
     [([(13, 6)], 6), ([(74, 67), (67, 60)], 60), ([(9000, 4000), (4000, 6)], 6)],

@@ -69,6 +69,7 @@ def check_restores(swarm: SwarmData) -> Findings:
         try:
             options = f"-e restore_data=service/{name} -e swarm_recovery_point={restored_point(service.spec)}"
             remedy = f"Unless it is still running, run it again: ansible-playbook quorate.swarm.restore_data {options}"
+            remedy += ". Or cancel it: ansible-playbook quorate.swarm.restore_data -e restore_data_cancel=true"
         except Refused as error:
             remedy = str(error).rstrip(".")
         what = "restore_data has stopped the service and has not finished, so its data may be half restored"

@@ -129,7 +129,8 @@ def test_an_interrupted_restore_names_its_point():
         judged(BACKED_UP, labels={"quorate.swarm.backup": "true", "quorate.swarm.restoring": label}).swarms[0].findings
     )
     assert (finding.id, finding.object) == ("data_restore_unfinished", "db")
-    assert finding.remedy.endswith(f"-e restore_data=service/db -e swarm_recovery_point={POINT}")
+    assert f"-e restore_data=service/db -e swarm_recovery_point={POINT}. " in finding.remedy
+    assert finding.remedy.endswith("-e restore_data_cancel=true")
 
 
 def test_an_invalid_selection_is_a_finding():

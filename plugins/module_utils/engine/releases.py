@@ -74,6 +74,16 @@ DEFECTS = (
         needs=("encrypted_networks", "mixed_engines"),
     ),
     Defect(
+        "names_lost_after_outage",
+        versions=(("29.0.0", "29.8.0"),),
+        severity="warning",
+        consequence="after a node was cut off for 10 to 30 s, the names of its services may not resolve on other nodes "
+        "until their tasks are replaced",
+        remedy="Upgrade all nodes to engine 29.8.0 or newer",
+        source="https://github.com/moby/moby/issues/53141",
+        seen="2026-12-26",
+    ),
+    Defect(
         "cve_2026_115539",
         versions=(("23.0.0", "29.9.3"),),
         severity="warning",

@@ -81,8 +81,13 @@ def test_nodes_that_are_down_do_not_count() -> None:
     ("version", "met"),
     [
         ("28.5.2", []),
-        ("29.2.0", ["snapshot_corrupted", "encrypted_networks_split", "old_clients_refused"]),
-        ("29.4.0", ["snapshot_corrupted"]),
+        (
+            "29.2.0",
+            ["snapshot_corrupted", "encrypted_networks_split", "names_lost_after_outage", "old_clients_refused"],
+        ),
+        ("29.4.0", ["snapshot_corrupted", "names_lost_after_outage"]),
+        ("29.7.2", ["names_lost_after_outage"]),
+        ("29.8.0", []),
         ("29.10.0", []),
     ],
 )

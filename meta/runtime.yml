@@ -20,6 +20,7 @@ action_groups:
     - swarm_data_services
     - swarm_data_verify
     - swarm_engine
+    - swarm_gossip
     - swarm_history
     - swarm_hold
     - swarm_info
@@ -73,6 +74,8 @@ plugin_routing:
     swarm_data_verify:
       action_plugin: quorate.swarm.swarm_data_backup
     swarm_engine:
+      action_plugin: quorate.swarm.swarm_info
+    swarm_gossip:
       action_plugin: quorate.swarm.swarm_info
     swarm_history:
       action_plugin: quorate.swarm.swarm_info

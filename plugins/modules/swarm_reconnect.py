@@ -12,7 +12,7 @@ version_added: 1.0.0
 description:
   - A worker cannot reconnect when no manager is left at an address that it knows. This module writes the new addresses into its
     state directory, restarts its engine, and waits until it has reconnected. The worker keeps its node ID, labels and volumes.
-  - It does nothing if a manager of the swarm answers at an address that the worker knows.
+  - It does nothing if a manager of the swarm answers at an address that the worker knows, but see O(rejoin_gossip).
   - It refuses if the worker reaches none of the managers, or if its engine could not start again.
 extends_documentation_fragment:
   - quorate.swarm.docker
@@ -41,6 +41,13 @@ options:
         description: Raft address, as C(IP:port).
         type: str
         required: true
+  rejoin_gossip:
+    description:
+      - Also restart the engine if none of O(managers) is its gossip peer on the ingress network. After the restore of an archive
+        that is more than a day old, only a restart gives a surviving worker the gossip keys of the managers.
+    type: bool
+    default: false
+    version_added: 1.1.0
 notes:
   - The restart stops the worker's tasks, and Swarm may start them on other nodes. Use M(quorate.swarm.swarm_hold) for tasks with
     local data, or the role P(quorate.swarm.bring_nodes_back#role), which does both. Standalone containers are started again.
@@ -84,6 +91,7 @@ ARGUMENTS: dict[str, t.Any] = {
         "required": True,
         "options": {"id": {"type": "str", "required": True}, "address": {"type": "str", "required": True}},
     },
+    "rejoin_gossip": {"type": "bool", "default": False},
 }
 
 

@@ -91,6 +91,14 @@ options:
     type: bool
     default: false
     version_added: 1.0.0
+  lost_nodes:
+    description:
+      - IDs of archived nodes that cannot come back, for example because fresh hosts replace them. The manager restarts once
+        more to give its workers time to reconnect, unless all of them are listed here.
+    type: list
+    elements: str
+    default: []
+    version_added: 1.1.0
   hostnames:
     description:
       - New host names for the nodes that hosts of other names replace, by node ID. Constraints on C(node.hostname) are changed
@@ -178,6 +186,12 @@ revoked_join_tokens:
   returned: success
   type: list
   elements: str
+incomplete_services:
+  description: Names of the services that had no running task, or a task that waited to run, when the archive was made.
+  returned: success
+  type: list
+  elements: str
+  version_added: 1.1.0
 impact:
   description: What the restore does to services and standalone containers, as sentences.
   returned: success
@@ -252,6 +266,7 @@ ARGUMENTS: dict[str, t.Any] = {
     "reissue_certificate": {"type": "str", "choices": ["auto", "never"], "default": "auto"},
     **ADDRESS_OPTIONS,
     "move_address": {"type": "bool", "default": False},
+    "lost_nodes": {"type": "list", "elements": "str", "default": []},
     "hostnames": {"type": "dict", "default": {}},
     "lend_address": {"type": "bool", "default": False},
     "interface": {"type": "str"},

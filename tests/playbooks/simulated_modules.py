@@ -16,6 +16,7 @@ from simulated.bring_back import swarm_bring_back
 from simulated.call import Call
 from simulated.data import swarm_data_adopt, swarm_data_backup, swarm_data_restore, swarm_data_services
 from simulated.engine import swarm_engine
+from simulated.gossip import swarm_gossip
 from simulated.history import swarm_history
 from simulated.info import swarm_info, swarm_quorum
 from simulated.keys import swarm_ca, swarm_unlock, swarm_unlock_key
@@ -41,6 +42,7 @@ MODULES: dict[str, Callable[[Call], Json]] = {
             swarm_bring_back,
             swarm_ca,
             swarm_engine,
+            swarm_gossip,
             swarm_history,
             swarm_hold,
             swarm_info,

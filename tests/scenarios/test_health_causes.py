@@ -23,7 +23,7 @@ from quorate_lab.process import wait_until
 
 STATE = "/var/lib/docker/swarm"
 #: What the small labs have anyway, on any engine.
-USUAL = re.compile(r"single_manager|even_managers|fault_tolerance_too_low|cve_.*")
+USUAL = re.compile(r"single_manager|even_managers|fault_tolerance_too_low|ipvs_missing|cve_.*")
 Findings = dict[tuple[str, str], dict[str, Any]]
 
 

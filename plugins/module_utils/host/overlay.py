@@ -85,7 +85,8 @@ class _Echoes:
     """One measurement. The sequence number of a request is its size."""
 
     def __init__(self, icmp: socket.socket, endpoints: t.Mapping[str, t.Sequence[str]], mtu: int) -> None:
-        self._icmp, self._mtu = icmp, mtu
+        self._icmp, self._endpoints, self._mtu = icmp, endpoints, mtu
+        self._answering: dict[str, str] = {}
         self._node_of = {address: node for node, addresses in endpoints.items() for address in addresses}
         self._largest = dict.fromkeys(endpoints, 0)
         self._identifier = os.getpid() & 0xFFFF
@@ -93,9 +94,9 @@ class _Echoes:
     def measure(self, timeout: float) -> dict[str, int]:
         end = time.monotonic() + timeout
         is_first = True
-        while not self._is_complete() and time.monotonic() < end:
-            for address, node in self._node_of.items():
-                for size in self._sizes_for(node, is_first=is_first):
+        while not self._is_complete() and time.monotonic() < end + self._extension():
+            for node in self._endpoints:
+                for address, size in self._requests_for(node, is_first=is_first):
                     with contextlib.suppress(OSError):  # it stays unanswered
                         self._icmp.sendto(_echo_request(self._identifier, size), (address, 0))
                     self._receive(seconds=0)
@@ -103,16 +104,22 @@ class _Echoes:
             is_first = False
         return self._largest
 
+    def _extension(self) -> float:
+        """A node that answers only at the very end must get its chance at larger packets."""
+        return 3 * _RESEND_SECONDS if self._answering else 0
+
     def _is_complete(self) -> bool:
         return all(size == self._mtu for size in self._largest.values())
 
-    def _sizes_for(self, node: str, *, is_first: bool) -> list[int]:
-        """A full-size packet; after a loss also the smallest; once that is answered, the sizes in between."""
-        largest = self._largest[node]
+    def _requests_for(self, node: str, *, is_first: bool) -> list[tuple[str, int]]:
+        """A full-size packet; after a loss the smallest to every endpoint; once one answers, the sizes in between."""
+        endpoints, largest = self._endpoints[node], self._largest[node]
+        if is_first:
+            return [(endpoints[0], self._mtu)]
         if largest == 0:
-            return [self._mtu] if is_first else [self._mtu, _SMALLEST]
+            return [(address, _SMALLEST) for address in endpoints]
         step = max(10, (self._mtu - largest) // _SMALLER_SIZES // 10 * 10)
-        return list(range(self._mtu, largest, -step))
+        return [(self._answering[node], size) for size in range(self._mtu, largest, -step)]
 
     def _receive(self, *, seconds: float) -> None:
         end = time.monotonic() + seconds
@@ -122,6 +129,7 @@ class _Echoes:
             kind, dummy, dummy, identifier, size = _ECHO.unpack_from(message)
             if sender in self._node_of and (kind, identifier) == (_ECHO_REPLY, self._identifier):
                 node = self._node_of[sender]
+                self._answering[node] = sender
                 self._largest[node] = max(self._largest[node], min(size, self._mtu))
             if seconds and time.monotonic() > end:  # other ICMP traffic must not prolong the wait
                 return

@@ -17,6 +17,11 @@ class AbsentPeer:
     port_error: str  #: why no connection to its gossip port was possible; empty if the port is open
     other_keys: bool  #: whether this engine has just received gossip from there that it could not decrypt
 
+    @property
+    def may_join(self) -> bool:
+        """Whether nothing is known to keep it out."""
+        return not self.port_error and not self.other_keys
+
 
 @dataclasses.dataclass(frozen=True)
 class PathProbe:

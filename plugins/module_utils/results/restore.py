@@ -42,6 +42,7 @@ class RestoreResult(ArchivedSwarm):
     certificate_reissued: ReissuedCertificate | None
     point: ReachedPoint | None
     revoked_join_tokens: list[str]
+    incomplete_services: list[str]
     impact: list[str]
     manifest: Manifest
     steps: list[Step]

@@ -43,6 +43,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.engine_star
     plan_engine_starts,
     running_managers,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.gossip import GossipPlan, plan_gossip_restarts
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.joins import add_joins, lost_hosts
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage import has_outage_holds, moved_in_outage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import (
@@ -248,6 +249,11 @@ def _add_step_down(plan: WorkersPlan, play: Play, nodes: t.Sequence[Node]) -> No
     if stuck and followers:
         plan.lines.append(f"Will make the leader step down: it reaches {', '.join(stuck)}, but reports the state Down")
         plan.leader, plan.steps_down_on = leader, followers[0]
+
+
+def gossip(play: Play) -> GossipPlan:
+    """The phase of roles/swarm/tasks/gossip.yml."""
+    return plan_gossip_restarts(play)
 
 
 def preview(play: Play) -> ReturnPreview:

@@ -15,6 +15,9 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.info import 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.recover import CompletedRecovery, RecoverResult
 from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settings import NetworkSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils import fencing, host_names, joining, parking
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import network
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import ApplicationsPlan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.options.recover_quorum import RecoverQuorumOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
@@ -23,6 +26,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.engine_star
     plan_engine_starts,
     running_managers,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.gossip import MAY_RESTART
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage import moved_in_outage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import (
     WakePlan,
     previewed_changes,
@@ -311,6 +316,7 @@ def _intent(recovery: RecoveryPlan, *, joins: bool) -> str:
     if recovery.stop:
         text += f", while the engines of {', '.join(recovery.stop)} are stopped"
     text += ". Then it will bring the managers and workers of the inventory back." if joins else ". No host will join."
+    text += f" {MAY_RESTART}"
     if recovery.lost:
         text += (
             f" Declared lost: {', '.join(recovery.lost)}. Make sure they are powered off or wiped. If they still run "
@@ -329,6 +335,12 @@ def stopped(play: Play) -> Plan:
     return Plan(lines=[f"stopped: {', '.join(hosts)}"])
 
 
+def expected_applications(play: Play) -> Expected:
+    """Expect the nodes to be gossip peers, and no task to have left its data during the recovery."""
+    cluster_id = play.required("plan", RecoveryPlan).cluster_id
+    return Expected(swarms=[cluster_id], services=moved_in_outage(play), kinds=network.OF_THE_GOSSIP)
+
+
 def report(play: Play) -> RecoveryReport:
     """Compare the swarm with its previous state, and fail if managers are missing."""
     recovery, result = play.required("plan", RecoveryPlan), play.outcome("result", CompletedRecovery).value
@@ -340,8 +352,9 @@ def report(play: Play) -> RecoveryReport:
     if result:
         phases.append(Phase("recover", recovery.decided_at, result.steps))
     phases += rejoin_phases(play)
+    checked = play.outcome("applications", ApplicationsPlan).value
     stats = RecoveryStats(
-        good=not failures,
+        good=not failures and not (checked and checked.failures),
         host=recovery.through,
         recovered=result is not None and result.changed,
         cluster_id=recovery.cluster_id,

@@ -30,6 +30,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.restore impo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.steps import Step
 from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settings import NetworkSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils import delegation, fencing, host_names, joining, parking
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import network
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data import LEFT_DATA
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import ApplicationsPlan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.commands import needs_service_environment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.lost_swarm import (
     DataPlan,
@@ -44,6 +48,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outco
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import merged_nodes, replacements
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.engine_starts import running_managers
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.gossip import MAY_RESTART
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import previewed_changes, rejoin_phases
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import final_view, report_rejoins
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import Baseline, object_names
@@ -93,6 +98,7 @@ class Comparison(Plan):
     successors: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: the nodes that each host replaces
     hostnames: dict[str, str] = dataclasses.field(default_factory=dict)  #: their new host names, by node ID
     merged: dict[str, NodeSettings] = dataclasses.field(default_factory=dict)  #: for hosts that replace several
+    lost_nodes: list[str] = dataclasses.field(default_factory=list)  #: IDs of the nodes that cannot come back
     data: DataPlan = dataclasses.field(default_factory=DataPlan)
     storage: list[HostStorage] = dataclasses.field(default_factory=list)  #: what the hosts will have with that data
 
@@ -209,6 +215,7 @@ def compare(play: Play) -> Comparison:
     cluster = manifest.cluster.id
     comparison = Comparison(cluster_id=cluster, lines=[f"Archive {_archive_name(play)} of swarm {cluster}"])
     _add_replacements(comparison, play, manifest)
+    comparison.lost_nodes = _lost_nodes(play, manifest, comparison.successors)
     if options.replace_state:
         return comparison
     info = play.everybody()[host]
@@ -251,6 +258,16 @@ def _add_replacements(comparison: Comparison, play: Play, manifest: Manifest) ->
         environments = specs.data_environments if specs else None
         comparison.data = DataPlan.of(play, chosen, succession, node_ids, environments=environments)
         comparison.storage = [comparison.data.added_to(host, each) for host, each in parking.storage_of(play).items()]
+
+
+def _lost_nodes(play: Play, manifest: Manifest, successors: t.Mapping[str, list[str]]) -> list[str]:
+    """The archived nodes that no host is any more, and whose successor or namesake is in no swarm."""
+    infos = play.everybody()
+    fresh = {host: info for host, info in infos.items() if info.state == "inactive"}
+    names = {info.hostname for info in fresh.values()}
+    replaced = {node_id for host in fresh for node_id in successors.get(host, ())}
+    replaced.update(node.id for node in manifest.inventory.nodes if node.hostname in names)
+    return sorted(replaced.difference(info.node_id for info in infos.values()))
 
 
 def _add_merged_nodes(comparison: Comparison, play: Play, specs: ArchivedSpecs) -> None:
@@ -320,7 +337,8 @@ def _add_completion(restore: RestorePlan, play: Play) -> None:
         )
     restore.intent = (
         f"The run will keep the state of {_host(play)}, and complete the restore of swarm {restore.cluster_id}: remove "
-        "the leftovers of an interrupted run, and bring missing nodes and parked services back."
+        "the leftovers of an interrupted run, and bring missing nodes and parked services back. "
+        f"{MAY_RESTART}"
     )
 
 
@@ -399,6 +417,9 @@ def _fence(play: Play, checked: ArchivedSwarm) -> fencing.Fence:
     options, host, workers = _options(play), _host(play), play.latest("swarm_workers_group")
     # A worker of the inventory may still run as a manager.
     running = {other: workers[other] for other in running_managers(workers, checked.cluster_id)}
+    for other, info in workers.items():  # or start as one at any time, through its socket
+        if info.facts.engine.active_units and info.state_directory.role == "manager":
+            running[other] = info
     # At another address, the archived manager was another host, unless its state is on this disk.
     is_other = checked.moved_from is not None and play.everybody()[host].node_id != checked.node_id
     # No other manager can run at the address that this one moves to.
@@ -432,10 +453,12 @@ def _intent(play: Play, checked: RestoreResult) -> str:
         steps.append(f"change the manager's address from {checked.moved_from} to {checked.address}")
     others = "bring the managers and workers of the inventory back" if options.join else "join no further host"
     workers = [info for info in play.latest("swarm_workers_group").values() if info.cluster_id == checked.cluster_id]
-    restarts = (
-        " Surviving workers may need an engine restart to learn that address." if checked.moved_from and workers else ""
-    )
-    return f"{', '.join(steps)}, and {others}.{restarts}"
+    sentences = [f"{', '.join(steps)}, and {others}."]
+    if workers and checked.moved_from:
+        sentences.append("Surviving workers may need an engine restart to learn that address.")
+    if workers:
+        sentences.append(MAY_RESTART)
+    return " ".join(sentences)
 
 
 def _trust_lines(play: Play, restored: RestoreResult) -> list[str]:
@@ -486,6 +509,19 @@ def _is_placement(fields: t.Collection[str]) -> bool:
     return all(field.startswith(own) for field in fields)
 
 
+def expected_applications(play: Play) -> Expected:
+    """Expect what ran in the archive to run, and the nodes to reach each other. A later run only adds the latter."""
+    result = play.outcome("result", CompletedRestore).value
+    incomplete = result.incomplete_services if result else ()
+    return Expected(
+        before="",
+        swarms=[play.required("plan", RestorePlan).cluster_id],
+        all_services=result is not None and _options(play).join,
+        kinds=[*network.OF_THE_GOSSIP, network.GOSSIP_BLOCKED, network.UNREACHABLE, LEFT_DATA],
+        excused_services=dict.fromkeys(incomplete, "it was not running in full when the archive was made"),
+    )
+
+
 def report(play: Play) -> RestoreReport:
     """Compare the swarm with the archive, and fail if nodes are missing or expectations are not met."""
     restore, result = play.required("plan", RestorePlan), play.outcome("result", CompletedRestore).value
@@ -501,8 +537,9 @@ def report(play: Play) -> RestoreReport:
     request, comparison = play.outcome("begin", RestoreRequest).value, play.outcome("compare", Comparison).value
     if comparison and _options(play).join and not play.check:
         failures += replacements.unstarted(play, comparison.data)
+    checked = play.outcome("applications", ApplicationsPlan).value
     stats = RestoreStats(
-        good=not failures,
+        good=not failures and not (checked and checked.failures),
         parked=parking.still_parked(play),
         restored=result is not None,
         cluster_id=restore.cluster_id,
@@ -564,6 +601,7 @@ def times(play: Play) -> Plan:
         after("plan", f"restore the {'data and the ' if has_data else ''}manager", result.steps if result else ()),
         *rejoin_phases(play),
     ]
+    phases.append(after("checking", "check the applications"))
     if not play.outcome("expecting", Plan).skipped:
         phases.append(after("expecting", "wait for swarm_expect"))
     if play.required("report", RestoreReport).rotate:

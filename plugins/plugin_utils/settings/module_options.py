@@ -26,14 +26,15 @@ SITE_OPTIONS: dict[str, tuple[str, frozenset[str]]] = {
         frozenset(
             "address backup backup_info bring_back engine history info maintenance member move reconnect recover "
             "repair restore unlock unlock_key storage_info unpark worker_identity data_adopt data_backup data_restore "
-            "data_verify".split()
+            "data_verify gossip".split()
         ),
     ),
     "wait_timeout": (
         "swarm_wait_timeout",
         frozenset(
             "backup backup_info bring_back ca hold maintenance member move node rebalance reconnect recover "
-            "repair restore unlock unlock_key storage_info unpark data_backup data_restore data_services send_back".split()
+            "repair restore unlock unlock_key storage_info unpark data_backup data_restore data_services send_back "
+            "gossip".split()
         ),
     ),
     "unlock_keys": (

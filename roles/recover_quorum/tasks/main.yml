@@ -16,7 +16,7 @@
     tasks_from: wake
   vars:
     swarm_operation: recover_quorum
-    swarm_gather: [nodes, disk, start]
+    swarm_gather: [nodes, disk, start, applications, overlay]
 
 - name: Choose the survivor on which a new cluster would be forced
   quorate.swarm.swarm_plan:
@@ -137,19 +137,28 @@
   ignore_errors: true # noqa ignore-errors -- the report fails
   when: inventory_hostname in __recover_quorum_plan.finish
 
+- name: Check the applications
+  ansible.builtin.include_role:
+    name: quorate.swarm.swarm
+    tasks_from: applications/check.yml
+  vars:
+    swarm_operation: recover_quorum
+    swarm_seen: [__swarm_info, __recover_quorum_plan]
+  when: __recover_quorum_plan.through | length > 0
+
 - name: Report the swarm's status
   quorate.swarm.swarm_plan:
     operation: recover_quorum
     phase: report
     seen: [__swarm_info, __swarm_later, __swarm_managers, __swarm_joined, __swarm_after, __recover_quorum_plan,
            __recover_quorum_result, __swarm_workers, __swarm_replaced, __swarm_released, __swarm_wake, __swarm_unparked,
-           __swarm_hosts, __recover_quorum_ready]
+           __swarm_hosts, __recover_quorum_ready, __swarm_applications]
   register: __recover_quorum_report
   run_once: true
   when: __recover_quorum_plan.through | length > 0
 
-- name: Fail when not all managers are back
+- name: Fail if managers are missing, or the applications do not work as they should
   ansible.builtin.fail:
-    msg: "{{ __recover_quorum_report.failures | join('\n') }}"
+    msg: "{{ (__recover_quorum_report.failures + __swarm_applications.failures | default([])) | join('\n') }}"
   run_once: true
-  when: __recover_quorum_report.failures | default([]) | length > 0
+  when: __recover_quorum_report.failures | default([]) + __swarm_applications.failures | default([]) != []

@@ -87,6 +87,24 @@
         bring_nodes_back_worker_timeout: "{{ restore_worker_timeout }}"
       when: __restore_plan.through | length > 0
 
+    - name: Check the applications of the restored swarm
+      when: __restore_plan.through | length > 0
+      block:
+        - name: Note when the check of the applications starts
+          quorate.swarm.swarm_plan:
+            operation: restore
+            phase: mark
+          register: __restore_checking
+          run_once: true
+
+        - name: Check the applications
+          ansible.builtin.include_role:
+            name: quorate.swarm.swarm
+            tasks_from: applications/check.yml
+          vars:
+            swarm_operation: restore
+            swarm_seen: [__restore_info, __restore_plan, __restore_result]
+
     - name: Note when the wait for swarm_expect starts
       quorate.swarm.swarm_plan:
         operation: restore
@@ -113,7 +131,7 @@
         seen: [__swarm_info, __swarm_later, __swarm_managers, __swarm_joined, __swarm_after, __swarm_wake,
                __swarm_workers, __swarm_replaced, __swarm_released, __swarm_unparked,
                __restore_begin, __restore_archive, __restore_compare, __restore_plan, __restore_result,
-               __restore_expected, __swarm_data_outcome]
+               __restore_expected, __swarm_data_outcome, __swarm_applications]
       register: __restore_report
       run_once: true
       when: __restore_plan.through | length > 0
@@ -143,16 +161,16 @@
         operation: restore
         phase: times
         seen: [__restore_start, __restore_begin, __restore_compare, __restore_plan, __restore_result, __swarm_wake,
-               __swarm_managers, __swarm_workers, __swarm_hosts, __swarm_unparked, __restore_expecting,
-               __restore_report]
+               __swarm_managers, __swarm_workers, __swarm_hosts, __swarm_unparked, __restore_checking,
+               __restore_expecting, __restore_report]
       run_once: true
       when: __restore_plan.through | length > 0
 
     - name: Fail if the report has failures
       ansible.builtin.fail:
-        msg: "{{ __restore_report.failures | join('\n') }}"
+        msg: "{{ (__restore_report.failures + __swarm_applications.failures | default([])) | join('\n') }}"
       run_once: true
-      when: __restore_report.failures | default([]) | length > 0
+      when: __restore_report.failures | default([]) + __swarm_applications.failures | default([]) != []
   always:
     - name: Remove the fetched archive
       ansible.builtin.include_role:

@@ -44,6 +44,7 @@
         reissue_certificate: "{{ restore_reissue_certificate }}"
         host_storage: "{{ __restore_compare.storage or __swarm_hosts.storage }}"
         hostnames: "{{ __restore_compare.hostnames }}"
+        lost_nodes: "{{ __restore_compare.lost_nodes }}"
         keep_parked: true # until the other nodes are back
         move_address: "{{ restore_move_address }}"
         advertise_address: "{{ __restore_begin.network.advertise_address }}"

@@ -50,6 +50,8 @@
 
 - name: Point workers at the managers' new addresses
   ansible.builtin.include_tasks: reconnect.yml
+  vars:
+    swarm_restarts: "{{ __swarm_wait }}"
   when: __swarm_wait.reconnect | length > 0
 
 - name: "Wait up to {{ __swarm_wait.seconds }} s for {{ __swarm_wait.goal }}"
@@ -126,6 +128,17 @@
   when:
     - inventory_hostname == __swarm_managers.through.host
     - __swarm_workers.releases_tasks
+
+- name: Bring the nodes into the gossip of the overlay networks
+  quorate.swarm.swarm_gossip:
+  register: __swarm_peers
+  delegate_to: "{{ __swarm_managers.through.host }}"
+  run_once: true
+  ignore_errors: true # noqa ignore-errors -- the check of the applications names the nodes that stay outside
+
+- name: Restart the workers that stay outside the gossip
+  ansible.builtin.include_tasks: gossip.yml
+  when: __swarm_peers.absent | default([]) | length > 0
 
 - name: Release parked services
   ansible.builtin.include_tasks: unpark.yml

@@ -3,19 +3,22 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-# Part of bring_nodes_back.yml. Restarts the workers that know no current manager's address, one at a time.
+# Part of bring_nodes_back.yml. Restarts workers one at a time, while their tasks with local data wait for them.
+#   swarm_restarts       a plan with through, reconnect, managers and holds
+#   swarm_rejoin_gossip  optional: whether a worker that knows a manager, but is no gossip peer of one, restarts too
 
 - name: Hold the tasks of the workers that will restart
   ansible.builtin.include_tasks: hold.yml
   vars:
-    swarm_holding: "{{ __swarm_wait }}"
-  when: __swarm_wait.holds | length > 0
+    swarm_holding: "{{ swarm_restarts }}"
+  when: swarm_restarts.holds | length > 0
 
 - name: Restart the worker with the managers' addresses
   quorate.swarm.swarm_reconnect:
-    cluster_id: "{{ __swarm_wait.through.cluster_id }}"
-    managers: "{{ __swarm_wait.managers }}"
-  loop: "{{ __swarm_wait.reconnect }}"
+    cluster_id: "{{ swarm_restarts.through.cluster_id }}"
+    managers: "{{ swarm_restarts.managers }}"
+    rejoin_gossip: "{{ swarm_rejoin_gossip | default(false) }}"
+  loop: "{{ swarm_restarts.reconnect }}"
   register: __swarm_reconnected
   delegate_to: "{{ item }}"
   run_once: true
@@ -26,9 +29,9 @@
   quorate.swarm.swarm_hold:
     node: "{{ item.id }}"
     state: absent
-  loop: "{{ __swarm_wait.holds }}"
+  loop: "{{ swarm_restarts.holds }}"
   loop_control:
     label: "{{ item.id }}"
-  delegate_to: "{{ __swarm_wait.through.host }}"
+  delegate_to: "{{ swarm_restarts.through.host }}"
   run_once: true
   ignore_errors: true # noqa ignore-errors -- unpark.yml tries again, and warns about what stays held

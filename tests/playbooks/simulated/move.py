@@ -50,6 +50,8 @@ def swarm_reconnect(call: Call) -> Json:
     if not any(world.members(host["cluster"]).values()):
         raise Failed("Could not point this worker at its managers: it reaches none of them.")
     changed = bool(host.get("knows")) and not world.is_up(host["node"])
+    if call.options["rejoin_gossip"] and host.pop("gossip", None):
+        changed = True
     if changed:
         host.update(engine=True, knows=[], restarts=host.get("restarts", 0) + 1)
     return encode(ReconnectResult(changed, host["node"], [manager["address"] for manager in call.options["managers"]]))

@@ -18,7 +18,7 @@ from ...results.overlay import PathProbe
 TIMEOUT = 2.5
 #: Other nodes that each host tests besides the managers, so that the work grows linearly with the swarm.
 SAMPLE = 8
-#: Endpoints that are tried on each node.
+#: Endpoints that may be tried for each node that may be probed. Fewer nodes share the whole number.
 _ENDPOINTS = 4
 
 
@@ -49,19 +49,22 @@ def connection_error(address: str, port: int) -> str:
 def probe_paths(network: Json, own: str, *, most: int) -> tuple[int, list[PathProbe]]:
     """Send full-size packets through a network to at most so many nodes. Returns its MTU, and a probe for every node.
 
-    A container may ignore echo requests, but a load balancer endpoint does not. It is one of the endpoints that are not
-    tasks, so silence counts only if all of those were tried. Raises OSError without root or the network's namespaces.
+    A container may ignore echo requests, but a node's load balancer endpoint does not. So silence counts only if all
+    endpoints of the node were tried. Raises OSError without root or the network's namespaces.
     """
     namespace = overlay.load_balancer_namespace(network["Id"], ingress=bool(network.get("Ingress")))
     mtu, endpoints = overlay.mtu_in(namespace), overlay.endpoints_by_node(network["Id"])
-    tasks = {task.get("EndpointIP") for service in services_of(network).values() for task in service["Tasks"]}
-    others = {node: [each for each in addresses if each not in tasks] for node, addresses in endpoints.items()}
-    chosen = {node: (others[node] or endpoints[node])[:_ENDPOINTS] for node in sample(endpoints, own, most)}
+    nodes = sample(endpoints, own, most)
+    chosen = {node: endpoints[node][: _ENDPOINTS * most // len(nodes)] for node in nodes}
     largest = overlay.largest_packets(namespace, chosen, mtu=mtu, timeout=TIMEOUT)
-    conclusive = {node: size for node, size in largest.items() if size or chosen[node] == others[node]}
+    conclusive = {node: size for node, size in largest.items() if size or chosen[node] == endpoints[node]}
     return mtu, [PathProbe(node, conclusive.get(node)) for node in sorted(endpoints)]
 
 
-def services_of(network: Json) -> dict[str, Json]:
-    """The services on a network, as the gossip has told this engine. Other endpoints are listed under an empty name."""
-    return {name: service for name, service in (network.get("Services") or {}).items() if name and service.get("Tasks")}
+def obstacle(error: OSError) -> str:
+    """Why a probe was impossible."""
+    if isinstance(error, PermissionError):
+        return "it needs root"
+    if isinstance(error, FileNotFoundError):
+        return "its namespace was not found"
+    return (error.strerror or str(error)).lower()

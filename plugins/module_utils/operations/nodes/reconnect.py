@@ -5,12 +5,14 @@
 
 A worker looks for managers only at the addresses in its state.json, which it reads when its engine starts. It also joins the
 gossip of the overlay networks only then (moby/moby libnetwork/agent.go, agentSetup()), so the engine has to restart.
+A restart is also the only way to replace gossip keys that are more than two rotations away from those of the managers.
 """
 
 from __future__ import annotations
 
 import typing as t
 
+from ...address import host_of
 from ...engine.survey import survey
 from ...errors import Refused
 from ...module import Host
@@ -39,7 +41,8 @@ def reconnect(host: Host) -> ReconnectResult:
     given = [(manager["id"], manager["address"]) for manager in host.params["managers"]]
     peers = fence.probe_all([*known, *(address for dummy, address in given)], cluster_id=cluster_id)
     alive = {peer.address for peer in peers if peer.state == "alive"}
-    if not alive.isdisjoint(known):
+    is_outside = host.params["rejoin_gossip"] and _is_outside_gossip(host, [address for dummy, address in given])
+    if not alive.isdisjoint(known) and not is_outside:
         return ReconnectResult(changed=False, node_id=facts.node_id or "", managers=known)
     managers = [(node_id, address) for node_id, address in given if address in alive]
     if not managers:
@@ -51,6 +54,12 @@ def reconnect(host: Host) -> ReconnectResult:
     if not host.check:
         _restart_with(host, managers)
     return ReconnectResult(changed=True, node_id=facts.node_id or "", managers=[address for dummy, address in managers])
+
+
+def _is_outside_gossip(host: Host, managers: t.Iterable[str]) -> bool:
+    """Whether none of the managers is a gossip peer. Without an ingress network, that cannot be seen."""
+    peers = {peer["IP"] for peer in host.engine.ingress_network().get("Peers") or ()}
+    return bool(peers) and peers.isdisjoint(map(host_of, managers))
 
 
 def _restart_with(host: Host, managers: t.Sequence[tuple[str, str]]) -> None:

@@ -25,7 +25,7 @@ from pathlib import Path
 from ...address import host_of
 from ...argspec import VOLUMES
 from ...engine.host_storage import HOST_STORAGE, HostStorage
-from ...engine.model import version_tuple
+from ...engine.model import Node, version_tuple
 from ...engine.storage import Policy
 from ...engine.survey import DECISIVE
 from ...errors import DaemonFailed, Refused, SwarmError
@@ -36,7 +36,7 @@ from ...module import Host
 from ...raft.editor.cut import append
 from ...raft.seal import RaftKeys
 from ...raft.snapshot import newest_snapshot_index
-from ...raft.workloads import api_service, stored_workloads
+from ...raft.workloads import StoredWorkloads, api_service, api_task, stored_workloads
 from ...results.forced_cluster import Findings, Peer, ReplacedState, TakenOver
 from ...state.directory import utc_stamp
 from ...state.facts import StateFacts
@@ -103,6 +103,15 @@ def fence_decision(peers: t.Iterable[Peer]) -> None:
         )
 
 
+def incomplete_services(stored: StoredWorkloads) -> list[str]:
+    """Name the services that were not running in full. A task that waits for its restart has the desired state C(ready)."""
+    wanted = [task for task in map(api_task, stored.tasks.values()) if task["DesiredState"] in ("ready", "running")]
+    running = {task["ServiceID"] for task in wanted if task["Status"]["State"] == "running"}
+    waiting = {task["ServiceID"] for task in wanted if task["Status"]["State"] != "running"}
+    incomplete = (service for key, service in stored.services.items() if key in waiting or key not in running)
+    return sorted(api_service(service)["Spec"]["Name"] for service in incomplete)
+
+
 class ForceNewCluster:
     """Lets the engine of a host lead a swarm alone, as the options of the module say.
 
@@ -116,6 +125,7 @@ class ForceNewCluster:
         parking: What is done to the services of the copy; None if it has no tasks.
         relocation: The addresses that the copy gets; None if it keeps its own.
         abandoned: The raft address of the copy if that does not lead to this host; else empty.
+        incomplete_services: The services of the copy with a task that should run, and does not.
     """
 
     what: t.ClassVar[str]
@@ -129,6 +139,7 @@ class ForceNewCluster:
         self.parking: ParkingPlan | None = None
         self.relocation: Relocation | None = None
         self.abandoned: list[str] = []
+        self.incomplete_services: list[str] = []
         self.findings = Findings()
         self._here: HostStorage | None = None
         addresses = {known.address for known in host.addresses}
@@ -214,6 +225,7 @@ class ForceNewCluster:
             stored = stored_workloads(directory, self._raft_keys(directory))
             if self._here is None:  # while the engine still runs
                 self._here = read_storage(self.host, bind_paths(map(api_service, stored.services.values())))
+            self.incomplete_services = incomplete_services(stored)
             policy = Policy.from_options(self.params)
             self.parking = ParkingPlan(
                 stored,
@@ -368,13 +380,19 @@ class ForceNewCluster:
         if self.parking is not None:
             hold(self.engine, self.parking.global_impact)  # notes the tasks that their restart policy leaves dead
         put_back(self.engine)  # settings that an interrupted run left changed
-        if any(node.role == "worker" for node in self.engine.nodes()):
+        if self._awaited_workers():
             with self.steps.step("give the workers time"):
                 self._give_workers_time(facts)
         if version_tuple(self.engine.version()["Version"]) < _SENDS_LOG_AT_ONCE:
             with self.steps.step("shorten the raft log"):
                 self._shorten_log()
         return result
+
+    def _awaited_workers(self) -> list[Node]:
+        """The workers that may still run their tasks. Those of a worker that is down have been rescheduled already."""
+        lost = self.params.get("lost_nodes") or ()
+        workers = [node for node in self.engine.nodes() if node.role == "worker"]
+        return [node for node in workers if node.state != "down" and node.id not in lost]
 
     def _start_outside(self) -> bool:
         """Start the engine outside the swarm of its state directory. Returns whether that is where it is."""

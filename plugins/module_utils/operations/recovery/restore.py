@@ -155,6 +155,7 @@ class Restore(ForceNewCluster):
             certificate_reissued=ReissuedCertificate(**opened.reissued) if opened.reissued else None,
             point=ReachedPoint.of(opened.point) if opened.point else None,
             revoked_join_tokens=self._revoked_join_tokens(opened, found),
+            incomplete_services=self.incomplete_services,
             impact=self.findings.impact or [],
             manifest=Manifest.without_files(archive.manifest or {}),
             steps=steps_taken(self.steps),

@@ -1,0 +1,17 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The result of swarm_gossip."""
+
+from __future__ import annotations
+
+import dataclasses
+
+from .overlay import AbsentPeer
+
+
+@dataclasses.dataclass(frozen=True)
+class GossipResult:
+    changed: bool
+    introduced: list[str]  #: node IDs
+    absent: list[AbsentPeer]

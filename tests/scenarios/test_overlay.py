@@ -1,0 +1,116 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Containers on different nodes reach each other when a recovery ends, and health says why they do not."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from conftest import LabFactory
+from helpers import gossip
+from helpers.runner import RunModule, RunPlaybook
+from test_health_causes import Scene
+from test_pasted_remedies import Operator
+
+from quorate_lab import Host, Lab
+from quorate_lab.process import wait_until
+
+NETWORKS = ["front", "back"]
+
+
+def deploy(lab: Lab) -> None:
+    """A web server on every node, and a task on w1 that has written to a volume."""
+    manager = lab.hosts["m1"]
+    for network in NETWORKS:
+        manager.run(f"docker network create --driver overlay {network}")
+    gossip.serve_everywhere(manager, NETWORKS)
+    manager.run(
+        "docker service create --quiet --detach --no-resolve-image --stop-grace-period 0s --name db "
+        "--constraint node.hostname==w1 --mount source=db,target=/data busybox:latest sleep 1d"
+    )
+    wait_until(lambda: gossip.all_answer(lab.hosts.values(), NETWORKS), timeout=120, what="the web servers")
+    wait_until(lambda: lab.hosts["w1"].run("docker ps -qf name=db").stdout, timeout=60, what="db")
+    manager.run("docker service update --detach --constraint-rm node.hostname==w1 db")
+
+
+def engine_pid(host: Host) -> str:
+    return host.run("systemctl show --property=MainPID docker.service").stdout
+
+
+def runs_db(host: Host) -> bool:
+    return bool(host.run("docker ps --quiet --filter name=db").stdout)
+
+
+@pytest.mark.parametrize(("rotations", "autolock"), [(0, True), (gossip.TWO_DAYS, False)])
+def test_a_restore_ends_with_working_overlay_networks(
+    lab_factory: LabFactory, playbook: RunPlaybook, tmp_path: Path, rotations: int, autolock: bool
+) -> None:
+    with lab_factory(managers=1, workers=1, autolock=autolock) as lab:
+        deploy(lab)
+        worker, keys = lab.hosts["w1"], {"swarm_unlock_keys": [lab.unlock_key] if autolock else []}
+        playbook(lab, "backup", {"backup_method": "hot", "swarm_copies": str(tmp_path), **keys})
+        if rotations:
+            gossip.speed_up_rotation(lab.hosts["m1"])
+            gossip.wait_for_rotations(lab.hosts["m1"], rotations)
+        address, before = lab.hosts["m1"].address, engine_pid(worker)
+        lab.rm("m1")
+        lab.add("m1", address=address)
+
+        archive = str(tmp_path / "latest")
+        run = playbook(
+            lab, "restore", {"restore_host": "m1", "swarm_archive": archive, "restore_confirmed": True, **keys}
+        )
+        print(run.readable()[-3500:])
+
+        assert gossip.all_answer(lab.hosts.values(), NETWORKS)
+        assert (engine_pid(worker) != before) is bool(rotations)
+        assert (runs_db(worker), runs_db(lab.hosts["m1"])) == (True, False)
+
+
+@pytest.fixture(scope="class")
+def scene(lab_factory: LabFactory, playbook: RunPlaybook) -> Iterator[Scene]:
+    with lab_factory(managers=1, workers=1) as lab:
+        deploy(lab)
+        yield Scene(lab, playbook)
+
+
+class TestRunningSwarm:
+    def test_a_restarted_manager_is_introduced_at_once(self, scene: Scene, module: RunModule) -> None:
+        """The engines' own retry is blocked, because only the manager may open connections."""
+        manager, worker = scene["m1"], scene["w1"]
+        with scene.firewall("w1", "OUTPUT -p tcp --dport 7946 -j REJECT"):
+            manager.run("systemctl restart docker")
+            states = ("node", "ls", "--format", "{{.Status}}")
+            wait_until(lambda: manager.docker(*states, check=False).split() == ["Ready"] * 2, timeout=60, what="w1")
+            assert worker.address not in gossip.peers(manager)
+            result = module(scene.lab, "m1", "swarm_gossip")
+            assert (result["changed"], result["absent"]) == (True, [])
+            assert gossip.peers(manager) == gossip.peers(worker) == {manager.address, worker.address}
+        assert not module(scene.lab, "m1", "swarm_gossip")["changed"]
+        wait_until(lambda: gossip.all_answer([manager, worker], NETWORKS), timeout=90, what="the web servers")
+
+    def test_a_small_path_mtu(self, scene: Scene) -> None:
+        with scene.firewall("w1", "INPUT -p udp --dport 4789 -m length --length 1451:9000 -j DROP"):
+            found = scene.findings(health_settle_timeout=0)
+        assert set(found) == {("overlay_mtu_too_large", network) for network in ("ingress", *NETWORKS)}
+        assert "driver.mtu=1450" in found["overlay_mtu_too_large", "front"]["remedy"]
+
+    def test_flushed_firewall_rules_and_their_remedy(self, scene: Scene, playbook: RunPlaybook) -> None:
+        scene["w1"].run("iptables --flush; iptables --table nat --flush")
+        found = scene.findings()
+        assert set(found) == {("firewall_rules_missing", "w1")}
+        for command in found["firewall_rules_missing", "w1"]["remedy"].split(" && "):
+            Operator(scene.lab, playbook).paste(command)
+        assert scene.findings() == {}
+        assert (runs_db(scene["w1"]), runs_db(scene["m1"])) == (True, False)
+
+    def test_a_virtual_ip_needs_ipvs(self, scene: Scene, module: RunModule) -> None:
+        scene.service("vip", "--network front --mode global")
+        wait_until(lambda: scene["w1"].run("docker ps -qf name=vip").stdout, timeout=60, what="vip")
+        overlay = module(scene.lab, "w1", "swarm_info", gather=["overlay"])["overlay"]
+        assert overlay["ipvs"] is Path("/proc/net/ip_vs").exists()
+        assert overlay["not_checked"] == []

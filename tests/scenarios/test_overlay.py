@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -14,7 +15,6 @@ from conftest import LabFactory
 from helpers import gossip
 from helpers.runner import RunModule, RunPlaybook
 from test_health_causes import Scene
-from test_pasted_remedies import Operator
 
 from quorate_lab import Host, Lab
 from quorate_lab.process import wait_until
@@ -103,8 +103,10 @@ class TestRunningSwarm:
         scene["w1"].run("iptables --flush; iptables --table nat --flush")
         found = scene.findings()
         assert set(found) == {("firewall_rules_missing", "w1")}
-        for command in found["firewall_rules_missing", "w1"]["remedy"].split(" && "):
-            Operator(scene.lab, playbook).paste(command)
+        for command in found["firewall_rules_missing", "w1"]["remedy"].partition(": ")[2].split(" && "):
+            program, host, *options, module, dummy, arguments = shlex.split(command)
+            assert (program, options) == ("ansible", ["--become", "-m"])
+            playbook(scene.lab, [{"hosts": host, "gather_facts": False, "tasks": [{module: arguments}]}])
         assert scene.findings() == {}
         assert (runs_db(scene["w1"]), runs_db(scene["m1"])) == (True, False)
 

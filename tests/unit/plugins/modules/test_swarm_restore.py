@@ -170,3 +170,9 @@ def test_the_version_is_asked_of_the_program_when_the_engine_is_down(world: Worl
 
 def test_the_archive_is_required(run_module: RunModule) -> None:
     assert "missing required arguments: archive" in run_module(module.main)["msg"]
+
+
+def test_the_manager_does_not_restart_for_workers_that_cannot_come(world: World, run_module: RunModule) -> None:
+    result = run_module(module.main, archive=world.archive, unlock_key=UNLOCK_KEY, lost_nodes=["id-w1"])
+    assert world.host.condition == "manager"
+    assert "give the workers time" not in [entry["step"] for entry in result["steps"]]

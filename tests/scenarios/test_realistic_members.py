@@ -11,7 +11,7 @@ from contextlib import contextmanager
 
 import pytest
 from helpers.backup import ask, node_id, nodes
-from helpers.realistic import data_path_address, realistic_swarm
+from helpers.realistic import add_data_path_address, data_path_address, realistic_swarm
 
 from quorate_lab.process import wait_until
 
@@ -160,8 +160,9 @@ def test_move_manager(swarm, playbook, tmp_path):
     m2.forget_connections()
     m2.run(
         f"ip address del {old}/24 dev eth0 && ip address add {m2.address}/24 dev eth0"
-        f" && ip address add {old}/24 dev eth0 preferred_lft 0 && ip address add {data_path_address(m2)}/32 dev eth0"
+        f" && ip address add {old}/24 dev eth0 preferred_lft 0"
     )
+    add_data_path_address(m2)
     variables = {"move_manager_confirmed": True, "swarm_data_path_address": data_path_address(m2)}
     inventory = tmp_path / "inventory"
     inventory.write_text(swarm.lab.inventory().replace(f"={old} ", f"={m2.address} "))

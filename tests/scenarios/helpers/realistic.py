@@ -117,6 +117,15 @@ def data_path_address(host: Host) -> str:
     return str(ipaddress.IPv4Address(host.address) + 100)
 
 
+def add_data_path_address(host: Host) -> None:
+    """Overlay traffic must also leave from that address, because VXLAN drops it if it comes from another one."""
+    address = data_path_address(host)
+    host.run(
+        f"ip address replace {address}/32 dev eth0 && ip route replace default dev eth0 src {address} table 100"
+        " && { ip rule del priority 100 2>/dev/null; ip rule add priority 100 ipproto udp dport 4789 table 100; }"
+    )
+
+
 class RealisticSwarm:
     """The swarm of a lab, with a record of its state to check against."""
 
@@ -270,7 +279,8 @@ def _manager_among(hosts: Sequence[Host]) -> Host:
 
 
 def _prepare(host: Host) -> None:
-    host.run(f"ip address replace {data_path_address(host)}/32 dev eth0 && mkdir -p {BIND_SOURCE}")
+    add_data_path_address(host)
+    host.run(f"mkdir -p {BIND_SOURCE}")
 
 
 def _rotate_ca(manager: Host) -> None:

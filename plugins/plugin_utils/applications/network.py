@@ -59,7 +59,7 @@ def not_checked(seen: Observation) -> list[str]:
 
 
 def was_sound(problem: Problem, before: Observation) -> bool:
-    """Whether a problem of OF_THE_HOST was tested for and absent. A task that moves to a host only reveals its faults."""
+    """Whether the cause of a problem was tested for and absent. A task that moves to a host only reveals its faults."""
     views = [view for view in Views(before.swarm.infos).all if view.host in problem.hosts]
     if problem.kind == IPVS_MISSING:
         return any(view.overlay.ipvs for view in views)
@@ -68,7 +68,17 @@ def was_sound(problem: Problem, before: Observation) -> bool:
     if problem.kind == MTU_TOO_LARGE:
         tested = {view.host for view in views for each in view.overlay.networks if each.name == problem.subject}
         return tested == set(problem.hosts)
+    if problem.kind == UNREACHABLE:
+        return not _is_explained_by_ingress(problem, before)
     return True
+
+
+def _is_explained_by_ingress(problem: Problem, before: Observation) -> bool:
+    """Whether as many links between these hosts were already dead on the ingress network, which every node is on."""
+    views = Views(before.swarm.infos)
+    ingress = {network.name for view in views.all for network in view.overlay.networks if network.ingress}
+    dead = (each for each in _packet_problems(views, ()) if each.kind == UNREACHABLE and each.subject in ingress)
+    return any(set(problem.hosts) <= set(each.hosts) and problem.broken <= each.broken for each in dead)
 
 
 def _listed(items: t.Sequence[str]) -> str:
@@ -159,9 +169,13 @@ def _link_problem(kind: str, links: t.Sequence[_Link], message: str, remedy: str
 def _unreachable(links: t.Sequence[_Link]) -> Problem:
     message = f"no packet crosses the overlay network from {_listed([link.name for link in links])}"
     remedy = "Allow the data path port (4789/udp by default) between the nodes, in both directions"
+    if any(link.source.data_path_address != link.source.info.address for link in links):
+        remedy += ". Check with ip route get that it leaves each host from the host's data path address"
     if links[0].network.encrypted:
         message += "; it is encrypted"
-        remedy += ", and IP protocol 50 (ESP). The kernels must support ESP, and the engines should have one version"
+        remedy += (
+            ". Also allow IP protocol 50 (ESP). The kernels must support it, and the engines should have one version"
+        )
     return _link_problem(UNREACHABLE, links, message, remedy)
 
 

@@ -147,6 +147,17 @@ def test_packets(paths: Any, kinds: list[str]) -> None:
     assert found(infos) == [(kind, "app") for kind in kinds]
 
 
+@pytest.mark.parametrize("was_dead", [True, False])
+def test_a_network_that_comes_into_use_on_a_dead_link_is_no_new_fault(was_dead: bool) -> None:
+    before, now = converged(), converged()
+    for host in TASKS:
+        del before[host]["overlay"]["networks"][1]
+    before["m2"]["overlay"]["networks"][0]["paths"][-1]["largest"] = 0 if was_dead else 1450
+    app(now, "m2")["paths"][0]["largest"] = 0
+    (problem,) = network.problems(observed(now))
+    assert network.was_sound(problem, observed(before)) is not was_dead
+
+
 def test_the_advised_mtu_is_that_of_the_path() -> None:
     infos = converged()
     app(infos, "m2")["paths"][0]["largest"] = 1400  # measured with a path MTU of 1450

@@ -81,3 +81,13 @@ def test_a_task_that_cannot_be_placed_is_named(scheduler, change):
     change("stopped", db=["w1"])
     scheduler.swarm.nodes["id-w1"]["Spec"]["Availability"] = "drain"
     assert "place task 1 on w1" in change("started", db=["w1"])["msg"]
+
+
+def test_the_label_keeps_the_nodes_and_constraints_from_before_the_first_stop(scheduler, run_module):
+    db = scheduler.add(api_service("db", "node.hostname==w1"))
+    for former, node in (("w1", "w2"), ("w2", "m1")):
+        wanted = {"nodes": [f"id-{node}"], "former_nodes": [f"id-{former}"], "constraints": [f"node.hostname=={node}"]}
+        run_module(swarm_data_services.main, state="stopped", services=[{"id": "id-db", **wanted}], recovery_point="P")
+    assert db["Spec"]["Labels"]["quorate.swarm.restoring"] == (
+        '{"version":1,"point":"P","nodes":[],"former_constraints":["node.hostname==w1"],"former_nodes":["id-w1"]}'
+    )

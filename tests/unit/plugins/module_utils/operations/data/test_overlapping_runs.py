@@ -94,3 +94,12 @@ def test_data_is_not_swapped_under_a_container_that_is_about_to_start(node):
     node.containers[0].update(State="created", Created=lock.time.time())
     refused = step(node, "moved", services=["id-db"], wait_timeout=5)
     assert "db.1" in refused["msg"] and files(node.data("db")) == {"rows": "old"}
+
+
+def test_a_reservation_in_the_documented_format_is_read(monkeypatch):
+    workspace.LOCK.write_text(
+        '{"version": 1, "id": "a-7", "operation": "restore_data", "controller": "process 7 on awx",'
+        ' "since": "2026-01-01T00:00:00Z", "until": 1767225780}'
+    )
+    monkeypatch.setattr(lock.time, "time", lambda: 1767225700)
+    assert lock.holder() == lock.Holder("a-7", "restore_data", "process 7 on awx", "2026-01-01T00:00:00Z", 80)

@@ -15,6 +15,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.network
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.network_views import View, Views
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.problem import Problem
+from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfos
 
 PEER_MISSING = "gossip_peer_missing"
 KEYS_DIFFER = "gossip_keys_differ"
@@ -56,6 +57,14 @@ def not_checked(seen: Observation) -> list[str]:
         for probe in view.overlay.not_checked:
             hosts[probe].append(view.host)
     return [f"{_listed(sorted(names))}: not checked: {probe}" for probe, names in sorted(hosts.items())]
+
+
+def is_in_use(infos: HostInfos) -> bool:
+    """Whether any application depends on an overlay network. Some swarms need none, and keep their ports closed."""
+    if any(not network.ingress for view in Views(infos).all for network in view.overlay.networks):
+        return True
+    reported = (info.facts.applications for info in infos.values())
+    return any(port.mode == "ingress" for facts in reported if facts for port in facts.published)
 
 
 def was_sound(problem: Problem, before: Observation) -> bool:

@@ -513,11 +513,14 @@ def expected_applications(play: Play) -> Expected:
     """Expect what ran in the archive to run, and the nodes to reach each other. A later run only adds the latter."""
     result = play.outcome("result", CompletedRestore).value
     incomplete = result.incomplete_services if result else ()
+    kinds = [*network.OF_THE_GOSSIP, LEFT_DATA]
+    if network.is_in_use(play.host_infos("now_running")):
+        kinds += [network.GOSSIP_BLOCKED, network.UNREACHABLE]
     return Expected(
         before="",
         swarms=[play.required("plan", RestorePlan).cluster_id],
         all_services=result is not None and _options(play).join,
-        kinds=[*network.OF_THE_GOSSIP, network.GOSSIP_BLOCKED, network.UNREACHABLE, LEFT_DATA],
+        kinds=kinds,
         excused_services=dict.fromkeys(incomplete, "it was not running in full when the archive was made"),
     )
 

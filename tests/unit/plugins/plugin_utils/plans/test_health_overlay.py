@@ -203,6 +203,14 @@ def test_a_fault_of_a_host_is_new_only_if_it_was_ruled_out_before(fact: str, kin
     assert not network.was_sound(problem, observed(unknown))
 
 
+def test_an_ingress_network_without_published_ports_is_not_in_use() -> None:
+    infos = converged()
+    assert network.is_in_use(played(infos).infos)
+    for host in TASKS:
+        del infos[host]["overlay"]["networks"][1]
+    assert not network.is_in_use(played(infos).infos)
+
+
 def test_impossible_probes_are_named_with_their_hosts() -> None:
     infos = converged()
     for host in TASKS:

@@ -64,10 +64,11 @@ def plan(play: Play) -> RemovalPlan:
     if node and node.state == "ready":
         require_no_restore_on(f"remove {name}", workloads.services, [node_id])
     result.shared_volumes = shared_volumes(workloads, node_id)
-    result.lines = [f"{name}: {through} will remove it from swarm {cluster_id}", *impact.lines()]
+    result.lines = [f"{name}: {through} will remove it from swarm {cluster_id}"]
     given_up = services_with_data_on(Observation(play, _swarm_of(infos, through)), node_id)
     if given_up:
         result.lines.append(f"{name} has the current data of {', '.join(given_up)}, which will be given up")
+    result.lines += impact.lines()
     if node and node.state == "ready" and not options.drain:
         result.lines.append(
             f"Will not drain {name}: its tasks will stop before they start elsewhere (remove_node_drain is false)"

@@ -1,5 +1,15 @@
 ---
 # Only a swarm that was disturbed comes here.
+- name: Let the nodes find each other without waiting for Docker's retry
+  quorate.swarm.swarm_gossip:
+    wait_timeout: 10
+  loop: "{{ __swarm_applications.steps | list }}"
+  delegate_to: "{{ item }}"
+  run_once: true
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- the second inspection decides
+  when: __swarm_applications.overlay_seconds > 0
+
 - name: "Watch the tasks for up to {{ __swarm_applications.seconds }} s"
   # noqa name[template] -- the callback shows this name during the wait
   quorate.swarm.swarm_info:

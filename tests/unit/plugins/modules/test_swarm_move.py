@@ -12,7 +12,9 @@ from typing import Any
 import pytest
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.client import Engine
 from ansible_collections.quorate.swarm.plugins.module_utils.host import daemon
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes import reconnect
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery import fence, force_new_cluster
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import store as raft_store
 from ansible_collections.quorate.swarm.plugins.module_utils.results.forced_cluster import Peer
@@ -113,3 +115,19 @@ def test_an_engine_is_not_restarted_in_vain(
     result = run_module(swarm_reconnect.main, cluster_id="blue", managers=[{"id": "x", "address": "198.51.100.9:2377"}])
     assert (bool(result.get("failed")), bool(result.get("changed")), host.effects) == (bool(words), False, [])
     assert words in result.get("msg", "")
+
+
+@pytest.mark.parametrize(
+    ("peers", "restarts"), [(["192.0.2.9"], True), (["192.0.2.9", "192.0.2.1"], False), ([], False)]
+)
+def test_only_a_worker_outside_the_gossip_restarts_to_rejoin_it(
+    host: FakeHost, alive: set[str], run_module: RunModule, monkeypatch: pytest.MonkeyPatch, peers: Any, restarts: bool
+) -> None:
+    subject = {"ORGANIZATION_NAME": "blue", "ORGANIZATIONAL_UNIT_NAME": "swarm-worker", "COMMON_NAME": "id-m1"}
+    host.write("certificates/swarm-node.crt", fake_host._certificate_of(**subject))
+    alive.add("192.0.2.1:2377")
+    monkeypatch.setattr(Engine, "ingress_network", lambda self: {"Peers": [{"IP": peer} for peer in peers]})
+    monkeypatch.setattr(reconnect, "require_startable", lambda host, attempted: None)
+    managers = [{"id": "x", "address": "192.0.2.1:2377"}]
+    result = run_module(swarm_reconnect.main, cluster_id="blue", managers=managers, rejoin_gossip=True, check=True)
+    assert (result["changed"], host.effects) == (restarts, [])

@@ -1,0 +1,34 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Field numbers and states are those of moby/swarmkit api/objects.proto and api/types.proto."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery.force_new_cluster import (
+    incomplete_services,
+)
+from ansible_collections.quorate.swarm.plugins.module_utils.raft.protobuf import Region, message
+from ansible_collections.quorate.swarm.plugins.module_utils.raft.workloads import StoredWorkloads
+
+PENDING, READY, RUNNING, SHUTDOWN, FAILED = 64, 384, 512, 640, 704
+
+
+@pytest.mark.parametrize(
+    ("tasks", "is_incomplete"),
+    [
+        ([(RUNNING, RUNNING), (SHUTDOWN, FAILED)], False),
+        ([(RUNNING, RUNNING), (RUNNING, PENDING)], True),
+        ([(RUNNING, RUNNING), (READY, READY)], True),
+        ([(SHUTDOWN, FAILED)], True),
+    ],
+)
+def test_by_desired_and_actual_state(tasks: list[tuple[int, int]], is_incomplete: bool) -> None:
+    service = message((1, b"id"), (3, message((1, message((1, b"web"))), (3, b""))))
+    stored = {
+        str(number): Region.of(message((4, b"id"), (9, message((2, state))), (10, desired)))
+        for number, (desired, state) in enumerate(tasks)
+    }
+    assert incomplete_services(StoredWorkloads({"id": Region.of(service)}, stored, {}, {})) == ["web"] * is_incomplete

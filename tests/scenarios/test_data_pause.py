@@ -16,26 +16,11 @@ import pytest
 from conftest import LabFactory
 from helpers.backup import ask, create_service, meanwhile, modules, traces
 from helpers.data import local_repository, programs_of, wrapped
+from helpers.pause import DATA, SLOW_START, START_AN_EXEC, TICKING
 from helpers.runner import RunModule
 
 from quorate_lab import Host, Lab
 from quorate_lab.process import wait_until
-
-DATA = "/var/lib/docker/volumes/app/_data"
-#: The dead man's switch is armed just before the pause.
-START_AN_EXEC = f"""
-docker exec "$(docker ps --quiet)" touch /data/executed > /dev/null 2>&1 &
-until [ -e {DATA}/starting ]; do sleep 0.1; done
-"""
-#: The start of the exec needs the container to run once more after the pause.
-SLOW_START = f"""
-for id; do :; done
-case " $* " in
-*" exec "*) $real "$1" "$2" exec "$id" sh -c 'touch /data/starting; until [ -e /data/paused ]; do sleep 0.1; done';;
-*" pause "*) $real "$@"; touch {DATA}/paused; while [ -e /run/hold ]; do sleep 0.1; done; exit;;
-esac
-"""
-TICKING = "while :; do echo >> /data/ticks; sleep 0.05; done"
 
 
 @pytest.fixture(scope="module")

@@ -53,7 +53,7 @@ _DATA_UNKNOWN = (
     "the data. If that node is lost, see quorate.swarm.restore_data"
 )
 #: The engine moves each VXLAN interface that it uses out of the host's namespace (moby libnetwork/drivers/overlay).
-_DELETE_VXLAN = "ls /sys/class/net | grep ^vx- | xargs -rn1 ip link delete"
+_DELETE_VXLAN = 'ip -brief link show type vxlan | grep -o "^vx-[-0-9a-z]*" | xargs -rn1 ip link delete'
 #: Patterns of Docker's messages (moby/swarmkit manager/scheduler/filter.go, manager/allocator) with their remedies. The
 #: first match counts. The scheduler also lists the nodes that are merely unavailable, so that comes last.
 _REMEDIES = {

@@ -175,7 +175,7 @@ def test_mesh_answers_after_a_restore_on_a_fresh_manager(swarm: Swarm, tmp_path:
     address = swarm.manager.address
     swarm.lab.rm("m1")
     swarm.lab.add("m1", address=address)
-    run = swarm.run("restore", swarm_archive=str(archive), restore_confirmed=True)
+    run = swarm.run("restore", restore_host="m1", swarm_archive=str(archive), restore_confirmed=True)
     swarm.assert_recovered(run)
 
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Machine, Match
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import ANONYMOUS, Holding
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import SwarmBackups
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.selection import Selection
@@ -50,7 +51,8 @@ def _is_origin(selection: Selection, holding: Holding, node_id: str, hostname: s
 
     A name may contain the ID of its node. No name of a volume is the path of a bind mount.
     """
-    is_successor = hostname == holding.node.hostname and node_id not in selection.swarm.facts
+    has_name = Machine.of(holding.node).match(Machine(node_id, hostname)) >= Match.HOSTNAME
+    is_successor = has_name and node_id not in selection.swarm.facts
     is_same_node = node_id == holding.node.id or is_successor
     return is_same_node and holding.data.source in (source, source.replace(node_id, holding.node.id))
 

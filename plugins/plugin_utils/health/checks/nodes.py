@@ -8,6 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Machine, Match
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.blocked_links import cut_off_hosts
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.commands import removal_advice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
@@ -27,7 +28,8 @@ def check_hostnames(context: Context) -> Findings:
 
 
 def check_states(context: Context) -> Findings:
-    live, cut_off = _live_ids_by_hostname(context.nodes), cut_off_hosts(context)
+    live = [Machine.of(node) for node in context.nodes if node.state != "down"]
+    cut_off = cut_off_hosts(context)
     for node in context.nodes:
         name = context.name_of(node)
         if node.manager and context.options.managers_drained and node.availability != "drain":
@@ -37,7 +39,8 @@ def check_states(context: Context) -> Findings:
             remedy = f"Check that its engine is running and can reach the managers. {removal_advice(context, node)}"
             yield Finding("node_unknown", "warning", "the node is in state unknown", name, remedy=remedy)
         if node.state in ("down", "disconnected") and not node.manager:
-            yield _down_node(context, node, is_replaced=node.hostname in live, cut_off=cut_off)
+            is_replaced = any(other.node_id != node.id and other.matches(node, Match.HOSTNAME) for other in live)
+            yield _down_node(context, node, is_replaced=is_replaced, cut_off=cut_off)
 
 
 def _down_node(context: Context, node: Node, *, is_replaced: bool, cut_off: t.Container[str]) -> Finding:

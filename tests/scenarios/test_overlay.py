@@ -20,6 +20,8 @@ from quorate_lab import Host, Lab
 from quorate_lab.process import wait_until
 
 NETWORKS = ["front", "back"]
+#: db is not pinned, so that a careless restart would move it.
+UNPINNED = ("service_unpinned", "db")
 
 
 def deploy(lab: Lab) -> None:
@@ -96,18 +98,18 @@ class TestRunningSwarm:
     def test_a_small_path_mtu(self, scene: Scene) -> None:
         with scene.firewall("w1", "INPUT -p udp --dport 4789 -m length --length 1451:9000 -j DROP"):
             found = scene.findings(health_settle_timeout=0)
-        assert set(found) == {("overlay_mtu_too_large", network) for network in ("ingress", *NETWORKS)}
+        assert set(found) == {UNPINNED, *(("overlay_mtu_too_large", network) for network in ("ingress", *NETWORKS))}
         assert "driver.mtu=1450" in found["overlay_mtu_too_large", "front"]["remedy"]
 
     def test_flushed_firewall_rules_and_their_remedy(self, scene: Scene, playbook: RunPlaybook) -> None:
         scene["w1"].run("iptables --flush; iptables --table nat --flush")
         found = scene.findings()
-        assert set(found) == {("firewall_rules_missing", "w1")}
+        assert set(found) == {UNPINNED, ("firewall_rules_missing", "w1")}
         for command in found["firewall_rules_missing", "w1"]["remedy"].partition(": ")[2].split(" && "):
             program, host, *options, module, dummy, arguments = shlex.split(command)
             assert (program, options) == ("ansible", ["--become", "-m"])
             playbook(scene.lab, [{"hosts": host, "gather_facts": False, "tasks": [{module: arguments}]}])
-        assert scene.findings() == {}
+        assert set(scene.findings()) == {UNPINNED}
         assert (runs_db(scene["w1"]), runs_db(scene["m1"])) == (True, False)
 
     def test_a_virtual_ip_needs_ipvs(self, scene: Scene, module: RunModule) -> None:

@@ -202,8 +202,8 @@ def _mtu_too_large(links: t.Sequence[_Link]) -> Problem:
     ping = shlex.join(["ping", "-c", "1", "-M", "do", "-s", str(needed - headers), target])
     remedy = (
         f"Raise the MTU between the hosts to {needed}, or recreate the network with the option "
-        f"com.docker.network.driver.mtu={worst.largest + overhead}, which interrupts its services. To test the path: "
-        f"ansible {shlex.quote(worst.source.host)} -a {shlex.quote(ping)}"
+        f"com.docker.network.driver.mtu={worst.largest + overhead} (the MTU of the path), which interrupts its services. "
+        f"To test the path: ansible {shlex.quote(worst.source.host)} -a {shlex.quote(ping)}"
     )
     return _link_problem(MTU_TOO_LARGE, links, message, remedy)
 

@@ -68,7 +68,7 @@ def mend(session: Session) -> None:
     advice = _consult_health(session)
     world.activate()
     world.settle()
-    destroyed = world.destroyed(world.observe())
+    destroyed = world.destroyed()
     if destroyed:
         stacks = sorted({world.services[record.service].stack for record in destroyed})
         nodes = ",".join(f"{name}={name}" for name in world.lab.hosts)
@@ -152,7 +152,7 @@ def _restore(session: Session, names: Sequence[str], *, keep_addresses: bool) ->
     cluster = world.swarm().settings["ID"]
     world.has_quorum = False
     _replace(session, names, keep_addresses=keep_addresses)
-    records = [_latest(session)[record.stream] for record in world.destroyed(world.observe())]
+    records = [_latest(session)[record.stream] for record in world.destroyed()]
     session.operate(Request("restore", variables, asked=world.services, restores=records, joins=names))
     session.require(world.swarm().settings["ID"] == cluster, "the swarm has its former ID")
     _require_quorum(session)
@@ -229,7 +229,7 @@ def lost_worker(session: Session) -> None:
     _consult_health(session)
     session.operate(Request("remove_node", {"remove_node_node": node, "remove_node_allow_stranded": True}))
     session.require(node not in [each["ID"] for each in world.swarm().nodes], f"{name} is removed")
-    if world.destroyed(world.observe()):
+    if world.destroyed():
         session.play(Request("backup_data", must_succeed=False))
     _replace(session, [name], keep_addresses=session.rng.random() < 0.5)
     session.play(Request("bring_nodes_back", must_succeed=not world.problems(), joins=[name]))

@@ -220,7 +220,7 @@ class Session:
 
     def _before(self) -> Before:
         state, problems = self.world.inspect()
-        problems += [Problem(LOST, each.service, each.slot, "") for each in self.world.destroyed(state)]
+        problems += [Problem(LOST, each.service, each.slot, "") for each in self.world.destroyed()]
         return Before(state, problems, self.world.ledger.due(), self.points)
 
     def _start(self, request: Request, mode: str = "") -> Process:

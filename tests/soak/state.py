@@ -110,7 +110,7 @@ def _swarm(host: Host) -> Swarm | None:
 
 def _machine(host: Host) -> Machine:
     on_disk: Json = {
-        "copies": tuple(_copies_below(host.docker_directory / "volumes", host.disk / "srv")),
+        "copies": tuple(copies_on(host)),
         "states_set_aside": frozenset(path.name for path in host.docker_directory.glob("swarm.*")),
         "archives": frozenset(path.name for path in host.disk.glob("var/backups/quorate-swarm*/*")),
     }
@@ -129,8 +129,8 @@ def _machine(host: Host) -> Machine:
     return Machine(host.name, role, info["Swarm"]["NodeID"], f"{host.pid}/{engine}", tuple(tasks), volumes, **on_disk)
 
 
-def _copies_below(*roots: Path) -> Iterator[Copy]:
-    for root in roots:
+def copies_on(host: Host) -> Iterator[Copy]:
+    for root in (host.docker_directory / "volumes", host.disk / "srv"):
         for directory, dummy, names in os.walk(root):
             for name in names:
                 if name.endswith(SUFFIX):

@@ -17,7 +17,7 @@ from soak import promises
 from soak.promises import LOST, Problem
 from soak.records import Ledger, Record
 from soak.stacks import NETWORK, SECRET, Json, Service
-from soak.state import State, Swarm, broken_links, get, observe
+from soak.state import State, Swarm, broken_links, copies_on, get, observe
 
 from quorate_lab import Host, Lab, LabError
 from quorate_lab.process import in_parallel, wait_until
@@ -114,9 +114,11 @@ class World:
     def leftovers(self, state: State | None = None) -> list[tuple[str, str]]:
         return promises.leftovers(state or self.observe(), self.services, self.drained)
 
-    def destroyed(self, state: State) -> list[Record]:
+    def destroyed(self) -> list[Record]:
         """The newest record of each stream whose data is on no disk."""
-        return [record for record in self.ledger.due().values() if not promises.holders(state, record)]
+        due = self.ledger.due().values()
+        copies = [copy for host in self.hosts for copy in copies_on(host)]
+        return [record for record in due if not any(copy.has(record) for copy in copies)]
 
     def settle(self, absent: Collection[str] = ()) -> None:
         """Wait until Swarm has reacted to what has happened. The hosts *absent* run, but cannot reach a manager."""

@@ -24,7 +24,7 @@ _CRASH = re.compile(
 )
 _SECRET = re.compile(r"SWMKEY-1-\S{43}|SWMTKN-1-\S{50}|kept-from-everybody")
 #: Labels of the collection that are meant to stay.
-_LASTING = ("quorate.swarm.backup", "quorate.swarm.maintained")
+_LASTING = ("quorate.swarm.backup", "quorate.swarm.data.", "quorate.swarm.maintained")
 
 
 @dataclass(frozen=True)
@@ -274,10 +274,10 @@ def stopped_at_plan(run: Run) -> bool:
 
 
 def remedies(run: Run, names: Iterable[str]) -> list[str]:
-    """The printed commands that update one of these services or nodes."""
+    """The printed commands that update one of these services or nodes, except the one that gives data up."""
     last_word = "|".join(map(re.escape, names))
     command = rf"docker (?:service|node) update(?: --[\w-]+(?:[ =]\S+)??)+ (?:{last_word})(?![\w-])"
-    return list(dict.fromkeys(re.findall(command, run.output)))
+    return [each for each in dict.fromkeys(re.findall(command, run.output)) if "quorate.swarm.data." not in each]
 
 
 def services_to_send_back(run: Run) -> list[str]:

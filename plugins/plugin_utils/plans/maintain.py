@@ -138,7 +138,9 @@ def report(play: Play) -> MaintainReport:
     result, waiting = MaintainReport(), []
     for host, step in decided.nodes.items():
         progress = NodeProgress(play, host)
-        if progress.has_succeeded:
+        if progress.has_succeeded and play.check:
+            result.lines.append(f"{host} would be maintained")
+        elif progress.has_succeeded:
             result.lines.append(_success_line(host, step, nodes.get(step.id), progress))
             for broken in progress.broken_applications(step.cluster_id):
                 result.failures.append(f"Stopped after the maintenance of {host}: {broken}")

@@ -301,7 +301,9 @@ def test_no_swarm_gets_a_defect_by_an_upgrade() -> None:
     answer = maintain.plan(play(found, **options))
     assert not answer.nodes
     assert "with engine 29.1.0, when another manager joins" in answer.left_out[0]
-    answer = maintain.plan(play(found, swarm_accepted_findings=["snapshot_corrupted"], **options))
+    answer = maintain.plan(
+        play(found, swarm_accepted_findings=["snapshot_corrupted", "names_lost_after_outage"], **options)
+    )
     assert len(answer.nodes) == 5
 
 
@@ -396,6 +398,11 @@ def test_services_are_spread_anew_when_all_nodes_are_done(wanted: bool) -> None:
     names = ("m1", "m2", "m3", "w1", "w2")
     done = later(three(), {"rebalance": wanted}, begun=dict.fromkeys(names, GOOD), ended=dict.fromkeys(names, GOOD))
     assert maintain.report(done).result_fields() == {"rebalance": wanted}
+
+
+def test_check_mode_reports_no_node_as_maintained() -> None:
+    checked = dataclasses.replace(later(three(), begun={"m2": GOOD}, ended={"m2": GOOD}), check=True)
+    assert maintain.report(checked).lines[0] == "m2 would be maintained"
 
 
 def test_the_report_says_how_each_node_is() -> None:

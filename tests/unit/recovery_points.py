@@ -38,6 +38,7 @@ def copy(source="data", *uses, node="id-m1", method="pause", snapshot="", create
         labels={},
         node_id=node,
         uses=list(uses),
+        lineage=f"lineage-{node}-{source}",
     )
 
 

@@ -88,6 +88,7 @@ class Comparison:
     Attributes:
         lineages: That of each holding. Data that is new starts one.
         failures: The selected data that is missing.
+        lost: The selected data that a point has, and that is on no node.
         notes: What has been given up, or has vanished, since the ledger was written.
     """
 
@@ -112,6 +113,7 @@ class Comparison:
         self._given_up = [gap for gap in gaps if _is_named(gap, give_up)]
         self._claimed = {gap.lineage for gap in self._open}
         self.failures = list(dict.fromkeys(str(gap) for gap in self._open if self._is_selected(gap)))
+        self.lost = [gap for gap in lost if self._is_selected(gap) and not _is_named(gap, give_up)]
         self.notes = [f"Given up: {gap.what}" for gap in self._given_up] + list(self._vanished())
         self.notes += [
             f"{gap.what}. If the task has the right data, add -e backup_data_give_up=service/{gap.service.name} once"

@@ -110,9 +110,12 @@ def assess(context: Context) -> SwarmHealth:
     )
 
 
-def with_findings(play: Play, swarm: SwarmHealth, more: t.Iterable[Finding]) -> SwarmHealth:
-    """Add the findings of a later check."""
-    findings = _reported(play, swarm.cluster_id, [*swarm.findings, *more])
+def with_findings(
+    play: Play, swarm: SwarmHealth, more: t.Iterable[Finding], without: t.Container[Finding] = ()
+) -> SwarmHealth:
+    """Add the findings of a later check, and drop those that it has outdated."""
+    earlier = [finding for finding in swarm.findings if finding not in without]
+    findings = _reported(play, swarm.cluster_id, [*earlier, *more])
     summary = swarm.summary.replace(f": {_count_findings(swarm.findings)};", f": {_count_findings(findings)};", 1)
     return dataclasses.replace(
         swarm, findings=findings, worst=findings[0].severity if findings else None, summary=summary

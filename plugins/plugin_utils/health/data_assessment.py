@@ -9,6 +9,7 @@ import dataclasses
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import SwarmData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.ledger import Comparison, ledger_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import BackupStatus, SwarmBackups
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.selection import Selection
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_settings import play_for
@@ -34,7 +35,9 @@ def assess_data(play: Play, health: SwarmHealth, swarm: Swarm | None) -> SwarmHe
         own = play_for(play, swarm)[0]
         held = SwarmData(own, swarm)
         findings += data_backups.check_restores(held)
-        data = dataclasses.replace(data, volumes=volumes_of(Selection(held, own.site), backups))
+        selection = Selection(held, own.site)
+        findings += data_backups.check_lost(Comparison(selection, ledger_of(backups.points), [], "").lost)
+        data = dataclasses.replace(data, volumes=volumes_of(selection, backups))
     except Refused as error:
         if health.host:  # otherwise quorum_lost has said it
             what = f"could not {error.attempted}: {error.cause}"
@@ -45,7 +48,10 @@ def assess_data(play: Play, health: SwarmHealth, swarm: Swarm | None) -> SwarmHe
         *data_backups.check_backups(data, play.options_for(HealthOptions).data_hours, play.now),
         *data_backups.check_selection(data),
     ]
-    return with_findings(play, dataclasses.replace(health, data=data), findings)
+    # A pin would tie such a service to its empty volume.
+    emptied = {finding.object for finding in findings if finding.id == "data_lost"}
+    outdated = [each for each in health.findings if each.id == "service_unpinned" and each.object in emptied]
+    return with_findings(play, dataclasses.replace(health, data=data), findings, without=outdated)
 
 
 def _of_repository(backups: SwarmBackups) -> DataHealth:

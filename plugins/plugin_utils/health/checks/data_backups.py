@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import collections
+import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.restoring_label import RESTORING, restored_point
@@ -12,6 +14,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage impor
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import SwarmData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.ledger import Gap
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import DataHealth, VolumeHealth
 
@@ -60,6 +63,20 @@ def check_selection(data: DataHealth) -> Findings:
             "swarm_data_bind_mounts=true), or list it in swarm_disposable_volumes"
         )
         yield Finding("data_not_selected", "info", f"data in use is not backed up: {_names(overlooked)}", remedy=remedy)
+
+
+def check_lost(lost: t.Iterable[Gap]) -> Findings:
+    """Only the recovery points know of data whose node has been removed or wiped."""
+    by_service = collections.defaultdict(list)
+    for gap in lost:
+        by_service[gap.service.name].append(gap.what)
+    for name, sentences in sorted(by_service.items()):
+        selector = shlex.quote(f"service/{name}")
+        remedy = (
+            f"Restore it: ansible-playbook quorate.swarm.restore_data -e restore_data={selector}. "
+            f"Or give it up: ansible-playbook quorate.swarm.backup_data -e backup_data_give_up={selector}"
+        )
+        yield Finding("data_lost", "error", _some(list(dict.fromkeys(sentences)), ". "), name, remedy=remedy)
 
 
 def check_restores(swarm: SwarmData) -> Findings:

@@ -12,6 +12,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import enco
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import BackupStatus, SwarmBackups
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import Verified
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import health, report
 from ansible_collections.quorate.swarm.tests.unit.hosts import fleet, play
 from ansible_collections.quorate.swarm.tests.unit.recovery_points import POINT, copy, point, use
@@ -21,7 +22,7 @@ BACKED_UP = point(copy("data", use()))
 HEALTHY = {"cluster_id": "blue", "host": "m1", "summary": "swarm blue: healthy; leader m1"}
 
 
-def judged(*points, verified=(), status=None, hours=1, labels=None, volumes=(), **options):
+def judged(*points, verified=(), status=None, hours=1, labels=None, volumes=(), earlier=(), **options):
     """The health of a swarm whose service db has the volume data on m1, some hours after the backup."""
     service = database()
     service["Spec"]["Labels"] = {"quorate.swarm.backup": "true"} if labels is None else labels
@@ -31,7 +32,7 @@ def judged(*points, verified=(), status=None, hours=1, labels=None, volumes=(), 
         info["data"] = {"services": [described], "volumes": [{"name": "data"}, *volumes] if host == "m1" else []}
     status = status or encode(BackupStatus({"blue": SwarmBackups(list(points), list(verified))}))
     said = {
-        "result": {"m1": {"swarms": [HEALTHY], "metrics": [{"file": "earlier"}]}},
+        "result": {"m1": {"swarms": [{**HEALTHY, "findings": list(earlier)}], "metrics": [{"file": "earlier"}]}},
         "holdings": infos,
         "backups": {"m1": status},
     }
@@ -91,7 +92,17 @@ def test_a_copy_follows_its_host_name_across_a_restore():
 @pytest.mark.parametrize(("node", "hostname"), [("former", "w9"), ("id-m2", "m1")])
 def test_the_copy_of_another_node_does_not_count(node, hostname):
     other = point(copy("data", use(), node=node), hostnames={node: hostname})
-    assert findings(judged(other)) == [("data_backup_missing", "warning")]
+    assert findings(judged(other)) == [("data_lost", "error"), ("data_backup_missing", "warning")]
+
+
+def test_a_service_that_has_lost_its_data_is_not_pinned_to_the_empty_volume():
+    lost = point(copy("data", use(), node="removed"), hostnames={"removed": "w9"})
+    advice = [encode(Finding("service_unpinned", "warning", "", name, remedy="Pin it")) for name in ("db", "wiki")]
+    found = {(each.id, each.object): each for each in judged(lost, earlier=advice).swarms[0].findings}
+    assert [name for kind, name in found if kind == "service_unpinned"] == ["wiki"]
+    assert "w9" in found["data_lost", "db"].what
+    assert "restore_data -e restore_data=service/db" in found["data_lost", "db"].remedy
+    assert "data_lost" not in dict(findings(judged(lost, labels={})))
 
 
 def test_what_an_incomplete_point_lacks_comes_from_the_complete_one():

@@ -35,7 +35,7 @@ def deploy(lab: Lab) -> None:
         "--constraint node.hostname==w1 --mount source=db,target=/data busybox:latest sleep 1d"
     )
     wait_until(lambda: gossip.all_answer(lab.hosts.values(), NETWORKS), timeout=120, what="the web servers")
-    wait_until(lambda: lab.hosts["w1"].run("docker ps -qf name=db").stdout, timeout=60, what="db")
+    wait_until(lambda: runs_db(lab.hosts["w1"]), timeout=60, what="db")
     manager.run("docker service update --detach --constraint-rm node.hostname==w1 db")
 
 
@@ -44,7 +44,7 @@ def engine_pid(host: Host) -> str:
 
 
 def runs_db(host: Host) -> bool:
-    return bool(host.run("docker ps --quiet --filter name=db").stdout)
+    return bool(host.run("docker ps --quiet --filter label=com.docker.swarm.service.name=db").stdout)
 
 
 @pytest.mark.parametrize(("rotations", "autolock"), [(0, True), (gossip.TWO_DAYS, False)])

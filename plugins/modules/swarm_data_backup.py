@@ -111,13 +111,10 @@ options:
   run:
     description:
       - Names the playbook run in the data lock of the host, so that a run that is refused can name it.
+      - It has the strings C(id), which is the same in all steps of one run, C(operation) and C(controller). The optional list
+        C(replaces) has the IDs of runs that have ended, whose reservations are ignored.
     type: dict
     version_added: 1.1.0
-    suboptions:
-      id: {description: The same in all steps of one run., type: str, required: true}
-      operation: {description: Name of the playbook., type: str, required: true}
-      controller: {description: "Who runs it, and where.", type: str, required: true}
-      replaces: {description: IDs of runs that have ended. Their reservations are ignored., type: list, elements: str, default: []}
 seealso:
   - module: quorate.swarm.swarm_data_restore
 """

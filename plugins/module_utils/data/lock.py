@@ -24,18 +24,9 @@ from ..moment import moment_text
 from ..wait import wait_for
 from . import workspace
 
-#: The option C(run) of the modules that take the lock.
-RUN_OPTION: dict[str, t.Any] = {
-    "run": {
-        "type": "dict",
-        "options": {
-            "id": {"type": "str", "required": True},
-            "operation": {"type": "str", "required": True},
-            "controller": {"type": "str", "required": True},
-            "replaces": {"type": "list", "elements": "str", "default": []},
-        },
-    }
-}
+#: The option C(run) of the modules that take the lock. With suboptions, ansible-core crashes on a value of another type.
+RUN_OPTION: dict[str, t.Any] = {"run": {"type": "dict"}}
+_RUN_KEYS = ("id", "operation", "controller")
 _VERSION = 1
 #: Seconds to wait for a module. One whose controller has died ends well within them.
 _PATIENCE = 60
@@ -83,6 +74,8 @@ def exclusive(
         check: Whether the file must stay as it is.
         attempted: What a refusal says could not be done.
     """
+    if run and not all(isinstance(run.get(key), str) for key in _RUN_KEYS):
+        raise Refused(attempted, "the option run is incomplete", f"Give it the strings {', '.join(_RUN_KEYS)}")
     with os.fdopen(os.open(workspace.LOCK, os.O_RDWR | os.O_CREAT, 0o600), "r+b", buffering=0) as file:
         _acquire(file, attempted)
         earlier = _recorded(file, is_locked=False)
@@ -94,7 +87,7 @@ def exclusive(
             record = {
                 "version": _VERSION,
                 "since": since,
-                **{key: run[key] for key in ("id", "operation", "controller")},
+                **{key: run[key] for key in _RUN_KEYS},
             }
         left: Json = {}
         if not check:

@@ -342,7 +342,11 @@ FINDINGS: dict[str, tuple[Infos, dict[str, Any], list[tuple[str, str, str]]]] = 
             for name, seen in everywhere(lambda nodes: nodes["m3"].update(engine_version="29.1.3")).items()
         },
         {"swarm_accepted_findings": ["cve_2026_115539", "cve_2026_92542", "cve_2026_115538", "old_clients_refused"]},
-        [("encrypted_networks_split", "error", "blue"), ("engines_mixed", "warning", "blue")],
+        [
+            ("encrypted_networks_split", "error", "blue"),
+            ("engines_mixed", "warning", "blue"),
+            ("names_lost_after_outage", "warning", "blue"),
+        ],
     ),
     "disk space": (changed("m2", "state_directory", free=(1 << 30) - 1), {}, [("disk_space", "warning", "m2")]),
     "disk full": (changed("m2", "state_directory", free=CRITICAL_FREE_SPACE - 1), {}, [("disk_space", "error", "m2")]),

@@ -108,7 +108,9 @@ class Machine:
 
 
 def seen_of(host: FakeHost, *keys: str, **options: Any) -> Host:
-    return host.as_seen(unlock_keys=keys, **{"wait_timeout": 30, "restart_if_stuck": False, **options})
+    return host.as_seen(
+        unlock_keys=keys, **{"wait_timeout": 30, "restart_if_stuck": False, "hold_tasks": False, **options}
+    )
 
 
 def run(host: FakeHost, *keys: str, **options: Any) -> dict[str, Any]:

@@ -17,8 +17,8 @@ HOST = {"Protocol": "udp", "TargetPort": 53, "PublishedPort": 5353, "PublishMode
 WEB = api_service("web", ports=[INGRESS, HOST])
 
 
-def closed(node, event=Event.RESTART, service=WEB, tasks=("w1",), **more):
-    found = workloads([without_secrets(service)], running("web", *tasks), **more)
+def closed(node, event=Event.RESTART, service=None, tasks=("w1",), **more):
+    found = workloads([without_secrets(service or WEB)], running("web", *tasks), **more)
     return [port.name for port in impact_of(found, [f"id-{node}"], event).ports]
 
 

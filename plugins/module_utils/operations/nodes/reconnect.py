@@ -15,6 +15,7 @@ import typing as t
 from ...address import host_of
 from ...engine.survey import survey
 from ...errors import Refused
+from ...host.vxlan import remove_leftover_interfaces
 from ...module import Host
 from ...results.move import ReconnectResult
 from ...state.facts import read_state
@@ -64,11 +65,12 @@ def _is_outside_gossip(host: Host, managers: t.Iterable[str]) -> bool:
 
 def _restart_with(host: Host, managers: t.Sequence[tuple[str, str]]) -> None:
     directory, timeout = host.state.path, host.params["wait_timeout"]
-    restart_engine(
-        host,
-        timeout=timeout,
-        while_stopped=lambda: point_at(directory, read_state(directory, with_raft=False), managers),
-    )
+
+    def while_stopped() -> None:
+        point_at(directory, read_state(directory, with_raft=False), managers)
+        remove_leftover_interfaces(host.run)
+
+    restart_engine(host, timeout=timeout, while_stopped=while_stopped)
     try:
         wait_for(
             lambda: survey(host.engine, timeout=0).state,

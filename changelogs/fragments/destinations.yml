@@ -17,6 +17,9 @@ bugfixes:
   - >-
     swarm_archive_copy - store the copy if the repository is named only by ``RESTIC_REPOSITORY`` in ``environment``.
     The copy was reported as made, but nothing was stored. If you use this form, run ``copy_archive``.
+  - >-
+    backup, copy_archive - store the archives of several swarms one after another. At the same time, one copy could fail
+    on a new directory, and a new restic repository could be initialized twice.
   - backup - a nightly or manual backup no longer deletes the history of a schedule with other retention rules.
   - swarm_archive_copy - remove nothing from a restic repository while one of its snapshots cannot be read.
   - backup_data - a ``live`` copy no longer fails on files that vanish meanwhile with restic before 0.17.

@@ -5,6 +5,10 @@
 
 from __future__ import annotations
 
+import os
+import shutil
+from pathlib import Path
+
 from cases import archives, two_swarms
 from conftest import Site
 
@@ -91,3 +95,24 @@ def test_a_one_off_copy_leaves_the_history_of_the_inventory_alone_until_asked(si
     assert "(unrecorded: 20)" in run.output
     run = site.play(*one_off, "swarm_prune_all_series=true")
     assert (run.status, len(list(copies.glob("swarm_*")))) == (0, 14), run.output
+
+
+def test_two_swarms_create_one_repository_once(site: Site, tmp_path: Path) -> None:
+    """Two runs of `restic init` at once leave two master keys, of which only one opens the repository."""
+    two_swarms(site)
+    calls, wrapper = tmp_path / "calls", tmp_path / "programs/restic"
+    wrapper.parent.mkdir()
+    wrapper.write_text(
+        f"""#!/bin/sh
+        case " $* " in *" init "*) echo init >>{calls}; sleep 2;; esac
+        exec {shutil.which("restic")} "$@"
+        """
+    )
+    wrapper.chmod(0o755)
+    site.environment["PATH"] = f"{wrapper.parent}:{os.environ['PATH']}"
+    password = tmp_path / "password"
+    password.write_text("of the copies")
+    place = {"repository": str(site.controller / "shared"), "password_file": str(password), "initialize": True}
+    run = site.play("backup", backup_allow_control_plane_outage=True, swarm_copies=[place])
+    assert (run.status, calls.read_text().split()) == (0, ["init"]), run.output
+    assert len(list(site.controller.glob("shared/snapshots/*"))) == 2

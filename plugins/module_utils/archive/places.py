@@ -47,7 +47,7 @@ class Directory:
         if self._path.is_dir():
             return False
         if not check_mode:
-            self._path.mkdir(mode=0o700, parents=True)
+            self._path.mkdir(mode=0o700, parents=True, exist_ok=True)  # another run may have been faster
         return True
 
     def archives(self) -> list[str]:

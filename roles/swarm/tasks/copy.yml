@@ -22,6 +22,7 @@
     label: "{{ item.item.target }}"
   delegate_to: "{{ item.item.host or inventory_hostname }}"
   become: "{{ item.item.become | default(omit) }}"
+  throttle: 1 # several swarms may share a repository, which only one may create or prune at a time
   register: swarm_copies_made
   ignore_errors: true # noqa ignore-errors -- likewise
   ignore_unreachable: true

@@ -62,6 +62,20 @@ def test_an_archive_is_kept_once_and_proven_each_time(scene: Scene, kind: str) -
     assert (again["changed"], again["checksum"]) == (False, checksum)
 
 
+def test_a_directory_that_another_run_has_just_created_is_used(scene: Scene, monkeypatch: pytest.MonkeyPatch) -> None:
+    mkdir = Path.mkdir
+
+    def after_the_other_run(path: Path, **options: Any) -> None:
+        os.makedirs(path, exist_ok=True)
+        mkdir(path, **options)
+
+    monkeypatch.setattr(Path, "mkdir", after_the_other_run)
+    archive = scene.archive(1)
+    result = scene.run(archive, "directory")
+    assert not result.get("failed"), result
+    assert (scene.kept / archive.name).read_text() == "archive 1"
+
+
 def test_a_directory_is_private_and_so_is_what_is_in_it(scene: Scene) -> None:
     archive = scene.archive(1)
     scene.run(archive, "directory")

@@ -1,3 +1,3 @@
 ---
 bugfixes:
-  - swarm_reconnect - remove the VXLAN interfaces that the stopped engine has left, which keep tasks from starting.
+  - Whenever an engine is stopped, remove the VXLAN interfaces that it has left, which keep tasks from starting.

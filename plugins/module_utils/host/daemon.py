@@ -32,6 +32,7 @@ from ansible.module_utils.common.warnings import warn
 from ..errors import DaemonFailed, Refused, TimedOut
 from ..wait import wait_for
 from .journal import logged_failure
+from .vxlan import leftover_interfaces
 
 #: Runs a command: argv -> (return code, stdout, stderr). Never through a shell.
 Runner = t.Callable[[t.List[str]], t.Tuple[int, str, str]]
@@ -189,7 +190,7 @@ class Daemon:
         return out.partition("version ")[2].partition(",")[0].strip()
 
     def stop(self, *, looked_at_later: bool = False) -> None:
-        """Stop the engine so that nothing starts it again, and see that it is down.
+        """Stop the engine so that nothing starts it again, see that it is down, and remove its leftover interfaces.
 
         With C(looked_at_later) that look is left to the caller, who asks for active_units() after what must not be done
         while it runs. Only systemd is believed so far.
@@ -205,6 +206,9 @@ class Daemon:
             raise DaemonFailed(
                 f"stop {self._service} and its socket", f"{', '.join(still)} still active", self.see_journal
             )
+        for interface in leftover_interfaces():
+            if shutil.which("ip"):  # a failure is ignored, because the engine must start anyway
+                self._run(["ip", "link", "delete", interface])
 
     def start(self) -> None:
         """Start the engine. Takes 21 s when its swarm has no quorum.

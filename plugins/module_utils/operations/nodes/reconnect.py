@@ -15,7 +15,6 @@ import typing as t
 from ...address import host_of
 from ...engine.survey import survey
 from ...errors import Refused
-from ...host.vxlan import remove_leftover_interfaces
 from ...module import Host
 from ...results.move import ReconnectResult
 from ...state.facts import read_state
@@ -68,7 +67,6 @@ def _restart_with(host: Host, managers: t.Sequence[tuple[str, str]]) -> None:
 
     def while_stopped() -> None:
         point_at(directory, read_state(directory, with_raft=False), managers)
-        remove_leftover_interfaces(host.run)
 
     restart_engine(host, timeout=timeout, while_stopped=while_stopped)
     try:

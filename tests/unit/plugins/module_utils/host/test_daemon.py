@@ -11,6 +11,7 @@ import os
 import re
 import shutil
 import signal
+import socket
 import subprocess
 import threading
 import time
@@ -58,6 +59,15 @@ STOP = ("systemctl stop docker.socket docker.service", OK)
 
 def test_stop_takes_the_socket_too_and_looks_again() -> None:
     script = Script(PRESENT, LIMIT, STOP, BOTH_DOWN)
+    Daemon(script, systemd=True).stop()
+    assert script.steps == []
+
+
+def test_stop_deletes_the_vxlan_interfaces_of_the_engine_only(monkeypatch: pytest.MonkeyPatch) -> None:
+    names = ["lo", "vx-001001-ab3xz", "flannel.1", "vx-office"]
+    monkeypatch.setattr(socket, "if_nameindex", lambda: list(enumerate(names)))
+    monkeypatch.setattr(shutil, "which", lambda name: f"/usr/sbin/{name}")
+    script = Script(PRESENT, LIMIT, STOP, BOTH_DOWN, ("ip link delete vx-001001-ab3xz", (1, "", "busy")))
     Daemon(script, systemd=True).stop()
     assert script.steps == []
 

@@ -74,8 +74,9 @@ def exclusive(
         check: Whether the file must stay as it is.
         attempted: What a refusal says could not be done.
     """
-    if run and not all(isinstance(run.get(key), str) for key in _RUN_KEYS):
-        raise Refused(attempted, "the option run is incomplete", f"Give it the strings {', '.join(_RUN_KEYS)}")
+    if run and not _is_run(run):
+        remedy = f"Give it the strings {', '.join(_RUN_KEYS)}, and optionally the list of strings replaces"
+        raise Refused(attempted, "the option run is malformed", remedy)
     with os.fdopen(os.open(workspace.LOCK, os.O_RDWR | os.O_CREAT, 0o600), "r+b", buffering=0) as file:
         _acquire(file, attempted)
         earlier = _recorded(file, is_locked=False)
@@ -99,6 +100,13 @@ def exclusive(
         finally:
             if not check:
                 _write(file, left)
+
+
+def _is_run(run: Json) -> bool:
+    replaces = run.get("replaces") or []
+    if not isinstance(replaces, list) or run.keys() - {*_RUN_KEYS, "replaces"}:
+        return False
+    return all(isinstance(value, str) for value in (*map(run.get, _RUN_KEYS), *replaces))
 
 
 def _acquire(file: t.IO[bytes], attempted: str) -> None:

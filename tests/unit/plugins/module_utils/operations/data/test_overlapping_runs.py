@@ -54,6 +54,13 @@ def test_a_run_that_is_known_to_have_ended_blocks_nothing(node):
     assert lock.holder() is None
 
 
+@pytest.mark.parametrize("run", [{"id": None}, {"replaces": "first"}, {"replaces": [1]}, {"replace": ["first"]}])
+def test_a_malformed_run_is_refused_and_takes_no_reservation_over(node, run):
+    step(node, "downloaded")
+    refused = back_up(node, **run)
+    assert (refused["error"], "option run" in refused["msg"], lock.holder().id) == ("refused", True, "first")
+
+
 def test_a_restore_that_is_not_heard_of_blocks_for_at_most_three_minutes(node, monkeypatch):
     step(node, "downloaded")
     later = lock.time.time() + 181

@@ -71,6 +71,7 @@ STATES: dict[str, Callable[[Site], None]] = {
     "locked": lock_the_managers,
     "no_quorum": stop_most_managers,
     "parked": park_a_service,
+    "other_gossip_keys": lambda site: site.world.hosts["w1"].update(gossip="other_keys"),
 }
 
 
@@ -146,6 +147,8 @@ def test_a_planner_that_forgets_its_intent_changes_nothing(
         ("restore", "stopped_manager", "Will start the engine of m3"),
         ("restore", "locked", "Will unlock m2"),
         ("restore", "parked", "Will release the parked services"),
+        ("restore", "other_gossip_keys", "Will bring w1 into the gossip"),
+        ("recover_quorum", "other_gossip_keys", "Will bring w1 into the gossip"),
         ("recover_quorum", "removed_worker", "Will join w1 as a worker"),
         ("recover_quorum", "stopped_manager", "Will start the engine of m3"),
         ("recover_quorum", "locked", "Will unlock m2"),

@@ -43,7 +43,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.engine_star
     plan_engine_starts,
     running_managers,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.gossip import GossipPlan, plan_gossip_restarts
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.gossip import (
+    GossipPlan,
+    plan_gossip_restarts,
+    previewed_gossip,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.joins import add_joins, lost_hosts
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage import has_outage_holds, moved_in_outage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import (
@@ -262,7 +266,7 @@ def preview(play: Play) -> ReturnPreview:
     if starts.start or starts.unlock:
         changes += starts.lines
     if _target_swarm(play, with_quorum=False).host:
-        changes += _previewed_joins(play)
+        changes += [*_previewed_joins(play), *previewed_gossip(play)]
     parked = play.outcome("parked", UnparkResult).value
     if parked and parked.found:
         changes.append("Will release the parked services and held tasks whose data is found")

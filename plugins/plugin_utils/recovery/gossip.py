@@ -41,9 +41,28 @@ def plan_gossip_restarts(play: Play) -> GossipPlan:
     hosts = {info.node_id: host for host, info in play.everybody().items() if not info.is_silent}
     plan.managers = [RemoteManager(node.id, node.manager.address) for node in view.nodes if node.manager]
     for peer in play.required("peers", GossipResult).absent:
-        if peer.node_id in workers and peer.node_id in hosts and (peer.other_keys or not peer.port_error):
+        if peer.node_id in workers and peer.node_id in hosts and _can_be_brought_in(peer):
             _add_restart(plan, play, hosts[peer.node_id], view, peer)
     return plan
+
+
+def previewed_gossip(play: Play) -> list[str]:
+    """Describe what would be done for the nodes that are outside the gossip now."""
+    peers = play.outcome("peers", GossipResult).value
+    hosts = {info.node_id: host for host, info in play.everybody().items()}
+    names = [
+        hosts.get(peer.node_id, peer.address) for peer in filter(_can_be_brought_in, peers.absent if peers else ())
+    ]
+    if not names:
+        return []
+    return [
+        f"Will bring {', '.join(names)} into the gossip of the overlay networks. A worker that stays outside will have its "
+        "engine and its containers restarted"
+    ]
+
+
+def _can_be_brought_in(peer: AbsentPeer) -> bool:
+    return peer.other_keys or not peer.port_error
 
 
 def _add_restart(plan: GossipPlan, play: Play, host: str, view: HostInfo, peer: AbsentPeer) -> None:

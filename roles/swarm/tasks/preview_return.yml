@@ -18,10 +18,19 @@
   run_once: true
   ignore_errors: true # noqa ignore-errors -- without a quorum, none can be listed
 
+- name: Look for nodes outside the gossip for the plan
+  quorate.swarm.swarm_gossip:
+  check_mode: true
+  changed_when: false
+  register: __swarm_peers
+  delegate_to: "{{ bring_nodes_back_host }}"
+  run_once: true
+  ignore_errors: true # noqa ignore-errors -- likewise
+
 - name: Find out what bringing the nodes back would change
   quorate.swarm.swarm_plan:
     operation: bring_nodes_back
     phase: preview
-    seen: [__bring_nodes_back_info, __swarm_parked]
+    seen: [__bring_nodes_back_info, __swarm_parked, __swarm_peers]
   register: __swarm_returning
   run_once: true

@@ -24,7 +24,8 @@ def swarm_gossip(call: Call) -> Json:
         reason = host.get("gossip") if host["cluster"] == call.host["cluster"] else None
         if reason == "late":
             introduced.append(host["node"])
-            del host["gossip"]
+            if not call.check:
+                del host["gossip"]
         elif reason:
             error = "timed out" if reason == "blocked" else ""
             absent.append(AbsentPeer(host["node"], host["address"], error, reason == "other_keys"))

@@ -46,15 +46,21 @@ swarm_surveys:
       default: latest
       required: true
   restore_data:
-    - question_name: Data to restore (comma-separated volume/NAME, service/NAME or stack/NAME)
+    - question_name: Data to restore (comma-separated volume/NAME, service/NAME or stack/NAME; empty to cancel)
       variable: restore_data
       type: text
-      required: true
+      required: false
     - *recovery_point
     - question_name: Nodes whose data goes to another host (old=new, comma-separated; {} for none)
       variable: restore_data_nodes
       type: text
       default: "{}" # Ansible does not take an empty string for a dictionary
+      required: true
+    - question_name: Cancel the unfinished restores instead?
+      variable: restore_data_cancel
+      type: multiplechoice
+      choices: ["false", "true"]
+      default: "false"
       required: true
     - question_name: Confirm the operation? If not, the job prints the plan and fails.
       variable: restore_data_confirmed

@@ -150,6 +150,12 @@ def test_health_must_fail_and_name_the_problem(problem: Problem) -> None:
     assert judged(2, "ERROR shop_db w1") == []
 
 
+def test_health_must_fail_for_lost_data_only_if_a_point_has_it() -> None:
+    lost = [Problem(LOST, "shop_db", "1", "")]
+    assert numbers(promises.health_tells(Run("health", 0, ""), lost, lost, state_with(None), ["shop_db"])) == [3]
+    assert not numbers(promises.health_tells(Run("health", 0, ""), lost, lost, state_with(None), ["other_db"]))
+
+
 def test_a_point_and_the_last_copy_need_the_very_record() -> None:
     assert numbers(promises.point_is_whole("P", [Copy(STREAM, (OLD,)), FRESH], [DUE])) == [4]
     assert not numbers(promises.point_is_whole("P", [FRESH, CONTINUED], [DUE]))

@@ -176,12 +176,14 @@ def closed_ports_are_named(run: Run, before: State, after: State) -> Iterator[Vi
             yield Violation(2, f"it has closed the published port {PUBLISHED_PORT} on {name} without naming it")
 
 
-def health_tells(run: Run, before: Sequence[Problem], after: Sequence[Problem], state: State) -> Iterator[Violation]:
-    """Only problems that lasted for the whole run count."""
+def health_tells(
+    run: Run, before: Sequence[Problem], after: Sequence[Problem], state: State, backed_up: Collection[str] = ()
+) -> Iterator[Violation]:
+    """Only problems that lasted for the whole run count. A complete point has the data of the services *backed_up*."""
     running = {task.service for task in state.tasks}
     lasting = {(problem.kind, problem.subject) for problem in before}
     for problem in after:
-        is_covered = problem.kind in (LEFT, CUT) or (problem.kind == DOWN and problem.service not in running)
+        is_covered = {DOWN: problem.service not in running, LOST: problem.service in backed_up}.get(problem.kind, True)
         if not is_covered or (problem.kind, problem.subject) not in lasting:
             continue
         if run.status == 0:

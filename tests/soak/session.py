@@ -257,7 +257,7 @@ class Session:
         self.report(promises.explains_itself(run, must_succeed=request.must_succeed))
         if request.only_looks:
             state, problems = world.inspect()
-            self.report(promises.health_tells(run, before.problems, problems, state))
+            self.report(promises.health_tells(run, before.problems, problems, state, self._backed_up()))
             return
         if run.status == 0:
             world.has_quorum = True
@@ -274,6 +274,11 @@ class Session:
         self.report(promises.keeps_last_copies(old, copies))
         self.report(promises.keeps_state(before.state, state))
         self.report(_lasting(self._lost_keys))
+
+    def _backed_up(self) -> set[str]:
+        """The replicated services with data in a complete point. A global one starts empty on a new host, as documented."""
+        records = (record for point in self.points if point.is_complete for record in self.acknowledged[point.id])
+        return {record.service for record in records if self.world.services[record.service].replicas}
 
     def _outcome(self, run: Run, request: Request, before: Before) -> Iterator[Violation]:
         state, problems = self.world.inspect()

@@ -10,11 +10,11 @@ import enum
 import re
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.plugin_utils.presentation import printable
 
 #: Seconds between two lines about the same wait.
 REMINDER_INTERVAL = 60
-_HOSTS_NAMED = 5
 #: What a report may leave out when it quotes an error.
 _LEAD_IN = re.compile(r"^(Task failed: |(Module|Action) failed: |Could not [^:]*: |swarm \w+: )+")
 
@@ -189,6 +189,4 @@ def _normalized(text: str) -> str:
 
 
 def _listed(hosts: t.Iterable[str]) -> str:
-    names = sorted(set(hosts))
-    rest = f" and {len(names) - _HOSTS_NAMED} more" if len(names) > _HOSTS_NAMED else ""
-    return ", ".join(names[:_HOSTS_NAMED]) + rest
+    return abridged(sorted(set(hosts)))

@@ -11,14 +11,13 @@ import typing as t
 from pathlib import Path
 
 from ..errors import CopyFailed, Refused
+from ..listing import abridged
 from ..parsing.destinations import is_address
 from ..parsing.paths import parse_path
 from .directory_reader import usual_state_in
 from .listing import renamed_archives
 from .manifest import cluster_of_name, time_of_name
 from .retention import archive_copies
-
-_MOST_NAMED = 5
 
 
 def is_latest(wanted: str) -> bool:
@@ -59,7 +58,7 @@ def by_path(wanted: str, relative_to: str | None, cluster_ids: t.Sequence[str]) 
         return path
     names = list(_archives_in(path))
     if len(names) > 1:
-        cause = f"it is a directory with {len(names)} archives: {_some(names)}"
+        cause = f"it is a directory with {len(names)} archives: {abridged(names)}"
         raise Refused(f"fetch {path}", cause, f"Name one of them, or {path}/latest")
     return path / names[0] if names else path
 
@@ -77,7 +76,7 @@ def in_directory(wanted: str, directory: Path, relative_to: str | None, cluster_
     archives = _archives_in(directory)
     others = sorted(path.name for path in directory.glob("[!.]*"))
     if others and not archives:
-        cause = f"no file in {directory} has the name or the manifest of an archive. It contains {_some(others)}"
+        cause = f"no file in {directory} has the name or the manifest of an archive. It contains {abridged(others)}"
         raise CopyFailed(f"fetch {wanted}", cause, "Specify the file name of a backup that was made by hand")
     return directory / among(wanted, archives, str(directory), cluster_ids)
 
@@ -90,7 +89,7 @@ def among(wanted: str, archives: t.Mapping[str, str], where: str, cluster_ids: t
     if is_latest(wanted):
         return _latest(archives, cluster_ids)
     if wanted not in archives:
-        cause = f"not found in {where}, which contains {_some(list(archives))}"
+        cause = f"not found in {where}, which contains {abridged(archives)}"
         raise CopyFailed(f"fetch {wanted}", cause, "Specify one of these archives")
     return wanted
 
@@ -102,11 +101,6 @@ def _archives_in(directory: Path) -> dict[str, str]:
 
 def _are_equal(one: str, other: str) -> bool:
     return os.path.samefile(one, other) or filecmp.cmp(one, other, shallow=False)
-
-
-def _some(names: t.Sequence[str]) -> str:
-    more = f" and {len(names) - _MOST_NAMED} more" if len(names) > _MOST_NAMED else ""
-    return ", ".join(names[:_MOST_NAMED]) + more
 
 
 def _latest(archives: t.Mapping[str, str], cluster_ids: t.Sequence[str]) -> str:

@@ -12,6 +12,7 @@ from pathlib import Path
 
 from ..file_names import DOCKER_STATE, NO_WAL, REQUIRED, SNAPSHOTS, WAL
 from ..host.files import sha256_of
+from ..listing import abridged
 from .formats import open_reader
 from .manifest import MEMBER, STATE
 from .manifest_search import ManifestSearch
@@ -19,7 +20,6 @@ from .reader import DIRECTORY, FILE, ONLY_THE_STATE, ArchiveReader, Member, esca
 
 _INCOMPLETE = "Do not start an engine on it; use another archive"
 _NO_SPECIAL_FILES = "A swarm state directory holds plain files and directories only; do not trust this archive"
-_MOST_NAMED = 5
 
 
 @dataclasses.dataclass(frozen=True)
@@ -45,9 +45,7 @@ class ArchiveFacts:
     def warnings(self) -> list[str]:
         if not self.ignored:
             return []
-        names = ", ".join(map(escaped, self.ignored[:_MOST_NAMED]))
-        if len(self.ignored) > _MOST_NAMED:
-            names += f" and {len(self.ignored) - _MOST_NAMED} more"
+        names = abridged(map(escaped, self.ignored))
         return [f"files outside the state directory of {self.path} are ignored: {names}"]
 
 

@@ -10,6 +10,7 @@ import os
 import typing as t
 from pathlib import Path
 
+from ..listing import abridged
 from .trees import OWN_PREFIX
 
 _MOST_NAMED = 3
@@ -26,8 +27,7 @@ def links_with_replacement(top: Path) -> list[str]:
 
 
 def named(links: t.Sequence[str]) -> str:
-    more = f" and {len(links) - _MOST_NAMED} more" if len(links) > _MOST_NAMED else ""
-    return ", ".join(sorted(links)[:_MOST_NAMED]) + more
+    return abridged(sorted(links), _MOST_NAMED)
 
 
 def _links(top: Path) -> t.Iterator[tuple[str, bytes]]:

@@ -9,6 +9,7 @@ import collections
 import shlex
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import GOSSIP_PORT
 from ansible_collections.quorate.swarm.plugins.module_utils.results.overlay import AbsentPeer, OverlayNetwork
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.network_remedies import restart_engine
@@ -32,7 +33,6 @@ OF_THE_HOST = (MTU_TOO_LARGE, IPVS_MISSING, RULES_MISSING)
 
 #: Seconds that the gossip gets to spread the name of a new task.
 _SPREADING_SECONDS = 3
-_MOST_LISTED = 5
 #: Bytes that VXLAN adds to a packet, and that the engine reserves for IPsec (moby libnetwork/drivers/overlay, maxMTU()).
 _VXLAN_BYTES, _IPSEC_BYTES = 50, 26
 _CONSEQUENCE = "containers on it and on other nodes do not find each other"
@@ -56,7 +56,7 @@ def not_checked(seen: Observation) -> list[str]:
     for view in Views(seen.swarm.infos).all:
         for probe in view.overlay.not_checked:
             hosts[probe].append(view.host)
-    return [f"{_listed(sorted(names))}: not checked: {probe}" for probe, names in sorted(hosts.items())]
+    return [f"{abridged(sorted(names))}: not checked: {probe}" for probe, names in sorted(hosts.items())]
 
 
 def is_in_use(infos: HostInfos) -> bool:
@@ -88,11 +88,6 @@ def _is_explained_by_ingress(problem: Problem, before: Observation) -> bool:
     ingress = {network.name for view in views.all for network in view.overlay.networks if network.ingress}
     dead = (each for each in _packet_problems(views, ()) if each.kind == UNREACHABLE and each.subject in ingress)
     return any(set(problem.hosts) <= set(each.hosts) and problem.broken <= each.broken for each in dead)
-
-
-def _listed(items: t.Sequence[str]) -> str:
-    more = f" and {len(items) - _MOST_LISTED} more" if len(items) > _MOST_LISTED else ""
-    return ", ".join(items[:_MOST_LISTED]) + more
 
 
 def _gossip_problems(seen: Observation, views: Views, joining: t.Container[str]) -> t.Iterator[Problem]:
@@ -176,7 +171,7 @@ def _link_problem(kind: str, links: t.Sequence[_Link], message: str, remedy: str
 
 
 def _unreachable(links: t.Sequence[_Link]) -> Problem:
-    message = f"no packet crosses the overlay network from {_listed([link.name for link in links])}"
+    message = f"no packet crosses the overlay network from {abridged(link.name for link in links)}"
     remedy = "Allow the data path port (4789/udp by default) between the nodes, in both directions"
     if any(link.source.data_path_address != link.source.info.address for link in links):
         remedy += ". Check with ip route get that it leaves each host from the host's data path address"
@@ -195,7 +190,7 @@ def _mtu_too_large(links: t.Sequence[_Link]) -> Problem:
     needed = (network.mtu or 0) + overhead
     message = (
         f"the overlay network has MTU {network.mtu}, but only packets of up to about {worst.largest} bytes cross it from "
-        f"{_listed([link.name for link in links])}: small requests work, and large ones can stall"
+        f"{abridged(link.name for link in links)}: small requests work, and large ones can stall"
     )
     target = worst.target.data_path_address
     headers = 48 if ":" in target else 28
@@ -221,7 +216,7 @@ def _name_problems(seen: Observation, views: Views, joining: t.Container[str]) -
     for service, pairs in sorted(unknown.items()):
         askers = sorted({asker for asker, dummy in pairs})
         owners = {owner.host: owner for owner in pairs.values()}
-        message = f"on {_listed(askers)}, the service's name does not lead to its tasks on {_listed(sorted(owners))}"
+        message = f"on {abridged(askers)}, the service's name does not lead to its tasks on {abridged(sorted(owners))}"
         first = owners[min(owners)]
         remedy = f"Let {first.host} announce its tasks again. {restart_engine(seen, first)}"
         hosts = tuple(sorted({*askers, *owners}))

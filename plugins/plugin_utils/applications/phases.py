@@ -9,6 +9,7 @@ import dataclasses
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import network, tasks
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import (
     Comparison,
@@ -139,8 +140,7 @@ def _report(plan: ApplicationsPlan, title: str, seen: Observation, judged: list[
     count = len(seen.swarm.view.facts.services or ())
     summary = f"{len(judged) or 'no'} problem{'s' * (len(judged) != 1)} in {count} service{'s' * (count != 1)}"
     if unchecked:
-        more = f" and {len(unchecked) - _MOST_NAMES} more" if len(unchecked) > _MOST_NAMES else ""
-        summary += f"; data, ports and networks were not checked on {', '.join(unchecked[:_MOST_NAMES])}{more}"
+        summary += f"; data, ports and networks were not checked on {abridged(unchecked, _MOST_NAMES)}"
     plan.lines.append(f"{title}: {summary}")
     plan.lines += network.not_checked(seen)
     plan.stats.not_checked.extend(unchecked)

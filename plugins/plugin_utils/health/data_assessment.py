@@ -44,7 +44,7 @@ def assess_data(play: Play, health: SwarmHealth, swarm: Swarm | None) -> SwarmHe
             findings.append(Finding("data_unchecked", "warning", what, remedy=error.remedy or "Run again"))
     findings += [
         *data_backups.check_repository(data),
-        *data_backups.check_verifications(data),
+        *data_backups.check_verifications(data, health.host or ""),
         *data_backups.check_backups(data, play.options_for(HealthOptions).data_hours, play.now),
         *data_backups.check_selection(data),
     ]

@@ -18,6 +18,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.parking impor
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import constraints_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import local_data
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.task_problems import POOL_OVERLAPS, TaskProblem
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import NetworkInfo, ServiceInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import (
     BRING_NODES_BACK,
@@ -53,7 +54,7 @@ _DATA_UNKNOWN = (
     "the data. If that node is lost, see quorate.swarm.restore_data"
 )
 #: The engine moves each VXLAN interface that it uses out of the host's namespace (moby libnetwork/drivers/overlay).
-_DELETE_VXLAN = 'ip -brief link show type vxlan | grep -o "^vx-[-0-9a-z]*" | xargs -rn1 ip link delete'
+_DELETE_VXLAN = 'ip -brief link show type vxlan | grep -o "^vx-[0-9a-f]*-[0-9a-z]*" | xargs -rn1 ip link delete'
 #: Patterns of Docker's messages (moby/swarmkit manager/scheduler/filter.go, manager/allocator) with their remedies. The
 #: first match counts. The scheduler also lists the nodes that are merely unavailable, so that comes last.
 _REMEDIES = {
@@ -212,4 +213,4 @@ def _without_update(text: str, data: DataService) -> str:
 
 def _node_names(seen: Observation, problem: TaskProblem) -> str:
     names = [seen.name_of(node) for node in seen.nodes if node.id in problem.node_ids]
-    return ", ".join(names[:3]) + (f" and {len(names) - 3} more" if len(names) > 3 else "")
+    return abridged(names, 3)

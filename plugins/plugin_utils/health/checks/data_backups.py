@@ -12,13 +12,13 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.restoring_label import RESTORING, restored_point
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import BACKUP
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.ledger import Gap
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import DataHealth, VolumeHealth
 
-_MOST_NAMED = 5
 _BACK_UP = "Run quorate.swarm.backup_data"
 
 
@@ -27,7 +27,7 @@ def check_repository(data: DataHealth) -> Findings:
         remedy = "Check swarm_data_repository, and that the controller reaches it"
         yield Finding("data_repository_unreadable", "error", problem.rstrip("."), remedy=remedy)
     if data.newest_failures:
-        what = f"the newest recovery point, {data.newest_point}, is incomplete: {_some(data.newest_failures, ' ')}"
+        what = f"the newest recovery point, {data.newest_point}, is incomplete: {abridged(data.newest_failures, separator=' ')}"
         yield Finding("recovery_point_incomplete", "warning", what.rstrip("."), remedy=f"Correct that. {_BACK_UP}")
 
 
@@ -39,18 +39,18 @@ def check_backups(data: DataHealth, hours: float, now: float) -> Findings:
     ages = [((now - moment(volume.backup.time)) / 3600, volume) for volume in selected if volume.backup]
     old = [f"{volume} ({age:.1f} hours)" for age, volume in ages if hours and age > hours]
     if old:
-        what = f"the last backup is older than {hours:g} hours for {_some(old)}"
+        what = f"the last backup is older than {hours:g} hours for {abridged(old)}"
         yield Finding("data_backup_old", "warning", what, remedy=f"{_BACK_UP}, and find out why it has not run since")
 
 
-def check_verifications(data: DataHealth) -> Findings:
+def check_verifications(data: DataHealth, manager: str) -> Findings:
     for volume in data.volumes:
         last = volume.verification
         if last and last.result == "failed" and not volume.skipped:
             what = f"its copy in recovery point {last.point} failed the verification of {last.time}"
             remedy = (
                 "Check the live data, back it up, and run: ansible-playbook quorate.swarm.verify_backup "
-                "-e verify_backup_host=HOST -e verify_backup_data=true"
+                f"-e verify_backup_host={shlex.quote(manager)} -e verify_backup_data=true"
             )
             yield Finding("data_verification_failed", "error", what, str(volume), remedy=remedy)
 
@@ -76,7 +76,7 @@ def check_lost(lost: t.Iterable[Gap]) -> Findings:
             f"Restore it: ansible-playbook quorate.swarm.restore_data -e restore_data={selector}. "
             f"Or give it up: ansible-playbook quorate.swarm.backup_data -e backup_data_give_up={selector}"
         )
-        yield Finding("data_lost", "error", _some(list(dict.fromkeys(sentences)), ". "), name, remedy=remedy)
+        yield Finding("data_lost", "error", abridged(dict.fromkeys(sentences), separator=". "), name, remedy=remedy)
 
 
 def check_restores(swarm: SwarmData) -> Findings:
@@ -94,9 +94,4 @@ def check_restores(swarm: SwarmData) -> Findings:
 
 
 def _names(volumes: t.Iterable[VolumeHealth]) -> str:
-    return _some(list(map(str, volumes)))
-
-
-def _some(texts: t.Sequence[str], separator: str = ", ") -> str:
-    more = f" and {len(texts) - _MOST_NAMED} more" if len(texts) > _MOST_NAMED else ""
-    return separator.join(texts[:_MOST_NAMED]) + more
+    return abridged(map(str, volumes))

@@ -10,6 +10,7 @@ import dataclasses
 import shlex
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import CLUSTER, GOSSIP, OVERLAY
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import network
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
@@ -91,13 +92,9 @@ def _by_culprit(links: t.Sequence[Link]) -> list[tuple[Peer, list[Link]]]:
 
 def _blocked(links: t.Sequence[Link], culprit: Peer | None) -> Finding:
     purpose = links[0].purpose
-    tests = [
-        f"{link.source.name} to {link.target.name} at {link.target.address} ({link.error})"
-        for link in links[:_MOST_LISTED]
-    ]
-    more = f" and {len(links) - _MOST_LISTED} more" if len(links) > _MOST_LISTED else ""
+    tests = [f"{link.source.name} to {link.target.name} at {link.target.address} ({link.error})" for link in links]
     ports = " and ".join(sorted({f"{link.port}/{link.protocol}" for link in links}))
-    what = f"port {ports} is blocked from {', '.join(tests)}{more}: {_CONSEQUENCES[purpose]}"
+    what = f"port {ports} is blocked from {abridged(tests, _MOST_LISTED)}: {_CONSEQUENCES[purpose]}"
     is_raft = purpose == CLUSTER and any(link.source.is_manager for link in links)
     severity = "error" if is_raft else "warning"
     return Finding(

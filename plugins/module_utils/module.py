@@ -5,11 +5,10 @@
 
 from __future__ import annotations
 
-import atexit
 import functools
-import gc
 import typing as t
 
+from . import quick_start
 from .ansible_internals import ParsingModule
 from .argspec import checked_arguments, register_secret
 from .encoding import encode
@@ -119,7 +118,7 @@ def run(work: t.Callable[[Host], object], arguments: dict[str, t.Any], **rules: 
         arguments: Its options, those of argspec.py included.
         rules: What else AnsibleModule is told about them, such as C(required_if).
     """
-    atexit.register(gc.freeze)  # to collect garbage at the exit would take a tenth of the time of a short module
+    quick_start.imports_are_done()
     if "client_cert" in arguments:
         rules["required_together"] = [["client_cert", "client_key"]]
     module = ParsingModule(argument_spec=arguments, supports_check_mode=True, **rules)

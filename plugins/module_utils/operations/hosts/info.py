@@ -1,7 +1,11 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Gather the result of swarm_info."""
+"""Gather the result of swarm_info.
+
+Every operation calls it on every host, where each imported file is compiled anew. So the rarer subsets import their code
+when they are gathered.
+"""
 
 from __future__ import annotations
 
@@ -19,9 +23,9 @@ from ...engine.workload import Workloads, read_workloads, shared_storage, volume
 from ...errors import MissingLibrary, SwarmError
 from ...host.activation import active_units
 from ...host.data_root import unused_states
-from ...host.packages import package_manager
 from ...module import Host
 from ...raft.store import RaftPosition
+from ...results.data_info import DataInfo
 from ...results.info import (
     AddressInfo,
     ClockInfo,
@@ -35,9 +39,11 @@ from ...results.info import (
     ObjectInfo,
     OwnNode,
     PackageInfo,
+    PortsInfo,
     RaftInfo,
     RemoteManager,
     ServiceInfo,
+    StartProblem,
     StateDirectoryInfo,
     SwarmInfo,
     TaskCount,
@@ -46,14 +52,9 @@ from ...results.info import (
 )
 from ...state import certificates, rejoin_record
 from ...state.facts import StateFacts, read_state
-from ..data.survey import data_facts
 from .applications import Services, application_facts, await_services
-from .forwarding import own_addresses
 from .overlay import overlay_facts
-from .ports import port_facts
 from .reported_errors import engine_error, service_problems
-from .standalone import stopped_containers, unattached_containers
-from .startable import start_problems
 
 T = t.TypeVar("T")
 
@@ -104,17 +105,17 @@ def report(host: Host) -> SwarmInfo:
         containers=from_engine("containers", engine.plain_containers),
         workloads=from_engine("workloads", lambda: workload_facts(engine, is_manager)),
         volumes=from_engine("volumes", lambda: sorted(volume["Name"] for volume in volumes_of(engine))),
-        data=from_engine("data", lambda: data_facts(engine, is_manager, host.state.path.parent)),
-        start_problems=from_host("start", lambda: start_problems(host)),
-        stopped_containers=from_engine("start", lambda: [container.name for container in stopped_containers(host)]),
+        data=from_engine("data", lambda: data_subset(host, is_manager)),
+        start_problems=from_host("start", lambda: start_subset(host)),
+        stopped_containers=from_engine("start", lambda: stopped_container_names(host)),
         state_directory=state_directory_facts(host) if "disk" in gather or "identity" in gather else None,
         addresses=from_host("addresses", lambda: address_facts(host)),
         forwarded_addresses=from_engine("addresses", lambda: forwarded_addresses(host, found)),
         packages=from_host("packages", lambda: package_facts(host)),
-        reboot_required=from_host("reboot", lambda: package_manager(host.run).wants_reboot()),
+        reboot_required=from_host("reboot", lambda: wants_reboot(host)),
         engine_error=from_host("errors", lambda: engine_error(host, found)),
         unused_states=from_engine("errors", lambda: unused_states(host.state.path)),
-        unattached_containers=from_engine("errors", lambda: unattached_containers(engine)),
+        unattached_containers=from_engine("errors", lambda: unattached_container_facts(engine)),
         task_problems=from_swarm(
             "applications" if "applications" in gather else "errors", lambda: service_problems(host, services.listed)
         ),
@@ -122,7 +123,7 @@ def report(host: Host) -> SwarmInfo:
             "applications",
             lambda: application_facts(host, services if is_manager else None, is_worker=found.state == "worker"),
         ),
-        ports=from_host("ports", lambda: port_facts(host, found)),
+        ports=from_host("ports", lambda: ports_subset(host, found)),
         overlay=overlay,
         clock=from_host("clock", lambda: ClockInfo(started, time.time())),
     )
@@ -164,6 +165,8 @@ def address_facts(host: Host) -> list[AddressInfo]:
 
 
 def forwarded_addresses(host: Host, found: Survey) -> list[str]:
+    from .forwarding import own_addresses
+
     local = found.local
     own = [address for node_id, address in local.remote_managers if node_id == local.node_id] if local else []
     try:
@@ -172,7 +175,45 @@ def forwarded_addresses(host: Host, found: Survey) -> list[str]:
         return []
 
 
+def data_subset(host: Host, is_manager: bool) -> DataInfo:
+    from ..data.survey import data_facts
+
+    return data_facts(host.engine, is_manager, host.state.path.parent)
+
+
+def ports_subset(host: Host, found: Survey) -> PortsInfo | None:
+    from .ports import port_facts
+
+    return port_facts(host, found)
+
+
+def start_subset(host: Host) -> list[StartProblem]:
+    from .startable import start_problems
+
+    return start_problems(host)
+
+
+def stopped_container_names(host: Host) -> list[str]:
+    from .standalone import stopped_containers
+
+    return [container.name for container in stopped_containers(host)]
+
+
+def unattached_container_facts(engine: Engine) -> dict[str, str]:
+    from .standalone import unattached_containers
+
+    return unattached_containers(engine)
+
+
+def wants_reboot(host: Host) -> bool:
+    from ...host.packages import package_manager
+
+    return package_manager(host.run).wants_reboot()
+
+
 def package_facts(host: Host) -> PackageInfo:
+    from ...host.packages import package_manager
+
     facts = package_manager(host.run).facts()
     return PackageInfo(
         manager=facts["manager"],

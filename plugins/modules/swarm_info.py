@@ -354,6 +354,7 @@ overlay:
         encrypted: {description: Whether its traffic between nodes is encrypted., type: bool}
         peers: {description: "The addresses of its gossip peers, including this node.", type: list, elements: str}
         tasks: {description: "C(service), C(address) and C(created) of each task that runs here.", type: list, elements: dict}
+        unannounced: {description: "C(id) and C(service) of each task that runs here, but gets no traffic.", type: list, elements: dict}
         mtu: {description: Its MTU., type: int}
         paths: {description: "For each probed node, its C(address) and the C(largest) packet that it answered.", type: list, elements: dict}
         names: {description: "For each C(service), whether its name C(resolves), and the addresses of its C(tasks).", type: list, elements: dict}

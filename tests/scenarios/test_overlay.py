@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import shlex
+import time
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -16,6 +17,7 @@ from helpers import gossip
 from helpers.runner import RunModule, RunPlaybook
 from test_health_causes import Scene
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.running_tasks import PROBATION
 from quorate_lab import Host, Lab
 from quorate_lab.process import wait_until
 
@@ -80,6 +82,13 @@ def scene(lab_factory: LabFactory, playbook: RunPlaybook) -> Iterator[Scene]:
         yield Scene(lab, playbook)
 
 
+def restart_as_advised(scene: Scene, remedy: str) -> None:
+    for command in remedy.partition(": ")[2].split(" && "):
+        program, host, *options, module, dummy, arguments = shlex.split(command)
+        assert (program, options) == ("ansible", ["--become", "-m"])
+        scene.playbook(scene.lab, [{"hosts": host, "gather_facts": False, "tasks": [{module: arguments}]}])
+
+
 class TestRunningSwarm:
     def test_a_restarted_manager_is_introduced_at_once(self, scene: Scene, module: RunModule) -> None:
         """The engines' own retry is blocked, because only the manager may open connections."""
@@ -101,16 +110,39 @@ class TestRunningSwarm:
         assert set(found) == {UNPINNED, *(("overlay_mtu_too_large", network) for network in ("ingress", *NETWORKS))}
         assert "driver.mtu=1450" in found["overlay_mtu_too_large", "front"]["remedy"]
 
-    def test_flushed_firewall_rules_and_their_remedy(self, scene: Scene, playbook: RunPlaybook) -> None:
+    def test_flushed_firewall_rules_and_their_remedy(self, scene: Scene) -> None:
         scene["w1"].run("iptables --flush; iptables --table nat --flush")
         found = scene.findings()
         assert set(found) == {UNPINNED, ("firewall_rules_missing", "w1")}
-        for command in found["firewall_rules_missing", "w1"]["remedy"].partition(": ")[2].split(" && "):
-            program, host, *options, module, dummy, arguments = shlex.split(command)
-            assert (program, options) == ("ansible", ["--become", "-m"])
-            playbook(scene.lab, [{"hosts": host, "gather_facts": False, "tasks": [{module: arguments}]}])
+        restart_as_advised(scene, found["firewall_rules_missing", "w1"]["remedy"])
         assert set(scene.findings()) == {UNPINNED}
         assert (runs_db(scene["w1"]), runs_db(scene["m1"])) == (True, False)
+
+    def test_tasks_that_their_engine_has_not_announced(self, scene: Scene) -> None:
+        """The engine crashes while their containers are created, but not started. One is only on the ingress network."""
+        manager, options = scene["m1"], "--constraint node.hostname==m1 --restart-delay 20s"
+        scene.service("late-name", f"--network front --endpoint-mode dnsrr {options}")
+        scene.service("late-port", f"--publish 8080:80 {options}")
+
+        def wait_for_containers(status: str) -> list[str]:
+            listing = f"docker ps --all --quiet --filter name=late- --filter status={status}"
+            wait_until(lambda: len(manager.run(listing).stdout.split()) == 2, timeout=120, what=f"both to be {status}")
+            return manager.run(listing).stdout.split()
+
+        manager.docker("kill", *wait_for_containers("running"))
+        prepared = wait_for_containers("created")
+        manager.run("systemctl kill --kill-whom=main --signal=KILL docker; systemctl restart docker")
+        assert wait_for_containers("running") == prepared, manager.run("docker service ps --no-trunc late-name late-port").stdout
+        assert "Address: 10." not in manager.docker("exec", prepared[-1], "nslookup", "late-name", check=False)
+        expected = {("service_name_unresolved", "late-name"), ("service_name_unresolved", "late-port")}
+        time.sleep(2 * PROBATION)
+        found = scene.findings()
+        assert found.keys() >= expected
+        restart_as_advised(scene, found["service_name_unresolved", "late-name"]["remedy"])
+        wait_for_containers("running")
+        time.sleep(2 * PROBATION)
+        assert not scene.findings().keys() & expected
+        manager.run("docker service rm late-name late-port")
 
     def test_a_virtual_ip_needs_ipvs(self, scene: Scene, module: RunModule) -> None:
         scene.service("vip", "--network front --mode global")

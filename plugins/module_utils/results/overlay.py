@@ -41,6 +41,14 @@ class LocalTask:
 
 
 @dataclasses.dataclass(frozen=True)
+class UnannouncedTask:
+    """A task of this node whose container runs, but is no endpoint of its service. That is normal while it starts or stops."""
+
+    id: str
+    service: str
+
+
+@dataclasses.dataclass(frozen=True)
 class NameProbe:
     """What the embedded DNS server answers for a service."""
 
@@ -57,6 +65,7 @@ class OverlayNetwork:
     encrypted: bool
     peers: list[str]  #: the advertise addresses of the gossip peers, including this node
     tasks: list[LocalTask] = dataclasses.field(default_factory=list)
+    unannounced: list[UnannouncedTask] = dataclasses.field(default_factory=list)
     mtu: int | None = None
     paths: list[PathProbe] | None = None
     names: list[NameProbe] | None = None  #: a service that the engine does not know on this network is absent

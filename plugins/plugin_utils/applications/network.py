@@ -213,14 +213,35 @@ def _name_problems(seen: Observation, views: Views, joining: t.Container[str]) -
             if other.host not in joining:
                 for service in _unresolved_services(view, network, other):
                     unknown[service][view.host, other.host] = other
+    unannounced = _unannounced_tasks(seen, views)
+    for service, silent in unannounced.items():
+        for owner in silent:
+            unknown[service][owner.host, owner.host] = owner
     for service, pairs in sorted(unknown.items()):
         askers = sorted({asker for asker, dummy in pairs})
         owners = {owner.host: owner for owner in pairs.values()}
         message = f"on {abridged(askers)}, the service's name does not lead to its tasks on {abridged(sorted(owners))}"
-        first = owners[min(owners)]
+        if service in unannounced:
+            names = abridged(sorted({owner.host for owner in unannounced[service]}))
+            message = f"neither the service's name nor its published ports lead to its tasks on {names}"
+        first = unannounced[service][0] if service in unannounced else owners[min(owners)]
         remedy = f"Let {first.host} announce its tasks again. {restart_engine(seen, first)}"
         hosts = tuple(sorted({*askers, *owners}))
         yield Problem(UNRESOLVED, service, message, remedy, "warning", service, hosts, broken=len(pairs))
+
+
+def _unannounced_tasks(seen: Observation, views: Views) -> dict[str, list[View]]:
+    """For each service, the hosts whose engine does not count a steadily running task as one of its endpoints."""
+    facts, found = seen.applications, collections.defaultdict(list)
+    if facts is None:
+        return {}
+    wanted = {task.id for task in facts.history if task.desired == "running"}
+    steady = wanted.intersection(facts.running).difference(facts.on_probation)
+    for view in views.all:
+        for task in (task for network in view.overlay.networks for task in network.unannounced):
+            if task.id in steady:
+                found[task.service].append(view)
+    return found
 
 
 def _unresolved_services(view: View, network: OverlayNetwork, other: View) -> t.Iterator[str]:

@@ -113,14 +113,15 @@ def _with_services(host: Host, seen: OverlayInfo) -> OverlayInfo:
     running = [container for container in host.engine.containers() if container.get("State") == "running"]
     networks, not_checked, needs_ipvs = [], list(seen.not_checked), False
     for network in seen.networks:
-        if network.ingress:  # it has no names, and its containers have published ports
-            attached = ((each.get("NetworkSettings") or {}).get("Networks") or {} for each in running)
-            needs_ipvs = needs_ipvs or any(network.name in names for names in attached)
+        attached = ((each.get("NetworkSettings") or {}).get("Networks") or {} for each in running)
+        if network.ingress and not any(network.name in names for names in attached):
             networks.append(network)
             continue
         found = probe_names(host.engine, network.id, network.name, running)
-        networks.append(dataclasses.replace(network, tasks=found.tasks, names=found.names))
-        needs_ipvs = needs_ipvs or found.has_virtual_ip
+        networks.append(
+            dataclasses.replace(network, tasks=found.tasks, unannounced=found.unannounced, names=found.names)
+        )
+        needs_ipvs = needs_ipvs or found.has_virtual_ip or network.ingress
         if found.not_checked:
             not_checked.append(found.not_checked)
     seen = dataclasses.replace(seen, checked_at=checked_at, networks=networks, not_checked=not_checked)

@@ -14,18 +14,19 @@ from ...engine.client import QUICK, Engine
 from ...engine.model import Json
 from ...errors import EngineError
 from ...host import embedded_dns
-from ...results.overlay import LocalTask, NameProbe
+from ...results.overlay import LocalTask, NameProbe, UnannouncedTask
 from .probes import is_usable, obstacle
 
 #: Containers through which the DNS server is tried. One may have ended, or have a firewall of its own.
 _MOST_CONTAINERS = 3
-_SERVICE_NAME = "com.docker.swarm.service.name"
+_SERVICE_NAME, _TASK_ID = "com.docker.swarm.service.name", "com.docker.swarm.task.id"
 
 
 @dataclasses.dataclass
 class ServiceNames:
     names: list[NameProbe] | None = None
     tasks: list[LocalTask] = dataclasses.field(default_factory=list)
+    unannounced: list[UnannouncedTask] = dataclasses.field(default_factory=list)
     has_virtual_ip: bool = False
     not_checked: str = ""
 
@@ -45,6 +46,10 @@ def probe_names(engine: Engine, network_id: str, name: str, running: t.Iterable[
     result = ServiceNames(has_virtual_ip=any(is_usable(each.get("VIP") or "") for each in services.values()))
     endpoints = network.get("Containers") or {}
     containers = [container for container in running if container["Id"] in endpoints]
+    addresses = {key: endpoint.get("IPv4Address", "").partition("/")[0] for key, endpoint in endpoints.items()}
+    result.unannounced = list(_unannounced(containers, addresses, services))
+    if network.get("Ingress"):  # it has no names
+        return result
     # With the network's name, because the server would answer for the container's first network that has the service.
     questions = [f"{prefix}{service}.{name}" for service in sorted(services) for prefix in ("", "tasks.")]
     try:
@@ -57,11 +62,21 @@ def probe_names(engine: Engine, network_id: str, name: str, running: t.Iterable[
     result.names = [_name_probe(service, f"{service}.{name}", answers) for service in sorted(services)]
     for container in containers:
         service = (container.get("Labels") or {}).get(_SERVICE_NAME, "")
-        address = endpoints[container["Id"]].get("IPv4Address", "").partition("/")[0]
+        address = addresses[container["Id"]]
         # The engine withholds the name of a task that is not healthy yet, or is about to be stopped.
         if address in answers.get(f"tasks.{service}.{name}", ()):
             result.tasks.append(LocalTask(service, address, container["Created"]))
     return result
+
+
+def _unannounced(
+    containers: t.Iterable[Json], addresses: t.Mapping[str, str], services: t.Mapping[str, Json]
+) -> t.Iterator[UnannouncedTask]:
+    announced = {task.get("EndpointIP") for service in services.values() for task in service["Tasks"]}
+    for container in containers:
+        labels, address = container.get("Labels") or {}, addresses[container["Id"]]
+        if _TASK_ID in labels and address and address not in announced:
+            yield UnannouncedTask(labels[_TASK_ID], labels.get(_SERVICE_NAME, ""))
 
 
 def _name_probe(service: str, name: str, answers: t.Mapping[str, list[str]]) -> NameProbe:

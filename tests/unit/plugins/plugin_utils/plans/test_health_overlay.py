@@ -9,6 +9,8 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import network
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import health
@@ -182,6 +184,28 @@ def test_names_are_compared_with_the_tasks_of_the_other_hosts(names: Any, is_bro
     assert found(infos) == [("service_name_unresolved", "web")] * is_broken
     app(infos, "w1")["tasks"][0]["created"] = NOW + 10
     assert found(infos) == []
+
+
+@pytest.mark.parametrize(
+    ("running", "on_probation", "desired", "is_broken"),
+    [
+        (["t1"], [], "running", True),
+        (["t1"], ["t1"], "running", False),
+        ([], [], "running", False),
+        (["t1"], [], "shutdown", False),
+    ],
+)
+@pytest.mark.parametrize("position", [0, 1], ids=["ingress", "app"])
+def test_a_task_that_has_run_for_a_while_must_be_announced(
+    position: int, running: list[str], on_probation: list[str], desired: str, is_broken: bool
+) -> None:
+    infos = converged()
+    infos["w1"]["overlay"]["networks"][position]["unannounced"] = [{"id": "t1", "service": "web"}]
+    history = [encode(Task.from_api({"ID": "t1", "NodeID": "id-w1", "DesiredState": desired}))]
+    for host in ("m1", "m2", "m3"):
+        facts = {"history": history, "running": running, "on_probation": on_probation}
+        infos[host]["applications"] = {"storage": {"hostname": host}, "local_tasks": [], **facts}
+    assert found(infos) == [("service_name_unresolved", "web")] * is_broken
 
 
 def test_health_asks_again_before_it_reports_a_name() -> None:

@@ -18,17 +18,19 @@ TASKS = {
     "new": ("running", 103, "Secrets"),
     "ended": ("exited", 50, "Secrets"),
     "plain": ("running", 99, "Mounts"),
+    "attached": ("created", 99, "NetworksAttachments"),
 }
 
 
-def test_only_those_with_secrets_or_configs_from_before_the_stop_are_removed(api: FakeApi) -> None:
+def test_only_those_with_secrets_configs_or_networks_from_before_the_stop_are_removed(api: FakeApi) -> None:
     containers = [{"Id": "standalone", "State": "running", "Created": 1, "Labels": None}]
     for name, (state, created, needs) in TASKS.items():
         containers.append(
             {"Id": name, "State": state, "Created": created, "Labels": {"com.docker.swarm.task.id": name}}
         )
-        api.answers[f"/tasks/{name}"] = [200, {"Spec": {"ContainerSpec": {needs: [{}]}}}]
+        task = {needs: [{}], "Spec": {}} if name == "attached" else {"Spec": {"ContainerSpec": {needs: [{}]}}}
+        api.answers[f"/tasks/{name}"] = [200, task]
         api.answers[f"DELETE /containers/{name}"] = [204, None]
     api.answers["/containers/json"] = [200, containers]
     remove_half_prepared(Engine(), stopped_at=100.4)
-    assert [request.path for request in api.asked("DELETE")] == ["/containers/waits", "/containers/started"]
+    assert [request.path.split("/")[-1] for request in api.asked("DELETE")] == ["waits", "started", "attached"]

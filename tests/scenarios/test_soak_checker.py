@@ -150,6 +150,20 @@ def test_health_must_fail_and_name_the_problem(problem: Problem) -> None:
     assert judged(2, "ERROR shop_db w1") == []
 
 
+@pytest.mark.parametrize(
+    ("output", "is_named"),
+    [
+        ("WARNING overlay_unreachable: from w1 to m1", True),
+        ("WARNING service_name_unresolved (mesh)", True),
+        ("WARNING disk_space (w1)", False),
+        ("WARNING ipvs_missing (w1): like m1", False),
+    ],
+)
+def test_a_broken_link_is_named_by_its_service_or_both_hosts(output: str, is_named: bool) -> None:
+    cut = Problem(CUT, "mesh", "w1>m1", "", ("w1", "m1"))
+    assert numbers(promises.applications_work(Run("restore", 0, output), [], [cut], [])) == [2] * (not is_named)
+
+
 def test_health_must_fail_for_lost_data_only_if_a_point_has_it() -> None:
     lost = [Problem(LOST, "shop_db", "1", "")]
     assert numbers(promises.health_tells(Run("health", 0, ""), lost, lost, state_with(None), ["shop_db"])) == [3]

@@ -91,7 +91,9 @@ def live(history: History, collections: Path, cache: Path, logs: Path, result: R
 def keep_evidence(world: World, logs: Path) -> None:
     script = """
         timeout 10 docker node ls; timeout 10 docker service ps --no-trunc $(timeout 10 docker service ls -q)
-        timeout 10 docker ps -a; journalctl -u docker --no-pager"""
+        timeout 10 docker ps -a; timeout 10 docker network inspect --verbose $(timeout 10 docker network ls -qf driver=overlay)
+        for namespace in /run/docker/netns/*; do echo $namespace; nsenter --net=$namespace ip neighbour; done
+        journalctl -u docker --no-pager"""
     for host in world.hosts:
         if host.pid:
             (logs / f"{host.name}.txt").write_text(host.run(script, check=False).stdout)

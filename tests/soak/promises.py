@@ -61,8 +61,8 @@ class Run:
 
     @property
     def complaints(self) -> list[str]:
-        """Its warnings, and everything from its first error on."""
-        lines = self.output.splitlines()
+        """Its warnings, and everything from its first error on. The lab's missing IPVS names every host, and excuses none."""
+        lines = [line for line in self.output.splitlines() if "ipvs_missing" not in line]
         errors = [number for number, line in enumerate(lines) if line.startswith("ERROR")]
         end = errors[0] if errors else len(lines)
         return [line for line in lines[:end] if _COMPLAINT.search(line)] + lines[end:]
@@ -73,7 +73,7 @@ class Run:
 
     def names(self, problem: Problem) -> bool:
         if problem.kind == CUT:
-            return any(self.complains_of(name) for name in (problem.service, *problem.hosts))
+            return self.complains_of(problem.service) or self.complains_of(*problem.hosts)
         if problem.kind == LEFT:
             return any(self.complains_of(problem.service, host) for host in problem.hosts)
         return self.complains_of(problem.service)

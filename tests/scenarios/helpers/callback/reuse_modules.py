@@ -12,8 +12,7 @@ from __future__ import annotations
 
 import gc
 import hashlib
-import importlib.util
-import marshal
+import importlib
 import os
 import zipfile
 from contextlib import suppress
@@ -23,18 +22,38 @@ from ansible import constants
 from ansible.plugins.callback import CallbackBase
 
 PLANS = "ansible_collections.quorate.swarm.plugins.plugin_utils.plans"
-#: Header of bytecode that is not compared with its source (PEP 552). Another Python version ignores such a file.
-UNCHECKED = importlib.util.MAGIC_NUMBER + (1).to_bytes(4, "little") + bytes(8)
+#: Added to the first import of every module. Each host keeps its own bytecode, because its Python may be another version.
+PROLOGUE = b"""
+import gc, hashlib, marshal, os, sys, zipimport
+gc.disable()
+
+def _compile_once(path, source, compile_source=zipimport._compile_source):
+    key = hashlib.sha256(sys.version.encode() + path.rpartition(".zip/")[2].encode() + source).hexdigest()
+    cached = "/dev/shm/bytecode-%d/%s" % (os.geteuid(), key)
+    try:
+        with open(cached, "rb") as file:
+            return marshal.loads(file.read())
+    except OSError:
+        code = compile_source(path, source)
+    try:
+        os.makedirs(os.path.dirname(cached), 0o700, exist_ok=True)
+        with open("%s.%d" % (cached, os.getpid()), "wb") as file:
+            marshal.dump(code, file)
+        os.rename(file.name, cached)
+    except OSError:
+        pass
+    return code
+
+if "SSH_CONNECTION" in os.environ:  # not on the controller
+    zipimport._compile_source = _compile_once
+"""
 
 
-class ZipWithBytecode(zipfile.ZipFile):
+class ZipWithPrologue(zipfile.ZipFile):
     def writestr(self, member, data, *args, **options):
-        name = getattr(member, "filename", member)
-        if name == "ansible/__init__.py":  # the first import of every module
-            data += b"\nimport gc\ngc.disable()\n"
+        if getattr(member, "filename", member) == "ansible/__init__.py":
+            data += PROLOGUE
         super().writestr(member, data, *args, **options)
-        if name.endswith(".py") and "/module_utils/" in name:
-            super().writestr(f"{name}c", UNCHECKED + marshal.dumps(compile(data, name, "exec", dont_inherit=True)))
 
 
 class CallbackModule(CallbackBase):
@@ -50,7 +69,7 @@ class CallbackModule(CallbackBase):
         cache = Path(os.environ["QUORATE_MODULE_CACHE"], collection)
         cache.mkdir(parents=True, exist_ok=True)
         Path(constants.DEFAULT_LOCAL_TMP, "ansiballz_cache").symlink_to(cache)
-        zipfile.ZipFile = ZipWithBytecode
+        zipfile.ZipFile = ZipWithPrologue
         with suppress(ModuleNotFoundError):  # otherwise every forked task imports the planner again
             importlib.import_module(f"{PLANS}.{Path(playbook._file_name).stem}")
         gc.freeze()

@@ -1,6 +1,6 @@
 ---
 minor_changes:
-  - backup, maintain, rejoin_manager - plans that stop an engine name the published ports that will close.
+  - Plans that stop an engine name the published ports that will close.
   - restore_data - ``restore_data_cancel`` cancels an unfinished restore, and starts its services on whole data.
 bugfixes:
   - backup_data, restore_data - refuse to overlap with a running restore before a service stops.

@@ -23,6 +23,7 @@ Json = t.Dict[str, t.Any]
 
 _MODES = {3: "Replicated", 4: "Global", 10: "ReplicatedJob", 11: "GlobalJob"}
 _MOUNT_TYPES = {0: "bind", 1: "volume", 2: "tmpfs", 3: "npipe", 4: "cluster"}
+_PROTOCOLS = {0: "tcp", 1: "udp", 2: "sctp"}
 _CONDITIONS = {0: "none", 1: "on-failure", 2: "any"}
 _UPDATE_STATES = dict(
     enumerate("updating paused completed rollback_started rollback_paused rollback_completed".split(), 1)
@@ -98,6 +99,7 @@ def api_service(service: Region) -> Json:
         template["Placement"] = {name: value for name, value in placement.items() if value}
     return {
         "ID": service.part(1).text(),
+        "Endpoint": {"Ports": [_port(port) for port in service.part(4).parts(2)]},
         "UpdateStatus": {"State": _UPDATE_STATES.get(service.part(5).integer(1), "")},
         "Spec": {
             "Name": spec.part(1).part(1).text(),
@@ -105,6 +107,15 @@ def api_service(service: Region) -> Json:
             "Mode": {mode: {} for number, mode in _MODES.items() if number in spec.last},
             "TaskTemplate": template,
         },
+    }
+
+
+def _port(port: Region) -> Json:
+    return {
+        "Protocol": _PROTOCOLS.get(port.integer(2)),
+        "TargetPort": port.integer(3),
+        "PublishedPort": port.integer(4),
+        "PublishMode": "host" if port.integer(5) else "ingress",
     }
 
 

@@ -127,11 +127,13 @@ class ParkingPlan:
 
     @functools.cached_property
     def impact(self) -> Impact:
-        """What the restart of all managers does to the services whose tasks are not blocked."""
+        """What the restart of all managers does to the services whose tasks are not blocked, and to all open ports."""
         managers = [node.id for node in self._workloads.nodes.values() if node.role == "manager"]
         blocked = {service["ID"] for service, parking in self.parked if parking.blocked}
         blocked.update(service["ID"] for service, dummy in self._jobs)
-        return impact_of(self._workloads, managers, Event.RESTART, service_ids=self._services.keys() - blocked)
+        impact = impact_of(self._workloads, managers, Event.RESTART, service_ids=self._services.keys() - blocked)
+        running = [host.node_id for host in self._hosts if host.node_id in managers]
+        return dataclasses.replace(impact, ports=impact_of(self._workloads, running, Event.RESTART).ports)
 
     @property
     def global_impact(self) -> Impact:

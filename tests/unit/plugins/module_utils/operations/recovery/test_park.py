@@ -101,6 +101,16 @@ def test_a_fresh_host_does_not_inherit_the_data_with_the_node_id(store):
     assert "will stay with its data" in store.plan(dataclasses.replace(FRESH, volumes=["data1"])).lines()[0]
 
 
+@pytest.mark.parametrize("disposable", [(), ("data*",)], ids=["parked", "stateless"])
+def test_the_plan_names_the_ports_that_close_on_a_running_manager(store, disposable):
+    """Service{endpoint=4}, Endpoint{ports=2}, PortConfig{protocol=2, target_port=3, published_port=4} in moby/swarmkit."""
+    ports = message((2, message((3, 80), (4, 8080))), (2, message((2, 1), (3, 53), (4, 30000))))
+    store.write([creation("services", store.read().services[store.service_id].replaced({4: [ports]}))])
+    closing = "m1: published ports 8080/tcp (web), 30000/udp (web) will close until the node is back"
+    assert store.plan(HostStorage("m1", store.node_id), disposable=disposable).lines().count(closing) == 1
+    assert closing not in store.plan(FRESH, disposable=disposable).lines()
+
+
 @pytest.mark.parametrize(("seconds", "hostname"), [(3600, "w1"), (-3600, "m1")])
 def test_only_a_newer_container_overrules_the_store(store, seconds, hostname):
     container = TaskContainer(store.service_id, 1, "other", "id-w1", int(store.state.recorded) + seconds, False)

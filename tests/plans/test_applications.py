@@ -121,6 +121,12 @@ def test_the_plan_of_remove_node_names_the_data_on_a_lost_node(site):
     assert [line for line in run.lines if "orders" in line and "given up" in line]
 
 
+def test_unlock_checks_a_swarm_that_an_interrupted_run_has_unlocked(site):
+    run_web(site.world, state="failing")
+    run = operate(site, "unlock", {})
+    assert (verdict(run), run.failures) == ({(BELOW, "web"): False}, {})
+
+
 def test_a_check_run_does_not_check(site):
     run = operate(site, "rebalance", {"rebalance_services": "*"}, check=True)
     assert "quorate_applications" not in run.answers

@@ -50,6 +50,7 @@ class FollowUpPlan(Plan):
     inspect: list[str]  #: the managers that found a leader, and are checked for an unfinished restart
     hold_tasks: list[str]  #: a manager of each swarm that has got its quorum back, for the tasks that are not held yet
     release_tasks: list[str]  #: a manager of each swarm that may have such holds, also from an earlier run
+    has_quorum: bool  #: whether any swarm has one, so that its applications can be checked
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -144,12 +145,14 @@ def follow_up(play: Play) -> FollowUpPlan:
     may_restart = play.options_for(UnlockOptions).restart_if_stuck
     before = {swarm.cluster_id: swarm for swarm in swarms_of(play.infos)}
     hold_tasks, release_tasks = [], []
-    for swarm in _swarm_statuses(play, _host_statuses(play)):
+    swarms = _swarm_statuses(play, _host_statuses(play))
+    for swarm in swarms:
         if not before[swarm.cluster_id].host:
             hold_tasks += swarm.with_quorum[:1]
         elif has_outage_holds(before[swarm.cluster_id].view):
             release_tasks += swarm.with_quorum[:1]
     return FollowUpPlan(
+        has_quorum=any(swarm.has_leader for swarm in swarms),
         hold_tasks=hold_tasks,
         release_tasks=[*hold_tasks, *release_tasks],
         restart=[host for host, status in waited.items() if status.stuck and may_restart],

@@ -115,7 +115,7 @@
   vars:
     swarm_operation: unlock
     swarm_seen: [__unlock_info]
-  when: __unlock_follow_up.inspect | length > 0
+  when: __unlock_follow_up.has_quorum # also if an interrupted run has unlocked the managers
 
 - name: Report the result for each swarm and host
   quorate.swarm.swarm_plan:
@@ -130,5 +130,5 @@
     msg: "{{ __swarm_applications.failures | join('\n') }}"
   run_once: true
   when:
-    - __unlock_follow_up.inspect | length > 0
+    - __unlock_follow_up.has_quorum
     - __swarm_applications.failures | default([]) | length > 0

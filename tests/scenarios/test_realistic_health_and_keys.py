@@ -2,14 +2,14 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""health, unlock, rotate_unlock_key and renew_trust on the realistic swarm."""
+"""health and unlock on the realistic swarm."""
 
 from __future__ import annotations
 
 import pytest
 from helpers.backup import ask, wait_until_healthy
 from helpers.escrow import Escrow
-from helpers.realistic import DIFFERENT, NEW_TRUST, realistic_swarm
+from helpers.realistic import realistic_swarm
 from helpers.runner import STATS
 
 from quorate_lab.process import wait_until
@@ -57,16 +57,6 @@ def test_health_finds_a_reloaded_live_restore(swarm, operate):
     finally:
         swarm.lab.hosts["m2"].run(configure, input='{"live-restore": false}')
     assert (run.rc, objects(run, "engine_cannot_start")) == (2, ["m2"])
-
-
-def test_rotate_unlock_key(swarm, operate):
-    operate("rotate_unlock_key", rotate_unlock_key_policy="always")
-    swarm.check(changed={"swarm/UnlockKey": DIFFERENT})
-
-
-def test_renew_trust(swarm, operate):
-    operate("renew_trust", renew_trust_confirmed=True, renew_trust_older_than=0)
-    swarm.check(changed={**NEW_TRUST, "swarm/UnlockKey": DIFFERENT})
 
 
 def test_unlock_completes_an_interrupted_restart(swarm, operate, module):

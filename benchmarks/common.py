@@ -41,6 +41,7 @@ FIGURES = (
     "fleet",
     "many_swarms",
     "recovery",
+    "applications_answer",
     "repair",
     "restore_anywhere",
     *DATA_FIGURES,

@@ -13,7 +13,6 @@ from pathlib import Path
 from typing import Any
 
 from common import Bench, Host, Lab, Series, execute, forget_connections, medians, of_swarm, playbook, tasks_of
-from helpers import gossip
 from helpers.backup import ask, wait_until_healthy
 from helpers.restore import knows_of_loss, managers
 
@@ -26,8 +25,7 @@ Wall time until all three managers are ready and reachable. Total loss: three fr
 on the controller. Quorum lost: one surviving manager, and two fresh hosts with the other addresses. The script follows Docker's
 manual. It does not verify the archive, check that the other managers are down, compare the result or keep a copy of the old
 state. It cannot recover an autolocked swarm, so autolock is off. A play with only the four essential module calls shows their
-share and Ansible's. Applications: the only manager is lost and two workers survive; the time ends when the command has ended,
-and a web server on each node answers the tasks on all others by name through an overlay network.
+share and Ansible's.
 """
 REMAINS = """
 After a total loss the script waits about 21 s while the engine looks for the other managers. The playbook starts the engine
@@ -43,7 +41,6 @@ of it.
 """
 
 TOTAL, QUORUM, USED = "total loss", "quorum lost", "quorum lost, 320 kB written since the last snapshot"
-APPLICATIONS = "total loss, until the applications answer across nodes"
 #: What a few deployments write: an entry that removes an object has all of it once more.
 WRITE = """
 for number in $(seq 40); do head -c 4000 /dev/urandom | docker config create "written$number" - >/dev/null; done
@@ -100,12 +97,6 @@ for address; do
     $ssh "root@$address" "docker swarm join --token $token $first:2377"
 done
 until [ "$($ssh "root@$first" docker node ls | grep -cE ' Ready .* (Leader|Reachable) ')" = 3 ]; do sleep 0.5; done
-"""
-#: The same for a swarm with one manager, whose workers reconnect by themselves. Arguments: ssh, the archive, the address.
-ONE_MANAGER_SCRIPT = r"""
-$1 "root@$3" "set -e; umask 077; systemctl stop docker.socket docker.service; rm -rf /var/lib/docker/swarm
-    tar xzf - -C /var/lib/docker swarm; systemctl start docker.service
-    docker swarm init --force-new-cluster --advertise-addr $3 >/dev/null" <"$2"
 """
 
 
@@ -209,54 +200,6 @@ class Lost:
         return recover
 
 
-class LostWithApplications:
-    """A swarm with a web server on each node, whose only manager is lost again and again."""
-
-    def __init__(self, lab: Lab, directory: Path) -> None:
-        self.lab = lab
-        self.inventory = lab.write_inventory(directory / "inventory")
-        lab.hosts["m1"].run("docker network create --driver overlay web")
-        gossip.serve_everywhere(lab.hosts["m1"], ["web"])
-        self._wait_for_answers()
-        playbook(self.inventory, "backup", {"backup_method": "hot", "swarm_copies": str(directory / "archives")})
-        (self.archive,) = (directory / "archives").glob("*.tar.gz")
-
-    def _wait_for_answers(self) -> None:
-        wait_until(lambda: gossip.all_answer(self.lab.hosts.values(), ["web"]), timeout=300, what="the web servers")
-
-    def _timed(self, restore: Callable[[], object]) -> float:
-        address = self.lab.hosts["m1"].address
-        self.lab.rm("m1")
-        self.lab.add("m1", address=address)
-        forget_connections(self.lab)
-        wait_until(lambda: address not in gossip.peers(self.lab.hosts["w1"]), timeout=60, what="the loss to be noticed")
-        began = time.monotonic()
-        restore()
-        self._wait_for_answers()
-        return time.monotonic() - began
-
-    def by_script(self) -> float:
-        ssh = shlex.join(["ssh", *SSH_OPTIONS, "-i", str(self.lab.files.key)])
-        argv = ["bash", "-c", ONE_MANAGER_SCRIPT, "script", ssh, str(self.archive), self.lab.hosts["m1"].address]
-        return self._timed(lambda: execute(argv))
-
-    def restored(self) -> float:
-        variables = {"restore_host": "m1", "swarm_archive": str(self.archive), "restore_confirmed": True}
-        return self._timed(lambda: playbook(self.inventory, "restore", variables))
-
-
-def until_applications_answer(bench: Bench) -> Series:
-    def make(lab: Lab) -> Lab:
-        lab.up(managers=1, workers=2)
-        return lab
-
-    with bench.directory() as directory:
-        lost = LostWithApplications(bench.lab("one manager and two workers", make), directory)
-        seconds = bench.rounds({"script": lost.by_script, "restore": lost.restored})
-    bench.release()
-    return Series(APPLICATIONS, "s", "script", seconds, goals={"restore": 1.0})
-
-
 def measure(bench: Bench) -> list[Series]:
     with bench.directory() as directory:
         lost = Lost(of_swarm(bench), directory)
@@ -275,7 +218,6 @@ def measure(bench: Bench) -> list[Series]:
     bench.release()
     return [
         Series(TOTAL, "s", "script", total, goals={"restore": 1.2}, spent=lost.spent("restore")),
-        until_applications_answer(bench),
         *(
             Series(case, "s", "script", found, goals={"recover_quorum": 3.0}, spent=spent[case])
             for case, found in quorum.items()

@@ -1,0 +1,79 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""How long a restore takes until the applications answer across nodes, beside a script."""
+
+from __future__ import annotations
+
+import shlex
+import time
+from collections.abc import Callable
+from pathlib import Path
+
+from common import Bench, Lab, Series, execute, forget_connections, playbook
+from helpers import gossip
+
+from quorate_lab.inventory import SSH_OPTIONS
+from quorate_lab.process import wait_until
+
+TITLE = "Restore until the applications answer"
+ABOUT = """
+The only manager is lost, and two workers survive. The time ends when the command has ended, and a web server on each node answers
+the tasks on all others by name through an overlay network. The archive is fresh. The script follows Docker's manual, and checks nothing.
+"""
+DEFAULT_ROUNDS = 3
+#: Arguments: the ssh command without the host, the archive, the address. The workers reconnect by themselves.
+SCRIPT = r"""
+$1 "root@$3" "set -e; umask 077; systemctl stop docker.socket docker.service; rm -rf /var/lib/docker/swarm
+    tar xzf - -C /var/lib/docker swarm; systemctl start docker.service
+    docker swarm init --force-new-cluster --advertise-addr $3 >/dev/null" <"$2"
+"""
+
+
+class Lost:
+    """A swarm with a web server on each node, whose only manager is lost again and again."""
+
+    def __init__(self, lab: Lab, directory: Path) -> None:
+        self.lab = lab
+        self.inventory = lab.write_inventory(directory / "inventory")
+        lab.hosts["m1"].run("docker network create --driver overlay web")
+        gossip.serve_everywhere(lab.hosts["m1"], ["web"])
+        self._wait_for_answers()
+        playbook(self.inventory, "backup", {"backup_method": "hot", "swarm_copies": str(directory / "archives")})
+        (self.archive,) = (directory / "archives").glob("*.tar.gz")
+
+    def _wait_for_answers(self) -> None:
+        wait_until(lambda: gossip.all_answer(self.lab.hosts.values(), ["web"]), timeout=300, what="the web servers")
+
+    def _timed(self, restore: Callable[[], object]) -> float:
+        address = self.lab.hosts["m1"].address
+        self.lab.rm("m1")
+        self.lab.add("m1", address=address)
+        forget_connections(self.lab)
+        wait_until(lambda: address not in gossip.peers(self.lab.hosts["w1"]), timeout=60, what="the loss to be noticed")
+        began = time.monotonic()
+        restore()
+        self._wait_for_answers()
+        return time.monotonic() - began
+
+    def by_script(self) -> float:
+        ssh = shlex.join(["ssh", *SSH_OPTIONS, "-i", str(self.lab.files.key)])
+        argv = ["bash", "-c", SCRIPT, "script", ssh, str(self.archive), self.lab.hosts["m1"].address]
+        return self._timed(lambda: execute(argv))
+
+    def restored(self) -> float:
+        variables = {"restore_host": "m1", "swarm_archive": str(self.archive), "restore_confirmed": True}
+        return self._timed(lambda: playbook(self.inventory, "restore", variables))
+
+
+def measure(bench: Bench) -> list[Series]:
+    def make(lab: Lab) -> Lab:
+        lab.up(managers=1, workers=2)
+        return lab
+
+    with bench.directory() as directory:
+        lost = Lost(bench.lab("one manager and two workers", make), directory)
+        seconds = bench.rounds({"script": lost.by_script, "restore": lost.restored})
+    bench.release()
+    return [Series("the only manager is lost", "s", "script", seconds, goals={"restore": 1.0})]

@@ -114,6 +114,19 @@ def test_a_host_that_does_not_answer_is_named(site):
     assert not run.failures
 
 
+@pytest.mark.parametrize(("home", "is_named"), [("w1", False), ("w2", True)])
+def test_a_task_on_a_silent_node_is_named_although_the_new_leader_lists_it_as_running(site, home, is_named):
+    swarm = site.world.swarms[RED]
+    swarm.update(databases={"orders": site.world.hosts[home]["node"]})
+
+    def lose_w2():
+        swarm["has_new_leader"] = True
+        site.world.stop("w2")
+
+    run = rebalance(site, lose_w2)
+    assert any("WARNING" in line and "orders" in line and "w2" in line for line in run.lines) is is_named
+
+
 def test_the_plan_of_remove_node_names_the_data_on_a_lost_node(site):
     site.world.swarms[RED]["databases"] = {"orders": site.world.hosts["w2"]["node"]}
     site.world.stop("w2")

@@ -132,7 +132,9 @@ class TestRunningSwarm:
         manager.docker("kill", *wait_for_containers("running"))
         prepared = wait_for_containers("created")
         manager.run("systemctl kill --kill-whom=main --signal=KILL docker; systemctl restart docker")
-        assert wait_for_containers("running") == prepared, manager.run("docker service ps --no-trunc late-name late-port").stdout
+        assert wait_for_containers("running") == prepared, manager.run(
+            "docker service ps --no-trunc late-name late-port"
+        ).stdout
         assert "Address: 10." not in manager.docker("exec", prepared[-1], "nslookup", "late-name", check=False)
         expected = {("service_name_unresolved", "late-name"), ("service_name_unresolved", "late-port")}
         time.sleep(2 * PROBATION)

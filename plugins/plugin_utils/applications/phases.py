@@ -142,6 +142,7 @@ def _report(plan: ApplicationsPlan, title: str, seen: Observation, judged: list[
     if unchecked:
         summary += f"; data, ports and networks were not checked on {abridged(unchecked, _MOST_NAMES)}"
     plan.lines.append(f"{title}: {summary}")
+    plan.lines += [f"WARNING: {sentence}." for sentence in tasks.unconfirmed(seen)]
     plan.lines += network.not_checked(seen)
     plan.stats.not_checked.extend(unchecked)
     for each in judged:

@@ -47,6 +47,24 @@ def ended_unnoticed(seen: Observation) -> list[Task]:
     ]
 
 
+def unconfirmed(seen: Observation) -> list[str]:
+    """Name the services whose tasks count as running only because a new leader still waits for their node."""
+    running = set(seen.applications.running if seen.applications else ())
+    sentences = []
+    for node in seen.nodes:
+        info = seen.info_of(node)
+        if node.state != "unknown" or (info and info.facts.applications):
+            continue
+        own = {task.service_id for task in seen.history if task.node_id == node.id and task.id in running}
+        services = sorted(service["Spec"]["Name"] for service in seen.workloads.services if service["ID"] in own)
+        if services:
+            sentences.append(
+                f"the leader has not heard from {seen.name_of(node)} yet, so these services may have lost their tasks "
+                f"there: {', '.join(services)}. Run quorate.swarm.health in three minutes"
+            )
+    return sentences
+
+
 def on_probation(seen: Observation) -> list[Task]:
     """Return the running tasks that have only just started."""
     new = set(seen.applications.on_probation if seen.applications else ())

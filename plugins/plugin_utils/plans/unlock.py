@@ -147,7 +147,9 @@ def follow_up(play: Play) -> FollowUpPlan:
     hold_tasks, release_tasks = [], []
     swarms = _swarm_statuses(play, _host_statuses(play))
     for swarm in swarms:
-        if not before[swarm.cluster_id].host:
+        # A new leader lists a node as unknown until it connects or times out. An interrupted run may have held nothing.
+        is_fresh = any(node.state == "unknown" for node in before[swarm.cluster_id].view.nodes)
+        if not before[swarm.cluster_id].host or is_fresh:
             hold_tasks += swarm.with_quorum[:1]
         elif has_outage_holds(before[swarm.cluster_id].view):
             release_tasks += swarm.with_quorum[:1]

@@ -23,13 +23,14 @@ FAR = "2036-01-01T00:00:00Z"
 def nodes_of(world: World, cluster: str) -> list[Json]:
     """The node list."""
     leader = world.leader(cluster)
+    silent = "unknown" if world.swarms[cluster].get("has_new_leader") else "down"
     return [
         {
             "id": node,
             "hostname": entry["hostname"],
             "role": entry["role"],
             "availability": entry["availability"],
-            "state": "ready" if world.is_up(node) else "down",
+            "state": "ready" if world.is_up(node) else silent,
             "address": entry["address"],
             "labels": entry["labels"],
             "engine_version": world.hosts.get(entry["host"], {"version": OLD})["version"],

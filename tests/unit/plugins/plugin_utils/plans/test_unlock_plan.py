@@ -11,7 +11,7 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import unlock
-from ansible_collections.quorate.swarm.tests.unit.hosts import UNREACHABLE, info, play
+from ansible_collections.quorate.swarm.tests.unit.hosts import UNREACHABLE, info, node, play
 
 KEY = "uk1:5f"
 NO_KEY = "Could not unlock this manager: none of these keys matches"
@@ -214,6 +214,13 @@ def test_tasks_are_held_only_where_the_run_brings_the_quorum_back() -> None:
     infos = {**locked("m1"), "m2": led("m2"), "r1": info("r1", "locked", of="red")}
     assert unlock.plan(seen(infos)).hold_tasks == ["r1"]
     assert unlock.follow_up(seen(infos, tried={"m1": tried(), "r1": tried()})).hold_tasks == ["r1"]
+
+
+@pytest.mark.parametrize(("state", "expected"), [("unknown", ["m1"]), ("ready", []), ("down", [])])
+def test_tasks_are_held_if_the_quorum_has_only_just_returned(state: str, expected: list[str]) -> None:
+    infos = {"m1": info("m1", quorum=numbers(1), nodes=[node("m1"), node("w1", role="worker", state=state)])}
+    plan = unlock.follow_up(seen(infos))
+    assert (plan.hold_tasks, plan.release_tasks) == (expected, expected)
 
 
 def test_services_that_wait_for_their_node_are_named_and_a_failed_release_fails() -> None:

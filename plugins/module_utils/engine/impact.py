@@ -283,7 +283,15 @@ class _Case:
         return Fate.MOVES_FIRST if self.event.drains and self._can_move_first() else Fate.MOVES
 
     def _has_taker(self) -> bool:
-        return any(may_run(place, self.template) for place in self.workloads.places if place.node.id not in self.away)
+        """Whether the other nodes may take all these tasks, within the service's limit per node."""
+        others = (place for place in self.workloads.places if place.node.id not in self.away)
+        most, missing = most_per_node(self.spec), len(self.tasks)
+        for place in others:
+            if may_run(place, self.template):
+                missing -= max(0, most - self.counts[place.node.id])
+                if missing <= 0:
+                    return True
+        return False
 
     def _rivals(self) -> list[str]:
         """IDs of the other nodes that could get these tasks. One that is down or drained may return at any time."""

@@ -119,7 +119,8 @@ def require_room(load: Load, *, allowed_by: str = "allow_stranded") -> None:
         raise Refused(
             f"drain {load.node.name}",
             f"{len(names)} service(s) have tasks there that no other node can run: {', '.join(names)}; a task can move only if it has no local data, and "
-            "another node is ready and active, will not be drained too, and meets the placement constraints",
+            "another node is ready and active, will not be drained too, meets the placement constraints, and is below the "
+            "limit of replicas per node",
             f"Make another node active, change the constraints, or set {allowed_by} to stop these tasks anyway",
             services=names,
         )

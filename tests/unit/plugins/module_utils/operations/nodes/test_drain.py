@@ -59,6 +59,19 @@ def test_constraints_decide_who_may_take_a_task(constraints: list[str], fits: bo
     assert (found.names(found.stranded) == []) is fits
 
 
+@pytest.mark.parametrize(("others", "fits"), [(("m1", "m2"), True), (("m1", "m2", "m3"), False)])
+@pytest.mark.parametrize(
+    "limit", [{"placement": {"MaxReplicas": 1}}, {"ports": [{"PublishedPort": 80, "PublishMode": "host"}]}]
+)
+def test_a_node_at_the_limit_of_a_service_takes_no_task(
+    limit: dict[str, Any], others: Sequence[str], fits: bool
+) -> None:
+    tasks = [api_task("web", node, slot=slot) for slot, node in enumerate(("w1", *others), 1)]
+    swarm = workloads([api_service("web", replicas=len(tasks), **limit)], tasks, NODES)
+    found = drain.load_of(swarm.nodes["id-w1"], swarm, Event.DRAIN, avoid=())
+    assert found.names(found.stranded) == ([] if fits else ["web"])
+
+
 def test_only_what_lives_on_the_node_counts() -> None:
     found = load(
         api_task("web", "w1", state="shutdown", desired="shutdown"),

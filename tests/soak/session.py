@@ -27,6 +27,8 @@ from soak.state import State, digest
 from soak.world import World, within
 
 KILLED, DEPLOYMENT, OVERLAP, SLOW, FULL = "killed", "deployment", "overlap", "slow", "full"
+#: The copy of a manager's key file from before a rotation.
+_KEPT = "quorate-swarm-node.key"
 #: Seconds that the applications get after a run, before a problem counts.
 _GRACE = 15
 #: Their confirmation is for a part of their work only.
@@ -273,7 +275,7 @@ class Session:
         old = [copy.last for machine in before.state.machines.values() for copy in machine.copies]
         self.report(promises.keeps_last_copies(old, copies))
         self.report(promises.keeps_state(before.state, state))
-        self.report(_lasting(self._lost_keys))
+        self.report(_lasting(lambda: self._lost_keys(was_killed=run.status < 0)))
 
     def _backed_up(self) -> set[str]:
         """The replicated services with data in a complete point. A global one starts empty on a new host, as documented."""
@@ -306,12 +308,15 @@ class Session:
         copies = [copy for point in self.points for copy in point.copies]
         self.report(promises.keeps_last_copies(beginnings, copies, "in the repository"))
 
-    def _lost_keys(self) -> Iterator[Violation]:
+    def _lost_keys(self, *, was_killed: bool) -> Iterator[Violation]:
         keys = [entry["key"] for entry in self.escrow.entries()]
         for host in self.world.hosts:
             file = host.docker_directory / "swarm/certificates/swarm-node.key"
             pem = file.read_text() if file.exists() else ""
-            if "ENCRYPTED" in pem and "raft-dek: " in pem and not fitting_keys(host, keys):
+            if "ENCRYPTED" not in pem or "raft-dek: " not in pem or fitting_keys(host, keys):
+                continue
+            # After an interrupted rotation, the former key and the former key file yield the new key.
+            if not (was_killed and (host.docker_directory / _KEPT).exists() and fitting_keys(host, keys, _KEPT)):
                 yield Violation(5, f"no key of the escrow opens {host.name}")
 
 

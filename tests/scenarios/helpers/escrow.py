@@ -69,9 +69,9 @@ class Escrow:
         return [path for path in directory.rglob("*") if path.is_file() and _SECRET.search(path.read_bytes())]
 
 
-def fitting_keys(host: Host, keys: Sequence[str]) -> list[str]:
+def fitting_keys(host: Host, keys: Sequence[str], file: str = "swarm/certificates/swarm-node.key") -> list[str]:
     """Those of these unlock keys that open the key file on the disk of *host*, as the file is now."""
-    pem = (host.docker_directory / "swarm/certificates/swarm-node.key").read_text()
+    pem = (host.docker_directory / file).read_text()
     assert "ENCRYPTED" in pem, f"the key file of {host.name} is not sealed"
     record = base64.b64decode(pem.split("raft-dek: ")[1].split()[0])
     sealed, nonce = record[4:52], record[54:78]  # MaybeEncryptedRecord: algorithm, data, nonce

@@ -144,7 +144,7 @@ def test_upgrades_the_engines(old: Old) -> None:
     planned = old.maintain(**options, maintain_confirmed=False, check_rc=False)
     lines = planned.told("Decide which nodes are maintained, and in which order")
     assert "m3: Docker Engine 26.1.5+dfsg1 -> 28.5.2" in lines
-    assert any(line.startswith("m2 is skipped: docker.io is on hold there") for line in lines)
+    assert any(line.startswith("FAILED: m2 is skipped: docker.io is on hold there") for line in lines)
     assert set(old.versions().values()) == {"26.1"}
     lab.hosts["m2"].run("apt-mark unhold docker.io")
 

@@ -51,7 +51,7 @@ def plan(play: Play) -> MaintainPlan:
     decided = MaintainPlan(run=moment_text(play.now), work=describe_work(options), turns={turn: {} for turn in TURNS})
     for swarm in swarms:
         SwarmScheduler(play, swarm, decided).schedule()
-    decided.lines += decided.left_out
+    decided.lines += [f"FAILED: {reason}" for reason in decided.left_out]
     decided.fresh = any(decided.turns[turn] for turn in NEW_TURNS)
     if decided.nodes:
         decided.intent = f"{len(decided.nodes)} node(s) will be maintained, in each swarm one after the other."

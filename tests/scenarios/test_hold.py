@@ -32,3 +32,29 @@ def test_tasks_that_another_engine_version_replaces_stay_on_their_data(lab_facto
     assert {task["NodeID"] for task in tasks} == {node_id(old)}
     assert new.api("GET", "/volumes/db")[0] == 404
     assert ask(new, "GET", "/services/db")["Spec"] == before
+
+
+def test_a_task_whose_service_was_deployed_while_it_waited_starts_when_its_node_returns(lab_factory, module):
+    """Swarm never places it by itself. The task on the other node must not restart."""
+    with lab_factory(managers=1, workers=1) as lab:
+        manager, worker = lab.hosts["m1"], lab.hosts["w1"]
+        create = "docker service create -q --no-resolve-image --stop-grace-period 0s --restart-delay 1s"
+        for name, options in (
+            ("db", "--constraint node.hostname==w1 --mount src=db,dst=/data"),
+            ("web", "--replicas 2 --replicas-max-per-node 1"),
+        ):
+            manager.run(f"{create} --detach --name {name} {options} busybox:latest sleep 1d")
+        wait_until(lambda: len(worker.docker("ps", "-q").split()) == 2, timeout=60, what="the tasks")
+        begun = module(lab, "m1", "swarm_maintenance", node="w1", state="begun", allow_outage=True, wait_timeout=60)
+        assert not begun.get("failed"), begun
+        listing = "docker service ps --filter desired-state=running --format '{{.Error}}' db web"
+        wait_until(lambda: manager.run(listing).stdout.count("no suitable") == 2, timeout=60, what="the tasks to wait")
+        manager.run("for name in db web; do docker service update --detach --label-add deployed=again $name; done")
+        manager.docker("node", "update", "--label-add", "event=1", "m1")  # the scheduler then drops the waiting tasks
+        specs, elsewhere = [each["Spec"] for each in ask(manager, "GET", "/services")], manager.docker("ps", "-q")
+
+        ended = module(lab, "m1", "swarm_maintenance", node="w1", state="ended", wait_timeout=60)
+        assert not ended.get("failed"), ended
+        assert len(worker.docker("ps", "-q").split()) == 2
+        assert manager.docker("ps", "-q") == elsewhere
+        assert [each["Spec"] for each in ask(manager, "GET", "/services")] == specs

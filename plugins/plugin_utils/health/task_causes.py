@@ -14,6 +14,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.hold_label import HOLD
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Json
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.overlooked import nodes_with_room
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.parking import PARKED
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import constraints_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import local_data
@@ -103,6 +104,10 @@ _REMEDIES = {
     ),
     "non-zero exit|unhealthy container": _Remedy("Read the application's log: docker service logs --tail 50 {service}"),
 }
+_OVERLOOKED = _Remedy(
+    "A node has room, but Swarm overlooks a task whose service was deployed while it waited. Replace it: "
+    "{update} --force {service}"
+)
 _LIST_TASKS = _Remedy("Run docker service ps --no-trunc {service}")
 
 
@@ -167,7 +172,7 @@ def remedy(seen: Observation, service: ServiceInfo, problem: TaskProblem | None)
     if HOLD in labels and problem.state == "pending":
         return f"An operation holds the service on its node. If it was interrupted, run: {BRING_NODES_BACK}"
     suspects = _suspect_networks(seen, problem)
-    chosen = _choose(problem, suspects)
+    chosen = _OVERLOOKED if _is_overlooked(seen, service, problem) else _choose(problem, suspects)
     has_data = bool(data or (spec and "Replicated" not in spec["Mode"] and local_data(spec, seen.workloads.policy)))
     text, update = (chosen.with_data if has_data else "") or chosen.text, "docker service update"
     if data and data.only_home:
@@ -185,6 +190,16 @@ def remedy(seen: Observation, service: ServiceInfo, problem: TaskProblem | None)
         constraint=shlex.quote(constraints[0]) if len(constraints) == 1 else "CONSTRAINT",
         network=shlex.quote(suspects[0].name) if len(suspects) == 1 else "NETWORK",
     )
+
+
+def _is_overlooked(seen: Observation, service: ServiceInfo, problem: TaskProblem) -> bool:
+    """Whether the scheduler's last word was that a node is unavailable, and one has room now."""
+    if problem.state != "pending" or "not available for new tasks" not in problem.error:
+        return False
+    if re.search("port already in use|insufficient resources|missing plugin", problem.error):
+        return False
+    workloads = seen.workloads
+    return any(nodes_with_room(workloads, each) for each in workloads.services if each["ID"] == service.id)
 
 
 def _suspect_networks(seen: Observation, problem: TaskProblem) -> list[NetworkInfo]:

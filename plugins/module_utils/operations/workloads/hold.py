@@ -19,9 +19,12 @@ from ...engine.client import Engine
 from ...engine.hold_label import HOLD, Hold, with_hold, without_hold
 from ...engine.impact import Effect, Impact
 from ...engine.model import Json, Task
+from ...engine.overlooked import nodes_with_room, waiting_tasks
 from ...engine.parking import PARKED
 from ...engine.placement import REPLACED, is_active
 from ...engine.previous_spec import forget_previous_spec
+from ...engine.storage import Policy, local_data
+from ...engine.workload import read_workloads
 from ...errors import ELECTION_ERRORS, TimedOut
 from ...moment import moment, moment_text
 from ...wait import watch
@@ -37,6 +40,10 @@ _REPLACED_IN = 20
 _GLOBAL_STARTS_IN = 10
 #: Seconds after a write by which the orchestrator has begun the update that it causes.
 _UPDATE_BEGINS_IN = 1.0
+#: Seconds in which the scheduler places a waiting task, unless it has overlooked it.
+PLACED_IN = 10
+#: Every node meets it, so only the tasks without a node are replaced.
+_ANY_NODE = "node.id!=none"
 
 
 def hold(engine: Engine, impact: Impact, *, timeout: float = 120) -> None:
@@ -188,6 +195,33 @@ def forced(spec: Json) -> dict[str, t.Any]:
     return {**spec, "TaskTemplate": {**template, "ForceUpdate": (template.get("ForceUpdate") or 0) + 1}}
 
 
+def replace_overlooked(engine: Engine, node_id: str) -> None:
+    """Let Swarm replace the waiting tasks that a node has room for. One with local data must be able to go nowhere else."""
+    workloads = read_workloads(engine, Policy())
+    for service in workloads.services:
+        spec, waiting = service["Spec"], waiting_tasks(workloads, service)
+        if not waiting or "Replicated" not in spec["Mode"] or PARKED in (spec.get("Labels") or {}):
+            continue
+        takers = nodes_with_room(workloads, service)
+        if takers == {node_id} or (node_id in takers and not local_data(spec, workloads.policy)):
+            _replace_waiting(engine, service, {task.id for task in waiting}, node_id)
+
+
+def _replace_waiting(engine: Engine, service: Json, task_ids: t.AbstractSet[str], node_id: str) -> None:
+    """Add a constraint for a moment. It is a hold, so that the next run undoes it if this one is killed."""
+
+    def still_wait() -> bool:
+        own = filter(is_active, engine.tasks(service_id=service["ID"]))
+        return any(task.id in task_ids or not task.node_id for task in own)
+
+    name, before = service["Spec"]["Name"], Hold.of(service["Spec"].get("Labels"))
+    during = before or Hold(node_id, moment_text())
+    _write(engine, service["ID"], name, dataclasses.replace(during, constraints=(*during.constraints, _ANY_NODE)))
+    timeout = _REPLACED_IN * len(task_ids)
+    watch(still_wait, lambda waits: not waits, first=True, timeout=timeout, tolerate=ELECTION_ERRORS)
+    _write(engine, service["ID"], name, before)
+
+
 def release(engine: Engine, node_id: str, *, timeout: float, grace: float = REPORTED) -> list[str]:
     """Wait until the tasks of a node that is back run again, and undo their holds. Returns the names of these services.
 
@@ -215,7 +249,11 @@ def release(engine: Engine, node_id: str, *, timeout: float, grace: float = REPO
     held = wait(lambda seen: not seen.unstopped, grace)
     held = wait(lambda seen: all(task.slot for task in seen.dead), _GLOBAL_STARTS_IN)
     held.revive()
-    held = wait(lambda seen: not late(seen), timeout)
+    patience = min(timeout, PLACED_IN)
+    held = wait(lambda seen: not late(seen), patience)
+    if any(not task.node_id for task in late(held)):
+        replace_overlooked(engine, node_id)
+    held = wait(lambda seen: not late(seen), timeout - patience)
     failing = {task.service_id: task.error or task.state for task in late(held)}
     running = sorted(held.holds.keys() - failing.keys())
     for service_id in running:  # this engine may be of another version than the one that placed the hold

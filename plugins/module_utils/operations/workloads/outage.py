@@ -14,6 +14,7 @@ from ...errors import ELECTION_ERRORS, TimedOut
 from ...moment import moment
 from ...results.interruption import Interruption
 from ...wait import watch
+from .hold import PLACED_IN, replace_overlooked
 
 
 def seconds_of(timestamp: str) -> float:
@@ -69,16 +70,25 @@ def outages(stopped: t.Sequence[Task], tasks: t.Sequence[Task], *, began: float 
 def wait_until_running(
     engine: Engine, stopped: t.Sequence[Task], *, timeout: float, began: float | None = None
 ) -> list[Interruption]:
-    """Wait for the successors of stopped tasks. Returns the outages. Raises TimedOut."""
+    """Wait for the successors of the stopped tasks of one node. Returns the outages. Raises TimedOut."""
     if not stopped:
         return []
-    tasks = watch(
-        engine.tasks,
-        lambda seen: not missing(stopped, seen),
-        first=list(stopped),
-        timeout=timeout,
-        tolerate=ELECTION_ERRORS,
-    )
+
+    def wait(seconds: float) -> list[Task]:
+        return watch(
+            engine.tasks,
+            lambda seen: not missing(stopped, seen),
+            first=list(stopped),
+            timeout=seconds,
+            tolerate=ELECTION_ERRORS,
+        )
+
+    patience = min(timeout, PLACED_IN)
+    tasks = wait(patience)
+    if missing(stopped, tasks):
+        if any(task.state == "pending" and not task.node_id for task in tasks):
+            replace_overlooked(engine, stopped[0].node_id)
+        tasks = wait(timeout - patience)
     names = {service["ID"]: service["Spec"]["Name"] for service in engine.services()}
     late = sorted({names[task.service_id] for task in missing(stopped, tasks) if task.service_id in names})
     if late:

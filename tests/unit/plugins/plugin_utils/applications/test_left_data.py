@@ -117,8 +117,10 @@ def test_a_service_that_waits_for_its_node_is_given_that_node_back(scene, state,
     assert "volume data on w1" in remedy and state in remedy and remedy.endswith(command)
 
 
+UNAVAILABLE = "no suitable node (3 nodes not available for new tasks)"
 ERRORS = [
     CONSTRAINTS,
+    UNAVAILABLE,
     "no suitable node (insufficient resources on 2 nodes)",
     "no suitable node (host-mode port already in use on 2 nodes)",
     "no suitable node (max replicas per node limit exceed)",
@@ -138,6 +140,12 @@ def test_no_remedy_replaces_a_task_without_pinning_it_to_its_data(error):
     )
     assert "docker service update" not in spread
     assert not any(word in single + spread for word in ("--constraint-rm", "--mount-rm", "service scale"))
+
+
+@pytest.mark.parametrize(("drained", "is_replaced"), [((), True), (("w1",), False)])
+def test_a_task_that_waits_although_its_node_is_back_is_replaced(drained, is_replaced):
+    scene = Scene("w1", constraints=["node.hostname==w1"], drained=drained).start("")
+    assert scene.remedy(UNAVAILABLE).endswith("--force db") is is_replaced
 
 
 def test_an_overlap_with_a_network_of_the_node_names_both_networks():

@@ -20,7 +20,7 @@ _IS_ZIPPED = isinstance(sys.modules[__name__].__loader__, zipimport.zipimporter)
 def _compile_each_file_once() -> None:
     """zipimport compiles a source file to learn its name, and directly afterwards again to run it."""
     compiled = getattr(zipimport, "_get_module_code", None)
-    if compiled:
+    if compiled is not None:
         vars(zipimport)["_get_module_code"] = functools.lru_cache(maxsize=1)(compiled)
 
 

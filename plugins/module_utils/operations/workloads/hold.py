@@ -195,15 +195,20 @@ def forced(spec: Json) -> dict[str, t.Any]:
     return {**spec, "TaskTemplate": {**template, "ForceUpdate": (template.get("ForceUpdate") or 0) + 1}}
 
 
-def replace_overlooked(engine: Engine, node_id: str) -> None:
-    """Let Swarm replace the waiting tasks that a node has room for. One with local data must be able to go nowhere else."""
-    workloads = read_workloads(engine, Policy())
+def replace_overlooked(engine: Engine, node_id: str, own: t.Iterable[Task]) -> None:
+    """Let Swarm replace the tasks that wait in the slots of C(own), which belong on a node that has room for them.
+
+    That replaces every waiting task of the service. So with local data, all must belong there, and fit nowhere else.
+    """
+    workloads, slots = read_workloads(engine, Policy()), {task.position for task in own}
     for service in workloads.services:
         spec, waiting = service["Spec"], waiting_tasks(workloads, service)
-        if not waiting or "Replicated" not in spec["Mode"] or PARKED in (spec.get("Labels") or {}):
+        is_own = [task.position in slots for task in waiting]
+        if not any(is_own) or "Replicated" not in spec["Mode"] or PARKED in (spec.get("Labels") or {}):
             continue
         takers = nodes_with_room(workloads, service)
-        if takers == {node_id} or (node_id in takers and not local_data(spec, workloads.policy)):
+        stays_with_data = all(is_own) and takers == {node_id}
+        if stays_with_data or (node_id in takers and not local_data(spec, workloads.policy)):
             _replace_waiting(engine, service, {task.id for task in waiting}, node_id)
 
 
@@ -252,7 +257,7 @@ def release(engine: Engine, node_id: str, *, timeout: float, grace: float = REPO
     patience = min(timeout, PLACED_IN)
     held = wait(lambda seen: not late(seen), patience)
     if any(not task.node_id for task in late(held)):
-        replace_overlooked(engine, node_id)
+        replace_overlooked(engine, node_id, late(held))
     held = wait(lambda seen: not late(seen), timeout - patience)
     failing = {task.service_id: task.error or task.state for task in late(held)}
     running = sorted(held.holds.keys() - failing.keys())

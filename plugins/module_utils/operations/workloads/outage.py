@@ -87,7 +87,7 @@ def wait_until_running(
     tasks = wait(patience)
     if missing(stopped, tasks):
         if any(task.state == "pending" and not task.node_id for task in tasks):
-            replace_overlooked(engine, stopped[0].node_id)
+            replace_overlooked(engine, stopped[0].node_id, stopped)
         tasks = wait(timeout - patience)
     names = {service["ID"]: service["Spec"]["Name"] for service in engine.services()}
     late = sorted({names[task.service_id] for task in missing(stopped, tasks) if task.service_id in names})

@@ -22,6 +22,10 @@ ABOUT = """
 The only manager is lost, and two workers survive. The time ends when the command has ended, and a web server on each node answers
 the tasks on all others by name through an overlay network. The archive is fresh. The script follows Docker's manual, and checks nothing.
 """
+REMAINS = """
+The script's time depends on when the workers retry to join the gossip; the playbook makes them join at once. Most of its time
+goes to some twenty module calls that verify the archive, fence the managers, locate the data and check the applications.
+"""
 DEFAULT_ROUNDS = 3
 #: Arguments: the ssh command without the host, the archive, the address. The workers reconnect by themselves.
 SCRIPT = r"""

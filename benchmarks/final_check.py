@@ -25,6 +25,10 @@ Wall time of an operation that only inspects its hosts, with and without the che
 worker. Its services have an overlay network, a published port and a volume. `added` is the difference, and includes the facts that
 the first inspection gathers for the check. The growth is CPU time on the controller, for synthetic facts.
 """
+REMAINS = """
+The check starts `swarm_info` once more on every host. Here four hosts share two CPUs, and each imports Ansible's module code,
+the Docker SDK and `cryptography`.
+"""
 LIMIT_SECONDS = 3
 FEW, MANY = 30, 300
 #: Ten times as much may take ten times as long, with a margin for noise.

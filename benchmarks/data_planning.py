@@ -14,9 +14,9 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import enco
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import ImageInfo, VolumeInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.new_point import NewPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import swarms_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import restore_data
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import swarms_of
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import CREATED, NODES, app, data_play, mount, stored
 
 TITLE = "Planning with many services"

@@ -17,7 +17,7 @@ from common import ROOT, Bench, Series, environment_of_ansible, execute, tool
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup import BackupResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import SwarmInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 
 TITLE = "Hundreds of swarms in one run"
 ABOUT = """

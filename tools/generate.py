@@ -5,7 +5,7 @@
 
 From roles/NAME/meta/argument_specs.yml, the defaults and typed options of each role, its description for Galaxy, and the table in its README.
 From plugins/module_utils/engine/releases.py, the table in docs/known_defects.md.
-From plugins/plugin_utils/settings/old_names.py, the deprecated variables in the argument specs and in docs/variables.md.
+From plugins/plugin_utils/compat/old_variables.py, the deprecated variables in the argument specs and in docs/variables.md.
 
 Usage: .venv/bin/python tools/generate.py [--check]
 
@@ -110,7 +110,7 @@ def main() -> int:
         if role.name == "swarm" or any((ROOT / "plugins/plugin_utils/plans").glob(f"{role.name}*")):
             read = options if role.name == "swarm" else specs["main"]["options"]
             current = {name: option for name, option in read.items() if all(name != row.name for row in renamed)}
-            files[ROOT / f"plugins/plugin_utils/options/{role.name}.py"] = options_source(role.name, current)
+            files[ROOT / f"plugins/plugin_utils/planning/options/{role.name}.py"] = options_source(role.name, current)
     page = ROOT / "docs/known_defects.md"
     files[page] = with_table(page, defects())
     page = ROOT / "docs/variables.md"

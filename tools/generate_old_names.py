@@ -14,7 +14,7 @@ from typing import Any
 
 import yaml
 
-BEGIN = "      # Deprecated names, written from settings/old_names.py by make generate\n"
+BEGIN = "      # Deprecated names, written from compat/old_variables.py by make generate\n"
 END = "      # End of the deprecated names\n"
 HEAD = "| deprecated name | replacement | if both are set |\n| --- | --- | --- |\n"
 #: The keys that the specification of copy_archive_copies was released with.
@@ -27,7 +27,7 @@ def old_names(root: Path) -> list[Any]:
     for name in ("ansible_collections", "ansible_collections.quorate", "ansible_collections.quorate.swarm"):
         sys.modules[name] = types.ModuleType(name)
         sys.modules[name].__path__ = [str(root)]
-    from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.old_names import OLD_NAMES
+    from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.old_variables import OLD_NAMES
 
     return sorted(OLD_NAMES, key=lambda row: row.name)
 

@@ -18,13 +18,13 @@ from ansible_collections.quorate.swarm.plugins.module_utils.archive.places impor
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_copy import ArchiveCopyResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils.ansible_internals import keep_remote_tmp
-from ansible_collections.quorate.swarm.plugins.plugin_utils.become import stay_user
-from ansible_collections.quorate.swarm.plugins.plugin_utils.confirmation import guarded
-from ansible_collections.quorate.swarm.plugins.plugin_utils.copies import allows_become, entry_at, place_options
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import allows_become, entry_at, place_options
+from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import guarded
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ansible_internals import keep_remote_tmp
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.become import stay_user
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import stage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import module_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.staging import stage
 
 Json = t.Dict[str, t.Any]
 

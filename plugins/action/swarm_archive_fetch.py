@@ -25,13 +25,13 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import unquoted
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import FetchedArchive
-from ansible_collections.quorate.swarm.plugins.plugin_utils.ansible_internals import keep_remote_tmp
-from ansible_collections.quorate.swarm.plugins.plugin_utils.become import stay_user
-from ansible_collections.quorate.swarm.plugins.plugin_utils.copies import entry_at, source_options
-from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
-from ansible_collections.quorate.swarm.plugins.plugin_utils.presentation import printable
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import entry_at, source_options
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ansible_internals import keep_remote_tmp
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.become import stay_user
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import stage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.staging import stage
 
 Json = t.Dict[str, t.Any]
 

@@ -9,9 +9,9 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.quorate.swarm.plugins.module_utils.argspec import register_secret
+from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.module_action import Json, ModuleAction
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import tunnel
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import VOLUMES, Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.module_action import Json, ModuleAction
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 

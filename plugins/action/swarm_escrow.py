@@ -16,9 +16,9 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadEsc
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.keys import parse_unlock_keys
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow import EscrowResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils.confirmation import guarded
-from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow import Escrow, escrow_of_task
-from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow_entries import merge_entries
+from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import guarded
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import Escrow, escrow_of_task
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow_entries import merge_entries
 
 ARGUMENTS: dict[str, t.Any] = {
     "cluster_id": {"type": "str"},

@@ -14,9 +14,9 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import enco
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow_mirror import EscrowMirrorResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow import Escrow, without_keys
-from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow_entries import stored_entries
-from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow_mirror import Mirror
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.escrow_mirror import Mirror
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import Escrow, without_keys
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow_entries import stored_entries
 
 ARGUMENTS: dict[str, t.Any] = {
     "step": {"type": "str", "required": True, "choices": ["load", "begin_save", "save"]},

@@ -16,11 +16,12 @@ from ansible.plugins.action import ActionBase
 from ansible.template import Templar
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
-from ansible_collections.quorate.swarm.plugins.plugin_utils import ansible_internals, delegation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import phases as applications
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import NO_ANSWER, Json, Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.presentation import present
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat import delegation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import present
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import NO_ANSWER, Json, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import HOST_VARIABLES, SITE, options_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.spelling import (

@@ -13,17 +13,17 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, failure
-from ansible_collections.quorate.swarm.plugins.plugin_utils.confirmation import guarded
+from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import guarded
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import evidence, history, points, pruning, storing
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import Catalog
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint, StoredPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import VerificationRecord
-from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
-from ansible_collections.quorate.swarm.plugins.plugin_utils.presentation import printable
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import stage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.staging import stage
 
 Json = t.Dict[str, t.Any]
 

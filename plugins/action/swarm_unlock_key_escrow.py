@@ -17,11 +17,11 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import enco
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock_key_escrow import UnlockKeyEscrowResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils.ansible_internals import vault_secrets
-from ansible_collections.quorate.swarm.plugins.plugin_utils.confirmation import guarded
-from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow import Entry, dump, load
-from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow_entries import merge_entries, stored_entries
-from ansible_collections.quorate.swarm.plugins.plugin_utils.vault_file import VaultFile
+from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import guarded
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import Entry, dump, load
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow_entries import merge_entries, stored_entries
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.vault_file import VaultFile
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ansible_internals import vault_secrets
 
 ARGUMENTS: dict[str, t.Any] = {
     "path": {"type": "path"},

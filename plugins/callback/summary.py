@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Passes Ansible's events to plugin_utils/progress.py, and its lines to the terminal."""
+"""Passes Ansible's events to plugin_utils/output/summary.py, and its lines to the terminal."""
 
 from __future__ import annotations
 
@@ -46,14 +46,14 @@ from ansible import constants as C
 from ansible import context
 from ansible.plugins.callback import CallbackBase
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils import ansible_internals
-from ansible_collections.quorate.swarm.plugins.plugin_utils.presentation import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import (
     ALREADY_PRINTED,
     CHECKS_PASSED,
     CONFIRMATION_REQUIRED,
     printable,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.progress import Progress, Step, Tone
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.summary import Progress, Step, Tone
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
 
 _COLLECTION = Path(__file__).resolve().parents[2]
 _COLORS = {Tone.GOOD: C.COLOR_OK, Tone.NOTICE: C.COLOR_WARN, Tone.ERROR: C.COLOR_ERROR}

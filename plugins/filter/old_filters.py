@@ -7,27 +7,31 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.in_templates import in_templates
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.template_functions import in_templates
 
 #: By module, each filter with the role that replaces it. A filter without one is useful alone, and not deprecated.
 FILTERS = {
-    "plugin_utils.old_filters.backups": {"archive_copies": "", "backup_plan": "backup", "copy_plan": "copy_archive"},
-    "plugin_utils.old_filters.health": {"health_verdict": "health", "prometheus_metrics": "", "remedy_plan": "health"},
-    "plugin_utils.old_filters.members": {
+    "plugin_utils.compat.filters.backups": {"archive_copies": "", "backup_plan": "backup", "copy_plan": "copy_archive"},
+    "plugin_utils.compat.filters.health": {
+        "health_verdict": "health",
+        "prometheus_metrics": "",
+        "remedy_plan": "health",
+    },
+    "plugin_utils.compat.filters.members": {
         "bootstrap_plan": "bootstrap",
         "drain_plan": "drain_managers",
         "rejoin_plan": "rejoin_manager",
         "remove_plan": "remove_node",
         "succession": "rejoin_manager",
     },
-    "plugin_utils.old_filters.recovery": {
+    "plugin_utils.compat.filters.recovery": {
         "address_traces": "move_manager",
         "fence_plan": "restore",
         "move_plan": "move_manager",
         "quorum_outlook": "recover_quorum",
         "recovery_plan": "recover_quorum",
     },
-    "plugin_utils.old_filters.reports": {
+    "plugin_utils.compat.filters.reports": {
         "backup_report": "backup",
         "backup_result": "backup",
         "backup_table": "backup",
@@ -36,14 +40,14 @@ FILTERS = {
         "verify_report": "verify_backup",
         "verify_result": "verify_backup",
     },
-    "plugin_utils.old_filters.rotation": {
+    "plugin_utils.compat.filters.rotation": {
         "rotation_plan": "rotate_unlock_key",
         "rotation_report": "rotate_unlock_key",
         "rotation_result": "rotate_unlock_key",
         "rotation_step": "rotate_unlock_key",
         "rotation_unproven": "rotate_unlock_key",
     },
-    "plugin_utils.old_filters.values": {
+    "plugin_utils.compat.filters.values": {
         "cron_fields": "",
         "host_addresses": "",
         "name_list": "",

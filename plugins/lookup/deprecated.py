@@ -42,7 +42,7 @@ import typing as t
 
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.old_names import deprecation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.old_variables import deprecation
 
 
 class LookupModule(LookupBase):

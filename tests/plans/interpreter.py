@@ -40,10 +40,10 @@ from ansible_collections.quorate.swarm.plugins.action import swarm_escrow, swarm
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import FetchedArchive
-from ansible_collections.quorate.swarm.plugins.plugin_utils.confirmation import guarded
+from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import guarded
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import VOLUMES, Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.escrow import Escrow
-from ansible_collections.quorate.swarm.plugins.plugin_utils.escrowed_call import EscrowedCall
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import Escrow
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrowed_call import EscrowedCall
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import module_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 

@@ -13,7 +13,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import Place
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.module_utils.results import info
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_node, api_service, api_task
 
 _CLUSTER = info.ClusterInfo(

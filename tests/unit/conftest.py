@@ -69,7 +69,7 @@ _REPORT = Host.report
 def check_readable(result: dict[str, Any], reported: list[Any]) -> None:
     """A planner must be able to parse the JSON of a successful module with the type that the module returned."""
     if sys.version_info >= (3, 10) and not result.get("failed") and reported and dataclasses.is_dataclass(reported[-1]):
-        decoding = importlib.import_module("ansible_collections.quorate.swarm.plugins.plugin_utils.decoding")
+        decoding = importlib.import_module("ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding")
         decoding.decode(type(reported[-1]), result)
 
 

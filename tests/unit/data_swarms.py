@@ -22,7 +22,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import
     PointService,
     Use,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import swarms_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import swarms_of
 from ansible_collections.quorate.swarm.tests.unit import hosts
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_node, api_service, api_task
 from ansible_collections.quorate.swarm.tests.unit.workloads import workloads

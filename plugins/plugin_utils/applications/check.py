@@ -16,7 +16,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.restoring_lab
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import data, network, tasks
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.problem import Problem
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.swarm import SwarmOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.swarm import SwarmOptions
 
 SERVICE_MISSING = "service_missing"
 SERVICE_STOPPED = "service_stopped"

@@ -15,7 +15,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.placing_la
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.sending_back import can_move_alone, why_unmovable
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import DataService, node_name
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 
 
 @dataclasses.dataclass(frozen=True)

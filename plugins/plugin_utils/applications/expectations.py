@@ -8,12 +8,10 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event, impact_of
-from ansible_collections.quorate.swarm.plugins.module_utils.results.bring_back import BringBackResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils import recreation
-from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import FINISH_RESTORE, Expected
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import swarms_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import workloads_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import workloads_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import swarms_of
 
 
 def after_drain(play: Play, node_ids: t.Collection[str], *, allow_stranded: bool) -> Expected:
@@ -31,30 +29,6 @@ def after_drain(play: Play, node_ids: t.Collection[str], *, allow_stranded: bool
         for effect in impact.effects if allow_stranded else impact.stranded:
             excused[effect.service] = "it has lost its node, as planned"
     return Expected(swarms=cluster_ids, excused_services=excused)
-
-
-def after_recreation(play: Play) -> Expected:
-    """Expect the services that bring_back or replay has created or started to work, and none to be left stopped."""
-    found = recreation.manager_outcome(play, "found").read_as(BringBackResult)
-    made = recreation.manager_outcome(play, "made").value
-    entries = [entry for entry in (made.objects if made else ()) if entry.kind == "services"]
-    started = [entry.name for entry in entries if not entry.held and (entry.created or entry.released or entry.resumed)]
-    return Expected(
-        swarms=[play.required("plan", recreation.RecreationPlan).cluster_id],
-        services=[*started, *left_stopped(found)],
-        may_have_no_replicas=True,
-        excused_services={entry.name: "replay_start is false" for entry in entries if entry.held},
-    )
-
-
-def left_stopped(result: BringBackResult) -> list[str]:
-    """The names of the requested services that an unfinished restore_data keeps stopped."""
-    return [entry.name for entry in result.left_out if entry.reason == "restoring"]
-
-
-def left_stopped_failures(result: BringBackResult) -> list[str]:
-    """For a run that has nothing to do, and so may end without the check of the applications."""
-    return [f"Service {name} is stopped. {FINISH_RESTORE}." for name in left_stopped(result)]
 
 
 def compared_with_health(play: Play, first: str, again: str) -> Expected:

@@ -16,7 +16,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.network
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.network_views import View, Views
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.problem import Problem
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
 
 PEER_MISSING = "gossip_peer_missing"
 KEYS_DIFFER = "gossip_keys_differ"

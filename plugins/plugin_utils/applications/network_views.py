@@ -14,7 +14,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.overlay impo
     OverlayInfo,
     OverlayNetwork,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
 
 
 @dataclasses.dataclass(frozen=True)

@@ -13,10 +13,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import ApplicationsInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import TaskData, locate_data
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import Swarm, hosts_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import workloads_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import workloads_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm, hosts_of
 
 
 @dataclasses.dataclass(frozen=True)

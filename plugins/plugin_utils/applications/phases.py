@@ -18,9 +18,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check i
     not_checked,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfos
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import describe_states, swarms_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import describe_states, swarms_of
 
 #: Seconds that the applications get to recover, unless swarm_wait_timeout is set.
 _PATIENCE = 120

@@ -11,9 +11,9 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.task_problems import TaskProblem
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import ServiceInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import task_causes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.problem import Problem
-from ansible_collections.quorate.swarm.plugins.plugin_utils.health import task_causes
 
 BELOW_REPLICAS = "service_below_replicas"
 PORT_CLOSED = "published_port_closed"

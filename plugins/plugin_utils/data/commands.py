@@ -16,7 +16,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data import pasted_e
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point, PointService
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.recipes import RECIPES
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import ServiceSettings, overrides_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 
 _LATER_RELEASE = "Use the release of quorate.swarm that made the recovery point"
 

@@ -25,7 +25,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import 
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import VerificationRecord, Verified
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_store import VerificationStore
-from ansible_collections.quorate.swarm.plugins.plugin_utils.staging import stage
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import stage
 
 
 def choose_each(

@@ -20,9 +20,9 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_locat
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Use
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.services import MountIndex, Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_settings import reported_settings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import Swarm, hosts_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import workloads_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import workloads_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm, hosts_of
 
 ANONYMOUS = "anonymous volume"
 PRIVATE = "it has the swarm's state or archives, which the workers must not be able to read"

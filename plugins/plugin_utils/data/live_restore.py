@@ -37,7 +37,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import Target, name_on
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.services import Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.succession import Succession
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json
 
 ATTEMPTED = "restore data"
 _MAP = "restore_data_nodes"

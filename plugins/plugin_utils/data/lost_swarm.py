@@ -23,7 +23,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring impor
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.succession import Succession
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 
 _ATTEMPTED = "restore the data"
 

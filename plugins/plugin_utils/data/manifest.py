@@ -16,7 +16,7 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData, bound_path
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_backup import StoredData
-from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import BadResult, decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import BadResult, decode
 
 VERSION = 2
 

@@ -33,9 +33,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.selection import Selection
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import Selector
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_settings import play_for
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.backup_data import BackupDataOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import Swarm
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.backup_data import BackupDataOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm
 
 #: How Ansible reports a module that ended without a result, before and since ansible-core 2.19.
 _NO_RESULT = ("MODULE FAILURE", "Module result deserialization failed")

@@ -23,7 +23,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.commands import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Point, SavedImage, size_text
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import listing
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 
 _ORIGINS = {"pause": "copy", "dump": "dump", "live": "LIVE copy"}
 #: The variables of services that say where their data is, by service name.

@@ -27,7 +27,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import
     ServiceSettings,
     overrides_of,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.swarm import SwarmOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.swarm import SwarmOptions
 
 
 class Selection:

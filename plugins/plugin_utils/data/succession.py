@@ -10,11 +10,11 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Machine, successor_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils import host_names
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Point, PointNode, SavedImage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import Target, name_on
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfos
-from ansible_collections.quorate.swarm.plugins.plugin_utils.machines import machine_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.machines import machine_of
 
 #: In a map of nodes, the replacement of one whose data is left out.
 NONE = "none"

@@ -11,8 +11,8 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json, Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import Swarm
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm
 
 #: All of them are empty or false by default.
 _OF_SWARM = (

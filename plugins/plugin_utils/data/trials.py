@@ -29,7 +29,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring impor
     snapshot_step,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import Selector
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 
 
 @dataclasses.dataclass(frozen=True)

@@ -15,7 +15,6 @@ from pathlib import Path
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, Refused, SwarmError, TimedOut
 from ansible_collections.quorate.swarm.plugins.module_utils.wait import wait_for
-from ansible_collections.quorate.swarm.plugins.plugin_utils import ansible_internals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import directory
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.damaged_files import (
     LOCKS,
@@ -25,6 +24,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.damaged_files i
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.forward import forwarded
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import VOLUMES
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.server import ATTEMPTED, USER, serving
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
 
 Json = t.Dict[str, t.Any]
 #: Runs the task's module with this address of the repository, and returns its result.

@@ -11,7 +11,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import BadResult, decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import BadResult, decode
 
 VERSION = 1
 

@@ -22,8 +22,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.trials import (
     selects,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import VerificationRecord, Verified
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.verify_backup import VerifyBackupOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.verify_backup import VerifyBackupOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 
 #: Where several trials or hosts have a result for one copy, the first of these counts.
 _WORST_FIRST = ("failed", "untested", "restored", "checked")

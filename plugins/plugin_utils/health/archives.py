@@ -9,10 +9,10 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import has_come
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchiveInfo, BackupInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import BadResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.health import HealthOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import BadResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.health import HealthOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.advice import Archive
 
 

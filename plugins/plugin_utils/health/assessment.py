@@ -36,9 +36,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding impor
     Findings,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import Member, NewestArchive, SwarmHealth
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.reporting import quorum_summary
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import quorum_summary
 
 #: Findings of equal severity are reported in this order.
 CHECKS: tuple[t.Callable[[Context], Findings], ...] = (

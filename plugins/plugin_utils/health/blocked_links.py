@@ -16,9 +16,9 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.info import 
     PortProbe,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_addresses import addresses_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import LEADERLESS
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.manager_addresses import addresses_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import LEADERLESS
 
 _DEFAULT_DATA_PATH_PORT = 4789
 _MEMBER = ("manager", "worker")

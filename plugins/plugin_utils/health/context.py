@@ -17,8 +17,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.info import 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock_key import UnlockKeyResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.engine_trouble import Troubles
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.health import HealthOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.health import HealthOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 
 
 @dataclasses.dataclass(frozen=True)

@@ -18,9 +18,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import DataHealth, SwarmHealth
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.volumes import volumes_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.health import HealthOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import Swarm
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.health import HealthOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm
 
 
 def assess_data(play: Play, health: SwarmHealth, swarm: Swarm | None) -> SwarmHealth:

@@ -19,9 +19,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding impor
     clock_remedy,
     module_command,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
-from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import api_host
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.advice import REPAIR, remedy_for
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.choice import Diagnoses
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.diagnosing import (
@@ -29,7 +30,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.diagnosing im
     has_wrong_clock,
     swarms_of_keys,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import api_host
 
 CANNOT_START, FAILED = "engine_cannot_start", "engine_failed"
 #: With autolock, an engine that has crashed is locked after its restart.

@@ -11,7 +11,12 @@ from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import ANONYMOUS
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import SEVERITIES
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import DataHealth, SwarmStats
-from ansible_collections.quorate.swarm.plugins.plugin_utils.metrics import MetricsFile, Sample, render, volume_labels
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics import (
+    MetricsFile,
+    Sample,
+    render,
+    volume_labels,
+)
 
 
 def health_metrics(swarm: SwarmStats, now: float, data: DataHealth | None = None) -> MetricsFile:

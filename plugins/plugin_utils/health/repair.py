@@ -13,9 +13,13 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.engine_trouble import Troubles
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import UNCERTAIN_STATE
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import Member, SwarmHealth, SwarmSummary
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.health import HealthOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import SITE_PREFIX, shared_volumes, workloads_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.health import HealthOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import (
+    SITE_PREFIX,
+    shared_volumes,
+    workloads_of,
+)
 
 PAST_TENSE = {"restart": "restarted", "reboot": "rebooted", "replace": "replaced"}
 _DEFAULT_TIMEOUT = 180

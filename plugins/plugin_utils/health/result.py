@@ -16,8 +16,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow import EscrowEntry
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import ServiceInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding
-from ansible_collections.quorate.swarm.plugins.plugin_utils.metrics import MetricsFile
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics import MetricsFile
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan
 
 
 @dataclasses.dataclass(frozen=True)

@@ -9,8 +9,8 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import majority
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import LEADERLESS, Swarm
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import LEADERLESS, Swarm
 
 
 def unsettled_reasons(swarm: Swarm) -> list[str]:

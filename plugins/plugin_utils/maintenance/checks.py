@@ -16,7 +16,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.cha
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.rules import Absence
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import SwarmHealth
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.upgrades import Upgrade
-from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import SITE_PREFIX
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import SITE_PREFIX
 
 #: Health findings that the run itself fixes, by its backup or by the upgrade.
 _FIXED_BY_THE_RUN = ("backup_missing", "encrypted_networks_split")

@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan
 
 #: The groups of nodes in the order of their maintenance. C(begun) are those that an earlier run left unfinished.
 TURNS = ("begun", "followers", "leader", "workers")

@@ -10,14 +10,14 @@ import dataclasses
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import BackupInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.maintenance import MaintenanceResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backup_results import BackupReport, SwarmBackup
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.results import BackupReport, SwarmBackup
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.model import (
     Checked,
     MaintainPlan,
     RehearsalPlan,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.maintain import MaintainOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.maintain import MaintainOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 
 
 @dataclasses.dataclass(frozen=True)

@@ -11,7 +11,6 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload impo
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.maintenance import as_in_service
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.rules import Absence, Visit
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import SwarmHealth
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance import checks
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.model import (
     NEW_TURNS,
@@ -25,9 +24,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.rounds i
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.upgrades import upgrade_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.work import needs_tasks_or_reboot, plan_reboot
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.maintain import MaintainOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import shared_volumes, workloads_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.maintain import MaintainOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import shared_volumes, workloads_of
 
 #: The nodes that need maintenance, by turn.
 DueNodes = dict[str, list[Node]]

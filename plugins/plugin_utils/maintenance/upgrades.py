@@ -12,8 +12,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.host.packages import fetching
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import EngineRelease, PackageInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.maintain import MaintainOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.maintain import MaintainOptions
 
 #: Requests the engine version that the package manager would choose.
 NEWEST = "newest"

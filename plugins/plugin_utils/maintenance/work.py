@@ -11,10 +11,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.rules import Visit
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.model import Reboot
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.upgrades import NEWEST
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.maintain import MaintainOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.maintain import MaintainOptions
 
 #: Seconds after which the same work is due again. Until then, a run continues where the last one stopped.
 _DUE_AGAIN = 6 * 86400

@@ -14,26 +14,30 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.backup impor
 from ansible_collections.quorate.swarm.plugins.module_utils.results.steps import total_seconds
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import ApplicationsPlan
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backup_choice import Choice, choose, possible_managers
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backup_results import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import Destination, copy_plan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copy_outcomes import (
+    copy_results,
+    other_series_of_copies,
+    retention_notes,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.manager_choice import (
+    Choice,
+    choose,
+    possible_managers,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.results import (
     BackupReport,
     BackupStats,
     CopyResult,
     SwarmBackup,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.copies import Destination, copy_plan
-from ansible_collections.quorate.swarm.plugins.plugin_utils.copy_outcomes import (
-    copy_results,
-    other_series_of_copies,
-    retention_notes,
-)
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfos
-from ansible_collections.quorate.swarm.plugins.plugin_utils.metrics import MetricsFile, backup_metrics
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.backup import BackupOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.reporting import report_swarms
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import Swarm, strays, swarms_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics import MetricsFile, backup_metrics
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.backup import BackupOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import report_swarms
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm, strays, swarms_of
 
 #: The entry points of the role swarm whose settings this planner needs in addition to the common ones.
 SETTINGS = ("copy",)

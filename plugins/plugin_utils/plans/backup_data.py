@@ -25,12 +25,21 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.new_point import NewPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import OpenedRepository, StoredPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.runs import Run, overlap, this_run
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import Selector
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_settings import HostSettings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.metrics import MetricsFile, data_run_metrics, point_metrics
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json, Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runs import Run, overlap, this_run
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import Swarm, describe_states, strays, swarms_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics import (
+    MetricsFile,
+    data_run_metrics,
+    point_metrics,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import (
+    Swarm,
+    describe_states,
+    strays,
+    swarms_of,
+)
 
 SETTINGS = ("data",)
 _METHODS = {"pause": "paused copy", "dump": "dump", "live": "LIVE copy, which may be inconsistent"}

@@ -17,21 +17,26 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload impo
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.rules import changed_spec, spec_of
 from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settings import NetworkSettings
-from ansible_collections.quorate.swarm.plugins.plugin_utils import joining, node_changes, swarms
-from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
-from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_addresses import addresses_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_selection import select_managers
-from ansible_collections.quorate.swarm.plugins.plugin_utils.node_steps import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining, node_changes
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.manager_addresses import addresses_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.manager_selection import select_managers
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.steps import (
     FinishPlan,
     JoinStep,
     NodeUpdate,
     delegated_info,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.bootstrap import BootstrapOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.reporting import quorum_line
-from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import SITE_PREFIX, shared_volumes, workloads_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import swarms
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.bootstrap import BootstrapOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import quorum_line
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import (
+    SITE_PREFIX,
+    shared_volumes,
+    workloads_of,
+)
 
 
 @dataclasses.dataclass(frozen=True)

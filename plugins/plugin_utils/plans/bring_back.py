@@ -6,12 +6,11 @@
 from __future__ import annotations
 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.bring_back import BringBackResult, Entry
-from ansible_collections.quorate.swarm.plugins.plugin_utils import recreation
-from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import expectations
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.bring_back import BringBackOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.recreation import Preview, RecreationPlan, name_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.bring_back import BringBackOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import recreation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.recreation import Preview, RecreationPlan, name_of
 
 
 def plan(play: Play) -> RecreationPlan:
@@ -38,7 +37,7 @@ def ask(play: Play) -> Preview:
     if not intent:
         verdict = "Nothing will be created" if omissions else "All requested objects exist"
         lines.append(f"{verdict}. To revert a changed service, give its full name and set swarm_archive.")
-        return Preview(lines=lines, failures=expectations.left_stopped_failures(found))
+        return Preview(lines=lines, failures=recreation.left_stopped_failures(found))
     return Preview(lines=lines, intent=intent, missing=True)
 
 
@@ -80,4 +79,4 @@ def report(play: Play) -> Plan:
 
 
 def expected_applications(play: Play) -> Expected:
-    return expectations.after_recreation(play)
+    return recreation.expected_applications(play)

@@ -19,13 +19,6 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import RemoteManager
 from ansible_collections.quorate.swarm.plugins.module_utils.results.member import MemberResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.unpark import UnparkResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils import (
-    delegation,
-    host_names,
-    joining,
-    node_changes,
-    parking,
-)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_return import (
     SendBackPlan,
@@ -34,10 +27,23 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_re
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.network import KEYS_DIFFER, PEER_MISSING
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
-from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_addresses import is_cut_off, manager_addresses
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.bring_nodes_back import BringNodesBackOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat import delegation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining, node_changes
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.manager_addresses import is_cut_off, manager_addresses
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.bring_nodes_back import (
+    BringNodesBackOptions,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import SITE_PREFIX, workloads_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import (
+    Swarm,
+    api_host,
+    describe_states,
+    swarms_of,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import parking
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.engine_starts import (
     QUORUM_TIMEOUT,
     plan_engine_starts,
@@ -61,8 +67,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases impo
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import report_rejoins
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import Baseline
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import Swarm, api_host, describe_states, swarms_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import SITE_PREFIX, workloads_of
 
 #: Seconds in which a reachable manager also registers as a node.
 _REGISTRATION_TIMEOUT = 20

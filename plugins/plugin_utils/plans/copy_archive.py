@@ -9,16 +9,16 @@ import dataclasses
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import BackupInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backup_results import CopyResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils.copies import Destination, copy_plan
-from ansible_collections.quorate.swarm.plugins.plugin_utils.copy_outcomes import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import Destination, copy_plan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copy_outcomes import (
     copy_results,
     other_series_of_copies,
     retention_notes,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.copy_archive import CopyArchiveOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.presentation import printable
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.results import CopyResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.copy_archive import CopyArchiveOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 
 #: The entry points of the role swarm whose settings this planner needs in addition to the common ones.
 SETTINGS = ("copy",)

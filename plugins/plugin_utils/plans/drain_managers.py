@@ -12,14 +12,18 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.other_runs import require_no_restore_on
-from ansible_collections.quorate.swarm.plugins.plugin_utils import swarms
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import expectations
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.node_changes import NodeRef, node_refs
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.drain_managers import DrainManagersOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import SITE_PREFIX, shared_volumes, workloads_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.node_changes import NodeRef, node_refs
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import swarms
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.drain_managers import DrainManagersOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import (
+    SITE_PREFIX,
+    shared_volumes,
+    workloads_of,
+)
 
 _ATTEMPTED = "drain managers"
 

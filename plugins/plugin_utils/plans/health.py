@@ -18,7 +18,6 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock_key i
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import expectations
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import ApplicationsPlan
-from ansible_collections.quorate.swarm.plugins.plugin_utils.expectation import unmet_expectations
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.archives import listed_archives
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.assessment import assess
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks.network import check_ports
@@ -27,6 +26,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.data_assessme
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.engine_trouble import Troubles, hosts_to_diagnose
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import SEVERITIES, Finding
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.gauges import health_metrics
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.queries import unmet_expectations
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.repair import PAST_TENSE, RepairStep, plan_repairs
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import (
     DataHealth,
@@ -37,11 +37,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import
     VolumeHealth,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.settling import unsettled_reasons
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfos
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.health import HealthOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.health import HealthOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import LEADERLESS, Swarm, strays, swarms_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.choice import swarm_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import LEADERLESS, Swarm, strays, swarms_of
 
 #: The repository's password may be in a vault that maintain, which runs the other phases too, does not have.
 SETTINGS_OF_PHASE = {"judge_data": ("data",)}

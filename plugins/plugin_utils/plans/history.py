@@ -19,10 +19,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.history impo
     HistoryEvent,
     HistoryResult,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.history import HistoryOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import NO_ANSWER, Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import describe_states, swarms_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.history import HistoryOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import NO_ANSWER, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import describe_states, swarms_of
 
 _ATTEMPTED = "read the history"
 _ANY_SWARM = "any"

@@ -37,8 +37,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.progress
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.scheduler import SwarmScheduler
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.work import describe_work, require_work
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.maintain import MaintainOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.maintain import MaintainOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 
 
 def plan(play: Play) -> MaintainPlan:

@@ -12,14 +12,18 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Match
-from ansible_collections.quorate.swarm.plugins.plugin_utils import joining, node_changes
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.machines import machine_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.node_steps import HeldNode, JoinStep, delegated_info
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.membership import MembershipOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import JoinEndpoint
-from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import SITE_PREFIX, shared_volumes, workloads_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining, node_changes
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.steps import HeldNode, JoinStep, delegated_info
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.machines import machine_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.membership import MembershipOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import (
+    SITE_PREFIX,
+    shared_volumes,
+    workloads_of,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import JoinEndpoint
 
 
 @dataclasses.dataclass(kw_only=True)

@@ -4,7 +4,7 @@
 """Change a manager's Raft address to an address of its host.
 
 A Raft member keeps its address until it leaves (docs/how_swarm_behaves.md, Address of a manager), so it rejoins through another
-manager: the phases of roles/swarm/tasks/move.yml. The only manager of a swarm has its store rewritten instead (lone_move.py).
+manager: the phases of roles/swarm/tasks/move.yml. The only manager of a swarm has its store rewritten instead (single_manager_move.py).
 """
 
 from __future__ import annotations
@@ -15,16 +15,9 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.move import MoveResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils import (
-    delegation,
-    host_names,
-    joining,
-    lone_move,
-    node_changes,
-    swarms,
-)
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
-from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_addresses import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat import delegation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining, node_changes
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.manager_addresses import (
     address_traces,
     is_at_own_address,
     join_address,
@@ -35,10 +28,13 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_addresses im
     recorded_address,
     temporary_address,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.node_steps import HeldNode, JoinStep
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.move_manager import MoveManagerOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import JoinEndpoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.steps import HeldNode, JoinStep
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names, swarms
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.move_manager import MoveManagerOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import JoinEndpoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import single_manager_move
 
 #: Seconds to wait for a quorum after old addresses were added.
 _QUORUM_TIMEOUT = 120
@@ -49,7 +45,9 @@ _SETTLE_TIMEOUT = 30
 @dataclasses.dataclass(kw_only=True)
 class SelectionPlan(Plan):
     moves: list[str] = dataclasses.field(default_factory=list)  #: the hosts that rejoin, in order
-    alone: dict[str, lone_move.LoneMove] = dataclasses.field(default_factory=dict)  #: the only managers of their swarms
+    alone: dict[str, single_manager_move.LoneMove] = dataclasses.field(
+        default_factory=dict
+    )  #: the only managers of their swarms
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -103,8 +101,8 @@ def choose(play: Play) -> SelectionPlan:
     infos, named = play.latest("swarm_managers_group"), _named_hosts(play)
     result = SelectionPlan()
     for host in named or [host for host in _participants(play) if _needs_move(play, host)]:
-        if _moves_alone(play, host) and lone_move.is_needed(play, host):
-            result.alone[host] = lone_move.LoneMove.of(play, host, infos[host])
+        if _moves_alone(play, host) and single_manager_move.is_needed(play, host):
+            result.alone[host] = single_manager_move.LoneMove.of(play, host, infos[host])
         elif next_step(play, host).is_needed:
             result.moves.append(host)
     return result
@@ -139,7 +137,7 @@ def _describe_lone_move(result: SelectionPlan, play: Play, host: str) -> list[st
     if preview.message:  # the task has failed_when: false
         result.failures.append(f"{host}: {preview.message}")
         return []
-    intent = lone_move.intent(play, host, preview.value)
+    intent = single_manager_move.intent(play, host, preview.value)
     if not intent:
         del result.alone[host]
     result.lines += preview.value.impact if preview.value else []
@@ -148,7 +146,7 @@ def _describe_lone_move(result: SelectionPlan, play: Play, host: str) -> list[st
 
 def verify_alone(play: Play) -> Plan:
     """The report of roles/move_manager/tasks/alone.yml."""
-    return lone_move.report(play)
+    return single_manager_move.report(play)
 
 
 def prepare(play: Play) -> PreparationPlan:
@@ -239,7 +237,7 @@ def _needs_move(play: Play, host: str) -> bool:
         node_changes.former_nodes(info, view.nodes, has_moved=True) for view in infos.values()
     ):
         return True  # it has left, and not joined again
-    if _moves_alone(play, host) and lone_move.is_needed(play, host):
+    if _moves_alone(play, host) and single_manager_move.is_needed(play, host):
         return True
     return bool(temporary_address(info) or info.state_directory.rejoin) or lacks_raft_address(
         info, play.address_of(host)
@@ -249,7 +247,7 @@ def _needs_move(play: Play, host: str) -> bool:
 def _moves_alone(play: Play, host: str) -> bool:
     """Whether a host is the only manager of its swarm. It is not if the swarm was restored elsewhere."""
     infos = play.latest("swarm_managers_group")
-    return lone_move.is_only_manager(infos[host]) and not _other_manager(infos, host)
+    return single_manager_move.is_only_manager(infos[host]) and not _other_manager(infos, host)
 
 
 def _plan_rejoin(play: Play, host: str, step: Step) -> joining.Join:
@@ -273,7 +271,7 @@ def next_step(play: Play, target: str) -> Step:
     info = infos[target]
     attempted = f"move {target} to a new address"
     through, declared = _other_manager(infos, target), play.address_of(target)
-    cannot_listen = info.state == "error" and through and lone_move.lacks_listen_address(info)
+    cannot_listen = info.state == "error" and through and single_manager_move.lacks_listen_address(info)
     if info.is_silent or (info.state in ("daemon_down", "locked", "error") and not cannot_listen):
         raise Refused(attempted, info.why, "Repair the host first")
     if is_at_own_address(info, declared):

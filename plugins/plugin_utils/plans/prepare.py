@@ -9,10 +9,10 @@ import dataclasses
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.requirements import RequirementsResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils.copies import described
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import described
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import names_directory
-from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 
 SETTINGS = ("copy", "fetch", "repository")
 #: What Python 3.6 says about our modules, and what Ansible says about a Python that is too old for it.

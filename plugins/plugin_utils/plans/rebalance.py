@@ -9,12 +9,12 @@ import dataclasses
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.rebalance import RebalanceResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.rebalance import RebalanceOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.reporting import report_swarms
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.rebalance import RebalanceOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import report_swarms
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import swarms_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import as_typed
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import swarms_of
 
 
 @dataclasses.dataclass(kw_only=True)

@@ -14,13 +14,22 @@ from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts.sta
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import RaftInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.recover import CompletedRecovery, RecoverResult
 from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settings import NetworkSettings
-from ansible_collections.quorate.swarm.plugins.plugin_utils import fencing, host_names, joining, parking
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import network
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import ApplicationsPlan
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfos
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.recover_quorum import RecoverQuorumOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.recover_quorum import RecoverQuorumOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import (
+    LEADERLESS,
+    Swarm,
+    api_host,
+    describe_states,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.timeline import Phase, timeline
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import fencing, parking
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.engine_starts import (
     QUORUM_TIMEOUT,
     plan_engine_starts,
@@ -35,8 +44,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases impo
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import report_rejoins
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import Baseline
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import LEADERLESS, Swarm, api_host, describe_states
-from ansible_collections.quorate.swarm.plugins.plugin_utils.timeline import Phase, timeline
 
 #: Seconds in which a running election usually ends.
 _ELECTION = 10

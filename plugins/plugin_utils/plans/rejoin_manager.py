@@ -12,22 +12,23 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.other_runs import run_in_progress
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Match
-from ansible_collections.quorate.swarm.plugins.plugin_utils import joining, node_changes, swarms
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
-from ansible_collections.quorate.swarm.plugins.plugin_utils.machines import machine_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.node_changes import NodeRef, node_refs
-from ansible_collections.quorate.swarm.plugins.plugin_utils.node_steps import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining, node_changes
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.node_changes import NodeRef, node_refs
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.steps import (
     FinishPlan,
     HeldNode,
     JoinStep,
     NodeUpdate,
     delegated_info,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.rejoin_manager import RejoinManagerOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.reporting import quorum_line
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import JoinEndpoint, Swarm
-from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import workloads_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import swarms
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.machines import machine_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.rejoin_manager import RejoinManagerOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import quorum_line
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import workloads_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import JoinEndpoint, Swarm
 
 
 @dataclasses.dataclass(frozen=True)

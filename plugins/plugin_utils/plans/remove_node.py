@@ -11,17 +11,22 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.other_runs import require_no_restore_on
-from ansible_collections.quorate.swarm.plugins.plugin_utils import node_changes, swarms
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import expectations
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import services_with_data_on
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
-from ansible_collections.quorate.swarm.plugins.plugin_utils.node_steps import FinishPlan, NodeUpdate, delegated_info
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.remove_node import RemoveNodeOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.reporting import quorum_line
-from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import SITE_PREFIX, shared_volumes, workloads_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import node_changes
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.steps import FinishPlan, NodeUpdate, delegated_info
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import swarms
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.remove_node import RemoveNodeOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import quorum_line
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import (
+    SITE_PREFIX,
+    shared_volumes,
+    workloads_of,
+)
 
 
 @dataclasses.dataclass(kw_only=True)

@@ -13,8 +13,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import created_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import Listed
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import RemovedPoints
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.remove_points import RemovePointsOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.remove_points import RemovePointsOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json, Plan, Play
 
 
 @dataclasses.dataclass(kw_only=True)

@@ -23,13 +23,13 @@ from ansible_collections.quorate.swarm.plugins.module_utils.moment import days_s
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import ArchiveListing
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchiveInfo, BackupInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.ca import CaResult, RootCa
-from ansible_collections.quorate.swarm.plugins.plugin_utils.copies import Destination, copy_plan
-from ansible_collections.quorate.swarm.plugins.plugin_utils.failed_results import if_returned
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.renew_trust import RenewTrustOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import Swarm, hosts_of, strays, swarms_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import Destination, copy_plan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.failed_results import if_returned
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.renew_trust import RenewTrustOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm, hosts_of, strays, swarms_of
 
 _ATTEMPTED = "renew the root CA, the join tokens and the unlock key"
 #: Entry points of the role swarm whose settings this plan reads, in addition to the common ones.

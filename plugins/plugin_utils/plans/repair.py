@@ -11,12 +11,21 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.results.repair import RepairResult, WorkerIdentities
-from ansible_collections.quorate.swarm.plugins.plugin_utils import fencing, host_names, joining, node_changes, parking
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
-from ansible_collections.quorate.swarm.plugins.plugin_utils.node_changes import NodeRef
-from ansible_collections.quorate.swarm.plugins.plugin_utils.node_steps import JoinStep
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.repair import RepairOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining, node_changes
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.node_changes import NodeRef
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.steps import JoinStep
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.successor_data import is_parked
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.repair import RepairOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import shared_volumes, workloads_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import (
+    JoinEndpoint,
+    describe_states,
+    split_reason,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import fencing, parking
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage import moved_in_outage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import report_rejoins
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import Baseline
@@ -36,9 +45,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.diagnosing im
     has_wrong_clock,
     swarms_of_keys,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.successor_data import is_parked
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import JoinEndpoint, describe_states, split_reason
-from ansible_collections.quorate.swarm.plugins.plugin_utils.workloads import shared_volumes, workloads_of
 
 _RECOVER = "Bring the other managers back, or run: ansible-playbook quorate.swarm.recover_quorum"
 

@@ -17,17 +17,16 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.object_names
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import BackupInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.bring_back import BringBackResult, Entry
-from ansible_collections.quorate.swarm.plugins.plugin_utils import recreation
-from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import expectations
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.commands import needs_service_environment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.lost_swarm import DataPlan, DataRestored, chosen_point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.succession import Succession
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.replay import ReplayOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.recreation import Preview, RecreationPlan, name_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.replay import ReplayOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import recreation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.recreation import Preview, RecreationPlan, name_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import as_typed
 
 SETTINGS = ("data",)
@@ -114,7 +113,7 @@ def ask(play: Play) -> Preview:
         preview.intent = f"{preview.intent} The data above will be restored first.".strip()
     found = recreation.dry_run(play).value
     if found and not preview.intent:
-        preview.failures += expectations.left_stopped_failures(found)
+        preview.failures += recreation.left_stopped_failures(found)
     return preview
 
 
@@ -208,4 +207,4 @@ def _object_report(play: Play, held_back: t.Container[str]) -> Plan:
 
 
 def expected_applications(play: Play) -> Expected:
-    return expectations.after_recreation(play)
+    return recreation.expected_applications(play)

@@ -20,10 +20,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import
     SwarmHealth,
     VolumeHealth,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.report import ReportOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plans.history import brief
-from ansible_collections.quorate.swarm.plugins.plugin_utils.report_page import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.status_page import (
     Card,
     Element,
     ManagerBox,
@@ -35,7 +32,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.report_page import (
     problem_cell,
     section,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.reporting import quorum_summary
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.report import ReportOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import quorum_summary
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plans.history import brief
 
 _DAY = 86400
 #: The length of the backup timeline and its ticks, in days before now.

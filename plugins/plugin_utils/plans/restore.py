@@ -29,11 +29,11 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.restore impo
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.results.steps import Step
 from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settings import NetworkSettings
-from ansible_collections.quorate.swarm.plugins.plugin_utils import delegation, fencing, host_names, joining, parking
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import network
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data import LEFT_DATA
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import ApplicationsPlan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat import delegation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.commands import needs_service_environment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.lost_swarm import (
     DataPlan,
@@ -41,20 +41,22 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.lost_swarm impo
     chosen_point,
     data_problems,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.expectation import unmet_expectations
-from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_addresses import kind_of, recorded_address
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.restore import RestoreOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json, Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import merged_nodes, replacements
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.queries import unmet_expectations
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.manager_addresses import kind_of, recorded_address
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.restore import RestoreOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import LEADERLESS, swarms_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.timeline import Phase, timeline
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import fencing, merged_nodes, parking, replacements
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.engine_starts import running_managers
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.gossip import MAY_RESTART
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import previewed_changes, rejoin_phases
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import final_view, report_rejoins
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import Baseline, object_names
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import as_typed
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import LEADERLESS, swarms_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.timeline import Phase, timeline
 
 SETTINGS = ("data",)
 #: Stands for the ID of a swarm where all keys of the escrow are tried.

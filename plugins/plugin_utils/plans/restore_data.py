@@ -14,7 +14,6 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore
     DataRestoreResult,
     DataServicesResult,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils import recreation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import ApplicationsPlan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import restoring
@@ -24,6 +23,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.live_restore im
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import HostSteps, Target
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.runs import Run, overlap, this_run
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import Selector
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.succession import Succession
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.unfinished_restore import (
@@ -31,9 +31,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.unfinished_rest
     places_to_search,
     stopped_services,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.restore_data import RestoreDataOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runs import Run, overlap, this_run
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.restore_data import RestoreDataOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import recreation
 
 SETTINGS = ("data",)
 _RUN_AGAIN = "The services stay stopped until you run the same command again, or with restore_data_cancel=true."

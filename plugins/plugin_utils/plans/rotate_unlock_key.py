@@ -14,12 +14,14 @@ import functools
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
-from ansible_collections.quorate.swarm.plugins.plugin_utils.delegated_rotation import delegated
-from ansible_collections.quorate.swarm.plugins.plugin_utils.key_rotation import Rotation, rotations_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.rotate_unlock_key import RotateUnlockKeyOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.reporting import report_swarms
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.delegated_rotation import delegated
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.rotation import Rotation, rotations_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.rotate_unlock_key import (
+    RotateUnlockKeyOptions,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import report_swarms
 
 #: Seconds to wait for a leader, and for a manager to adopt a new key.
 WAIT = 60

@@ -13,8 +13,8 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import OMIT_NONE
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.schedule import ScheduleOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.schedule import ScheduleOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 
 #: Seconds of random delay for a timer that fires at most once an hour. A more frequent one would skip runs with it.
 RANDOM_DELAY = 900

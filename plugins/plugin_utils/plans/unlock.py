@@ -16,17 +16,17 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock impor
     UnlockResult,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
-from ansible_collections.quorate.swarm.plugins.plugin_utils.failed_results import if_returned
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.unlock import UnlockOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.failed_results import if_returned
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.unlock import UnlockOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import LEADERLESS, swarms_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage import (
     has_outage_holds,
     hold_report,
     moved_in_outage,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import LEADERLESS, swarms_of
 
 #: Seconds to wait for a leader. With one of three managers missing, it took up to 34.
 WAIT = 60

@@ -24,14 +24,14 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.trials import VerifySteps
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import VerificationRecord
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verifying import CopyVerdict, PointVerification
-from ansible_collections.quorate.swarm.plugins.plugin_utils.metrics import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics import (
     MetricsFile,
     VerifiedArchive,
     verification_metrics,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.verify_backup import VerifyBackupOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.verify_backup import VerifyBackupOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 
 SETTINGS = ("data",)
 

@@ -8,10 +8,10 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.file_names import RAFT
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
-from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_addresses import is_cut_off, manager_addresses
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.manager_addresses import is_cut_off, manager_addresses
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import WakePlan
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import Swarm
 
 #: Seconds to wait for a quorum that may return. An election takes up to 30, also after a power failure.
 QUORUM_TIMEOUT = 60

@@ -11,12 +11,12 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.module_utils.results.gossip import GossipResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import RemoteManager
 from ansible_collections.quorate.swarm.plugins.module_utils.results.overlay import AbsentPeer
-from ansible_collections.quorate.swarm.plugins.plugin_utils import joining
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.node_steps import HeldNode
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.steps import HeldNode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import JoinEndpoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import ManagersPlan
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import JoinEndpoint
 
 #: For the intent of an operation, which cannot know before the swarm runs again.
 MAY_RESTART = (

@@ -16,13 +16,16 @@ from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.rul
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import SwarmInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Match
-from ansible_collections.quorate.swarm.plugins.plugin_utils import host_names, joining, node_changes
-from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.machines import machine_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.node_steps import JoinStep
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.bring_nodes_back import BringNodesBackOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining, node_changes
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.steps import JoinStep
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.machines import machine_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.bring_nodes_back import (
+    BringNodesBackOptions,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import merged_nodes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import JoinsPlan
 

@@ -14,8 +14,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.mer
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.rules import changed_spec
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchivedNodeSpec
-from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 
 
 def settings_for(play: Play, host: str, nodes: t.Iterable[Node | ArchivedNodeSpec]) -> NodeSettings | None:

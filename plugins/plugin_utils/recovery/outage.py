@@ -9,9 +9,9 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.hold_label im
 from ansible_collections.quorate.swarm.plugins.module_utils.results.hold import HoldResult
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import Status, TaskData, has_started
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import swarms_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import swarms_of
 
 
 def has_outage_holds(view: HostInfo) -> bool:

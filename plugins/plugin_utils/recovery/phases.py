@@ -9,11 +9,11 @@ import dataclasses
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import RemoteManager
-from ansible_collections.quorate.swarm.plugins.plugin_utils.node_changes import NodeRef
-from ansible_collections.quorate.swarm.plugins.plugin_utils.node_steps import HeldNode, JoinStep
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import JoinEndpoint
-from ansible_collections.quorate.swarm.plugins.plugin_utils.timeline import Phase
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.node_changes import NodeRef
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.steps import HeldNode, JoinStep
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import JoinEndpoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.timeline import Phase
 
 
 @dataclasses.dataclass(kw_only=True)

@@ -10,9 +10,11 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.results.member import MemberResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils import fencing, host_names, joining, parking
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import NO_ANSWER, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import NO_ANSWER, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import fencing, parking
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage import hold_report
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import ManagersPlan, WorkersPlan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import Baseline, status_lines

@@ -10,12 +10,12 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest import Manifest
 from ansible_collections.quorate.swarm.plugins.module_utils.results.unpark import UnparkResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils import delegation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat import delegation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.lost_swarm import DataPlan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point, PointNode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.succession import Succession
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.restore import RestoreOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.restore import RestoreOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 
 
 def _matched(play: Play, nodes: t.Sequence[PointNode], cluster_id: str, host: str = "") -> Succession:

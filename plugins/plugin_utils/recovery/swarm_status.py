@@ -12,9 +12,9 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import SwarmInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest import Inventory
 from ansible_collections.quorate.swarm.plugins.module_utils.state.inventory import KINDS
-from ansible_collections.quorate.swarm.plugins.plugin_utils.fencing import KnownNode
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.reporting import quorum_line
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import quorum_line
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.fencing import KnownNode
 
 #: Above this number, workers that are ready and active share one line.
 _LISTED_WORKERS = 3

@@ -14,7 +14,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import RaftMember
 from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest import Manifest
 from ansible_collections.quorate.swarm.plugins.module_utils.results.repair import LogEnd, RepairResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.choice import (
     BeyondRepair,
     Choice,

@@ -11,8 +11,8 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import majority
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.repair import RepairResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfos
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import api_host
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import api_host
 
 Diagnoses = t.Mapping[str, RepairResult]
 

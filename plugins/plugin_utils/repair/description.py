@@ -8,8 +8,8 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import BackupInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_addresses import kind_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.manager_addresses import kind_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.advice import (
     Archive,
     move_command,

@@ -8,9 +8,9 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.repair import RepairResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils.escrowed_call import ANY_SWARM
-from ansible_collections.quorate.swarm.plugins.plugin_utils.outcome import Outcome
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrowed_call import ANY_SWARM
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.choice import Diagnoses
 
 #: Seconds by which a host's clock may differ when certificates are judged and issued. They are backdated by as much.

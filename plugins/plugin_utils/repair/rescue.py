@@ -15,7 +15,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.repair import RepairResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
 
 #: Marks a worker that is a manager only for a rescue, so that a later run demotes it. Its value is the format version, 1.
 TEMPORARY_MANAGER = "quorate.swarm.temporary-manager"

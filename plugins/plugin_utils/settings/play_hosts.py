@@ -17,7 +17,7 @@ from ansible.template import Templar
 from ansible.vars.manager import VariableManager
 
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
-from ansible_collections.quorate.swarm.plugins.plugin_utils import ansible_internals
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 _MANAGERS, _WORKERS = "swarm_managers_group", "swarm_workers_group"

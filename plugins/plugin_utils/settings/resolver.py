@@ -17,9 +17,9 @@ from ansible.utils.display import Display
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import unquoted
-from ansible_collections.quorate.swarm.plugins.plugin_utils import ansible_internals
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.conversions import Given
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.old_names import OLD_NAMES, OldName, deprecation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.conversions import Given
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.old_variables import OLD_NAMES, OldName, deprecation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import spec_of
 
 _COLLECTION = "quorate.swarm."

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from ansible.module_utils.common.yaml import yaml_load
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.old_names import OLD_NAMES
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.old_variables import OLD_NAMES
 
 ROLES = Path(__file__).parents[3] / "roles"
 #: The role with the settings of a site.

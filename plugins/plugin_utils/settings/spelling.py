@@ -11,8 +11,8 @@ import typing as t
 
 from ansible.errors import AnsibleLookupError
 
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.old_variables import OLD_NAMES
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.near_miss import is_near_miss
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.old_names import OLD_NAMES
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import (
     HOST_VARIABLES,

@@ -8,7 +8,7 @@ argument_specs:
       - Run the role on all managers of all swarms in one play, without C(serial).
       - If a backup fails, the play fails after the other swarms have been backed up.
     options:
-      # Deprecated names, written from settings/old_names.py by make generate
+      # Deprecated names, written from compat/old_variables.py by make generate
       backup_collect_keep:
         description: Deprecated. Use C(swarm_copies) instead.
         type: raw

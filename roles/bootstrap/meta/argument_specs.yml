@@ -8,7 +8,7 @@ argument_specs:
       - Adds missing hosts to an existing swarm. Never removes or demotes a node. A second run changes nothing.
       - Run it on all managers and workers in one play.
     options:
-      # Deprecated names, written from settings/old_names.py by make generate
+      # Deprecated names, written from compat/old_variables.py by make generate
       bootstrap_allow_leased_addresses:
         description: Deprecated. Use C(swarm_accepted_findings) instead.
         type: raw

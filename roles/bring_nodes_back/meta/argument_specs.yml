@@ -7,7 +7,7 @@ argument_specs:
         not reconnect, and removes the node entries of lost managers.
       - Run it on all managers and workers in one play. A second run only completes the remaining steps.
     options:
-      # Deprecated names, written from settings/old_names.py by make generate
+      # Deprecated names, written from compat/old_variables.py by make generate
       bring_nodes_back_managers_group:
         description: Deprecated. Use C(swarm_managers_group) instead.
         type: raw

@@ -7,7 +7,7 @@ argument_specs:
         applies retention. Use it to retry failed copies or to populate a new destination.
       - If a copy fails, the play fails after the other copies have been made.
     options:
-      # Deprecated names, written from settings/old_names.py by make generate
+      # Deprecated names, written from compat/old_variables.py by make generate
       copy_archive_copies:
         description: Deprecated. Use C(swarm_copies) instead.
         type: list

@@ -8,7 +8,7 @@ argument_specs:
       - Refuses, before any change, if a service cannot run without these managers or would leave its local data behind.
       - Run it on all managers in one play. Standalone containers are reported but not moved.
     options:
-      # Deprecated names, written from settings/old_names.py by make generate
+      # Deprecated names, written from compat/old_variables.py by make generate
       drain_managers_managers_group:
         description: Deprecated. Use C(swarm_managers_group) instead.
         type: raw

@@ -8,7 +8,7 @@ argument_specs:
       - Sets the variable C(health_result), and the statistic C(quorate_health) for workflows.
       - Changes nothing unless O(health_remedy) is set.
     options:
-      # Deprecated names, written from settings/old_names.py by make generate
+      # Deprecated names, written from compat/old_variables.py by make generate
       health_backup_directory:
         description: Deprecated. Use C(swarm_backup_directory) instead.
         type: raw

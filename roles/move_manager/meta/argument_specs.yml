@@ -9,7 +9,7 @@ argument_specs:
         ID, and its workers are pointed at the new address.
       - Run it on all managers and workers in one play. A second run changes nothing, or resumes an interrupted move.
     options:
-      # Deprecated names, written from settings/old_names.py by make generate
+      # Deprecated names, written from compat/old_variables.py by make generate
       move_manager_host:
         description: Deprecated. Use C(move_manager_hosts) instead.
         type: raw

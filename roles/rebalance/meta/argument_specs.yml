@@ -8,7 +8,7 @@ argument_specs:
         O(rebalance_services=*).
       - Stops in a swarm at the first update that fails, reports, and fails.
     options:
-      # Deprecated names, written from settings/old_names.py by make generate
+      # Deprecated names, written from compat/old_variables.py by make generate
       rebalance_all:
         description: Deprecated. Use C(rebalance_services) instead.
         type: raw

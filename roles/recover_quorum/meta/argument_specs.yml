@@ -10,7 +10,7 @@ argument_specs:
       - Without O(recover_quorum_confirmed=true), it only prints the plan. A second run only completes the remaining
         steps.
     options:
-      # Deprecated names, written from settings/old_names.py by make generate
+      # Deprecated names, written from compat/old_variables.py by make generate
       recover_quorum_dead_man_timeout:
         description: Deprecated. Use C(swarm_dead_man_timeout) instead.
         type: raw

@@ -8,7 +8,7 @@ argument_specs:
       - Run it on all managers in one play. Without O(rejoin_manager_confirmed=true), it only shows the plan.
       - A second run changes nothing, or resumes an interrupted rejoin.
     options:
-      # Deprecated names, written from settings/old_names.py by make generate
+      # Deprecated names, written from compat/old_variables.py by make generate
       rejoin_manager_managers_group:
         description: Deprecated. Use C(swarm_managers_group) instead.
         type: raw

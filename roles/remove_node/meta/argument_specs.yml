@@ -8,7 +8,7 @@ argument_specs:
       - Run it on all managers and workers in one play. Without O(remove_node_confirmed=true), it only shows the plan. A
         second run changes nothing.
     options:
-      # Deprecated names, written from settings/old_names.py by make generate
+      # Deprecated names, written from compat/old_variables.py by make generate
       remove_node_managers_group:
         description: Deprecated. Use C(swarm_managers_group) instead.
         type: raw

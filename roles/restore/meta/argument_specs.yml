@@ -10,7 +10,7 @@ argument_specs:
       - Without O(restore_confirmed=true), it only runs the checks and prints the plan. A second run only completes the
         remaining steps.
     options:
-      # Deprecated names, written from settings/old_names.py by make generate
+      # Deprecated names, written from compat/old_variables.py by make generate
       restore_age_identity:
         description: Deprecated. Use C(swarm_archive_age_identity) instead.
         type: raw

@@ -10,7 +10,7 @@ argument_specs:
       - Run it on all managers of all swarms in one play without C(serial). It needs an escrow, see
         P(quorate.swarm.swarm#role).
     options:
-      # Deprecated names, written from settings/old_names.py by make generate
+      # Deprecated names, written from compat/old_variables.py by make generate
       rotate_unlock_key_managers_group:
         description: Deprecated. Use C(swarm_managers_group) instead.
         type: raw
@@ -56,7 +56,7 @@ argument_specs:
       - Runs on one manager, and reaches the other managers of its swarm by delegation.
       - This entry point is deprecated. Use the main one with C(rotate_unlock_key_only) instead.
     options:
-      # Deprecated names, written from settings/old_names.py by make generate
+      # Deprecated names, written from compat/old_variables.py by make generate
       rotate_unlock_key_managers_group:
         description: Deprecated. Use C(swarm_managers_group) instead.
         type: raw

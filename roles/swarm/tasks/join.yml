@@ -1,6 +1,6 @@
 ---
 # Joins the hosts that include this file to a swarm as swarm_role, managers one at a time. A plan provides:
-#   swarm_joining  the JoinStep of each host (plugins/plugin_utils/node_steps.py)
+#   swarm_joining  the JoinStep of each host (plugins/plugin_utils/nodes/steps.py)
 #   swarm_through  the manager to join through: host, cluster_id and address
 #   swarm_joiner   optional: the host that joins instead of this one, by delegation
 # A failed join does not stop the other hosts. __swarm_joined holds each result for the report.

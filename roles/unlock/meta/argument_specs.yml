@@ -10,7 +10,7 @@ argument_specs:
       - Unreachable hosts are reported and skipped.
       - Fails at the end when a manager is still locked, or a swarm has no quorum.
     options:
-      # Deprecated names, written from settings/old_names.py by make generate
+      # Deprecated names, written from compat/old_variables.py by make generate
       unlock_dead_man_timeout:
         description: Deprecated. Use C(swarm_dead_man_timeout) instead.
         type: raw

@@ -1,5 +1,5 @@
 ---
-# For the other roles: loads the keys of each manager's swarm into the mirror (plugin_utils/escrow_mirror.py).
+# For the other roles: loads the keys of each manager's swarm into the mirror (plugin_utils/compat/escrow_mirror.py).
 - name: Read the cluster ID of this host
   quorate.swarm.swarm_info:
     gather: [identity]

@@ -9,7 +9,7 @@ argument_specs:
         results in C(swarm_data_repository).
       - Changes nothing else. The host may be a manager of a running swarm; its engine is not affected.
     options:
-      # Deprecated names, written from settings/old_names.py by make generate
+      # Deprecated names, written from compat/old_variables.py by make generate
       verify_backup_age_identity:
         description: Deprecated. Use C(swarm_archive_age_identity) instead.
         type: raw

@@ -15,7 +15,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import
 from ansible_collections.quorate.swarm.plugins.module_utils.results import info
 from ansible_collections.quorate.swarm.plugins.module_utils.results.quorum import QuorumResult, Verdict
 from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settings import NetworkSettings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from simulated.applications import application_facts, await_services, service_facts
 from simulated.call import Call, Failed
 from simulated.data import data_facts

@@ -16,7 +16,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload impo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.hold import HoldResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import WorkloadInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.send_back import SendBackResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from simulated.call import Call, Failed
 from simulated.data import applications_of
 from simulated.facts import nodes_of

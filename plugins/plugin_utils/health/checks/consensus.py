@@ -16,8 +16,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding impor
     module_command,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.settling import disagreements
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfos
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import identity_reasons
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import identity_reasons
 
 
 def check_agreement(context: Context) -> Findings:

@@ -5,9 +5,9 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.expectation import unmet_expectations
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.queries import unmet_expectations
 
 
 def check_expectations(context: Context) -> Findings:

@@ -11,7 +11,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.commands impo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.engine_trouble import CANNOT_START, described_state
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings, from_reasons
-from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_addresses import addresses_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.manager_addresses import addresses_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.advice import move_command
 
 _UNLOCK = "ansible-playbook quorate.swarm.unlock"

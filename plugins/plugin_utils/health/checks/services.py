@@ -14,13 +14,12 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.parking import PARKED
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.restoring_label import RESTORING
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.placing_label import PLACING
-from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import data, tasks
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import data, task_causes, tasks
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import (
     DataService,
     send_back_command,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.problem import Problem
-from ansible_collections.quorate.swarm.plugins.plugin_utils.health import task_causes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings, module_command
 

@@ -1,5 +1,5 @@
 ---
-# Runs join.yml for swarm_joiner and keeps its results, for hosts outside the play (plugins/plugin_utils/delegation.py).
+# Runs join.yml for swarm_joiner and keeps its results, for hosts outside the play (plugin_utils/compat/delegation.py).
 - name: Join the host
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/join.yml"
 

@@ -20,8 +20,8 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.swarm.plugins.action import swarm_info
 from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
-from ansible_collections.quorate.swarm.plugins.plugin_utils import escrow as escrows
-from ansible_collections.quorate.swarm.plugins.plugin_utils import module_action
+from ansible_collections.quorate.swarm.plugins.plugin_utils.calls import module_action
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys import escrow as escrows
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import SITE_OPTIONS
 from ansible_collections.quorate.swarm.tests.unit.documented import MODULES, options_of
 

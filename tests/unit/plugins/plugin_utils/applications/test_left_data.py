@@ -14,13 +14,12 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import enco
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import Place
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.task_problems import TaskProblem
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import ServiceInfo, WorkloadInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import data
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import data, task_causes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_return import plan_send_back
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
-from ansible_collections.quorate.swarm.plugins.plugin_utils.health import task_causes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks import services
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import swarms_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage import moved_in_outage
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import swarms_of
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_node
 from ansible_collections.quorate.swarm.tests.unit.hosts import info, play
 from ansible_collections.quorate.swarm.tests.unit.task_history import History

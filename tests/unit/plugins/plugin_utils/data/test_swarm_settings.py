@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_settings import HostSettings, play_for
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import swarms_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import swarms_of
 from ansible_collections.quorate.swarm.tests.unit import hosts
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import data_play
 

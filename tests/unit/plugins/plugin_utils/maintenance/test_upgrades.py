@@ -9,11 +9,11 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
-from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.upgrades import Upgrade, upgrade_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.options.maintain import MaintainOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import NO_ANSWER
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.maintain import MaintainOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import NO_ANSWER
 from ansible_collections.quorate.swarm.tests.unit.hosts import node
 
 

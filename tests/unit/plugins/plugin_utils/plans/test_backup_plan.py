@@ -10,8 +10,8 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backup_results import BackupReport
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.results import BackupReport
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import backup
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_service
 from ansible_collections.quorate.swarm.tests.unit.hosts import NODES, UNREACHABLE, fleet, info, node, play

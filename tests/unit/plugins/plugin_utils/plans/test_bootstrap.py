@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import bootstrap
 from ansible_collections.quorate.swarm.tests.unit.hosts import NODES, UNREACHABLE, fleet, fragile, info, node, play
 

@@ -10,8 +10,8 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import bring_nodes_back as module
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.engine_starts import running_managers
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import rejoin_phases

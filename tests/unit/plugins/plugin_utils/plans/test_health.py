@@ -23,9 +23,9 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload impo
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import WorkloadInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks.disks import CRITICAL_FREE_SPACE
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import health
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_node, api_task
 from ansible_collections.quorate.swarm.tests.unit.hosts import defaults, play

@@ -12,10 +12,10 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.repair import RepairResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.commands import removal_advice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.engine_trouble import Troubles
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import health
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair import description
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.choice import Choice

@@ -13,8 +13,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import enco
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import network
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import swarms_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import health
-from ansible_collections.quorate.swarm.plugins.plugin_utils.swarms import swarms_of
 from ansible_collections.quorate.swarm.tests.unit.plugins.plugin_utils.plans.test_health import (
     NOW,
     Infos,

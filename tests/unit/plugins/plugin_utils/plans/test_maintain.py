@@ -13,8 +13,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import enco
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.releases import Profile
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import NO_ANSWER, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import NO_ANSWER, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import maintain
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_service
 from ansible_collections.quorate.swarm.tests.unit.hosts import UNREACHABLE, defaults, info, node

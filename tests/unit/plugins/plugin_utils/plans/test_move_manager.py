@@ -10,13 +10,13 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.host_info import HostInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.manager_addresses import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.manager_addresses import (
     address_traces,
     own_address,
     parse_interface,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import move_manager as phases
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans.move_manager import Step
 from ansible_collections.quorate.swarm.tests.unit import hosts

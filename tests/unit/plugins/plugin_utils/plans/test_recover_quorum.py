@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import recover_quorum as module
 from ansible_collections.quorate.swarm.tests.unit import hosts
 

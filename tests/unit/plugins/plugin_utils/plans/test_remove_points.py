@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import remove_points
 
 NEW, OLD, OTHER, GONE = "20260131T020304Z", "20260130T020304Z", "20260129T020304Z", "20260128T020304Z"

@@ -14,8 +14,8 @@ from xml.etree import ElementTree
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
-from ansible_collections.quorate.swarm.plugins.plugin_utils.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import Member
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import report as module
 from ansible_collections.quorate.swarm.tests.unit.hosts import defaults, fleet, play
 

@@ -11,7 +11,7 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Json, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import restore as module
 from ansible_collections.quorate.swarm.tests.unit import hosts
 from ansible_collections.quorate.swarm.tests.unit.hosts import UNREACHABLE, address_of, info, node

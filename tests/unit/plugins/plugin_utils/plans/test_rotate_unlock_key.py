@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import rotate_unlock_key as rotation
 from ansible_collections.quorate.swarm.tests.unit.hosts import LOST, UNREACHABLE, address_of, fleet, info, node, play
 

@@ -17,7 +17,7 @@ import yaml
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import schedule as module
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import options_of
 from ansible_collections.quorate.swarm.tests.unit.hosts import play

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import unlock
 from ansible_collections.quorate.swarm.tests.unit.hosts import UNREACHABLE, info, node, play
 

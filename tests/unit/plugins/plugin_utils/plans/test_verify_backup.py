@@ -11,7 +11,7 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plan import NO_ANSWER, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import NO_ANSWER, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import verify_backup
 from ansible_collections.quorate.swarm.tests.unit.hosts import UNREACHABLE, play
 

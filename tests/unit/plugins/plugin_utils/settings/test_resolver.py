@@ -12,7 +12,7 @@ from types import SimpleNamespace
 import pytest
 from ansible.errors import AnsibleActionFail
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.old_names import OLD_NAMES
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.old_variables import OLD_NAMES
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import ROLES, spec_of
 

@@ -1,0 +1,143 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Parse and validate the destinations in swarm_copies."""
+
+from __future__ import annotations
+
+import dataclasses
+import re
+import typing as t
+
+from ansible.module_utils.parsing.convert_bool import boolean
+
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.places import PLACE_ARGUMENTS
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.retention import KEEP, keep_rules
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import OMIT_NONE
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations import (
+    location_keys,
+    parse_destination,
+    password_keys,
+    without_credentials,
+)
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json, Play
+
+#: What a copy can have, beside C(host) and C(become): for a directory, and for a restic repository.
+_OF_DIRECTORIES = frozenset({"directory", "recipients", *KEEP})
+_OF_RESTIC = frozenset(
+    {"repository", "repository_file", "password", "password_file", "environment", "initialize", "timeout", *KEEP}
+)
+_RECIPIENT = re.compile(r"age1[0-9a-z]{58}|ssh-(ed25519|rsa) [A-Za-z0-9+/=]+( .*)?")
+
+
+@dataclasses.dataclass(frozen=True)
+class Destination:
+    """A validated entry of swarm_copies, without its secrets."""
+
+    place: int  #: its index in swarm_copies
+    host: str  #: empty for the host that has the archive
+    recipients: list[str]
+    target: str  #: its description, for messages and metrics
+    become: bool | None = dataclasses.field(default=None, metadata=OMIT_NONE)  #: only if the entry sets it
+
+
+def described(copy: t.Any, attempted: str = "use swarm_copies") -> Json:
+    """An entry of swarm_copies without what is not set. A path alone is a directory on the controller. Raises Refused."""
+    given = parse_destination(copy, attempted, host_of_path="localhost")
+    if given.get("host") == "localhost":
+        for name in given.keys() & {"directory", "repository_file", "password_file"}:
+            if not given[name].startswith(("/", "~")):  # others stay as typed: they are labels of metrics
+                given[name] = parse_path(given[name])
+    return given
+
+
+def allows_become(copy: t.Any) -> bool:
+    """Whether an entry of swarm_copies allows privilege escalation on its host. Raises TypeError for no boolean."""
+    return bool(boolean(described(copy).get("become", True)))
+
+
+def entry_at(copies: t.Sequence[t.Any], index: t.Any) -> Json:
+    """The entry of swarm_copies that the option place names. Raises Refused if any entry is invalid.
+
+    A comma in an address splits it into several entries, of which the later ones look like relative paths.
+    """
+    entries = [described(copy, f"validate destination {number}") for number, copy in enumerate(copies, 1)]
+    if not str(index).isdecimal() or int(index) >= len(entries):
+        raise Refused("use swarm_copies", f"it has no entry {index}", "Correct place, which counts from 0")
+    return entries[int(index)]
+
+
+def place_options(copy: t.Any, attempted: str = "use swarm_copies") -> Json:
+    """The options of swarm_archive_copy for an entry of swarm_copies."""
+    given = described(copy, attempted)
+    options = {name: value for name, value in given.items() if name not in ("host", "become", "recipients")}
+    if "environment" in options:
+        options["environment"] = [f"{name}={value}" for name, value in options["environment"].items()]
+    return options
+
+
+def source_options(source: t.Any, attempted: str = "use swarm_copies") -> Json:
+    """The options of swarm_archive_fetch for a place that is described like an entry of swarm_copies."""
+    return {name: value for name, value in place_options(source, attempted).items() if name in PLACE_ARGUMENTS}
+
+
+def copy_plan(play: Play) -> list[Destination]:
+    """Return the destinations in swarm_copies. Raises Refused if an entry is invalid."""
+    hosts = ("", "localhost", *play.groups["all"])
+    plan = [_destination(number, copy, hosts) for number, copy in enumerate(play.site.swarm_copies)]
+    targets = [entry.target for entry in plan]
+    for target in targets:
+        if targets.count(target) > 1:
+            raise Refused("validate swarm_copies", f"{target} is named twice", "List each destination once")
+    return plan
+
+
+def _destination(number: int, copy: t.Any, hosts: t.Container[str]) -> Destination:
+    def refused(cause: str, remedy: str) -> Refused:
+        return Refused(f"validate destination {number + 1}", cause, remedy)
+
+    given = described(copy, f"validate destination {number + 1}")
+    host, directory = given.pop("host", ""), given.get("directory", "")
+    become = None
+    if given.pop("become", None) is not None:
+        try:
+            become = allows_become(copy) and host != "localhost"
+        except TypeError:
+            raise refused(f"become is {described(copy)['become']!r}", "Set become to true or false") from None
+    kind, known = ("directory", _OF_DIRECTORIES) if directory else ("restic repository", _OF_RESTIC)
+    if not known.issuperset(given):
+        raise refused(
+            f"a {kind} has no {', '.join(sorted(given.keys() - known))}", "Remove the option, or correct its name"
+        )
+    if directory and not host:
+        raise refused("no host is named", "Set host to a host of the inventory, or to localhost for the controller")
+    if host not in hosts:
+        raise refused(f"there is no host {host} in the inventory", "Set host to a host of the inventory")
+    if directory and not directory.startswith(("/", "~")):
+        raise refused(f"its directory is {directory!r}", "Set directory to an absolute path")
+    keep_rules({name: given.get(name) for name in KEEP}, attempted=f"validate destination {number + 1}")
+    recipients = list(map(str, parse_list(given.get("recipients"))))
+    for place, recipient in enumerate(recipients, 1):
+        if not _RECIPIENT.fullmatch(recipient):
+            cause = f"recipient {place} is not a public key of age, ssh-ed25519 or ssh-rsa"
+            raise refused(cause, "Give the line that age-keygen -y prints, never the identity itself")
+    where = {"": "", "localhost": " on the controller"}.get(host, f" on {host}")
+    target = directory or _repository(given, refused)
+    return Destination(place=number, host=host, recipients=recipients, target=f"{target}{where}", become=become)
+
+
+def _repository(given: Json, refused: t.Callable[[str, str], Refused]) -> str:
+    """Describe a restic repository. Raises Refused when it, or its password, is not given."""
+    for what, ways in (("repository", location_keys(given)), ("password", password_keys(given))):
+        if not ways:
+            remedy = f"Set one of {what}, {what}_file and RESTIC_{what.upper()} in environment"
+            raise refused(f"its {what} is not set", remedy)
+    repository = given.get("repository", "")
+    if without_credentials(repository) != repository:
+        remedy = "Give the whole address in repository_file, or as RESTIC_REPOSITORY in environment"
+        raise refused("its repository contains a password, which would appear in logs", remedy)
+    of_file = f"of {given['repository_file']}" if "repository_file" in given else "of the environment"
+    return f"restic repository {repository or of_file}"

@@ -1,0 +1,67 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read the results that roles/swarm/tasks/copy.yml has registered."""
+
+from __future__ import annotations
+
+import os
+import re
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import ENCRYPTED
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.retention import describe_other_series
+from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_copy import ArchiveCopyResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import Destination, copy_plan, described
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.results import CopyResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
+
+
+def copy_results(play: Play, host: str, archive: str) -> list[CopyResult]:
+    """Return the outcome of copying a host's archive, for each destination."""
+    return [_result(play, host, archive, destination) for destination in copy_plan(play)]
+
+
+def other_series_of_copies(play: Play, host: str) -> dict[str, dict[str, int]]:
+    """What retention has left alone where a host's archive was copied, by destination."""
+    made = play.outcome("copies_made", ArchiveCopyResult, host).items
+    return {
+        destination.target: outcome.value.other_series
+        for destination, outcome in zip(copy_plan(play), made)
+        if outcome.value and outcome.value.other_series
+    }
+
+
+def retention_notes(other_series: t.Iterable[tuple[str, t.Mapping[str, int]]]) -> list[str]:
+    """The lines of a report on the archives that retention has left alone in each place."""
+    lines = [f"{place}: {describe_other_series(series)}" for place, series in other_series]
+    if lines:
+        lines.append(
+            "If no schedule uses those rules any more, -e swarm_prune_all_series=true applies this run's rules to "
+            "their archives too, and deletes those that it does not keep."
+        )
+    return lines
+
+
+def _result(play: Play, host: str, archive: str, destination: Destination) -> CopyResult:
+    name, problem = os.path.basename(archive), None
+    if cause := _failure_cause(play, host, destination):
+        problem = (
+            f"Could not copy {name} to {destination.target}: {cause}. It is kept as {archive} on {host}; "
+            f"correct the cause, and run quorate.swarm.copy_archive with copy_archive_host={host}."
+        )
+    directory = described(play.site.swarm_copies[destination.place]).get("directory")
+    if not directory:
+        return CopyResult("restic", destination.target, "", problem)
+    path = os.path.join(directory, name) + (ENCRYPTED if destination.recipients else "")
+    return CopyResult("controller" if destination.host == "localhost" else "host", destination.target, path, problem)
+
+
+def _failure_cause(play: Play, host: str, destination: Destination) -> str:
+    for task in ("copies_taken", "copies_made"):
+        items = play.outcome(task, object, host).items
+        if not items:
+            return "the host did not answer"
+        if cause := items[destination.place].cause:
+            return re.sub(r"^Could not [^:]*: ", "", cause)
+    return ""

@@ -1,0 +1,114 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The action that runs this collection's modules, with the site's settings and the keys of the escrow."""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import re
+import typing as t
+
+from ansible.errors import AnsibleConnectionFailure
+from ansible.utils.vars import merge_hash
+
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
+from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.archive_sources import with_archive_sources
+from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import guarded
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import escrow_of_task
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrowed_call import EscrowedCall
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.become import stay_user
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import (
+    KEY_OPTIONS,
+    as_typed,
+    module_options,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import SITE
+
+Json = t.Dict[str, t.Any]
+
+#: Seconds for the connection, a slow sudo and the start of Python on a busy host, added to the wait of swarm_info.
+_SPARE = 60
+
+
+class ModuleAction(ansible_internals.QuickPackingAction):
+    """Runs the task's module."""
+
+    _supports_async = True
+
+    def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:
+        common: Json = super().run(tmp, task_vars)
+        stay_user(self, task_vars)
+        try:
+            result = guarded(self, task_vars, functools.partial(self._run_with_settings, task_vars))
+        except SwarmError as error:
+            result = failure(error)
+        result = with_archive_sources(result, self._task, task_vars)
+        if result.get("failed") and result.get("msg"):
+            result["msg"] = self._with_variable_names(result["msg"], task_vars)
+        return t.cast(Json, merge_hash(common, result))
+
+    @property
+    def _module(self) -> str:
+        return str(self._task.action).rpartition(".")[2].removeprefix("swarm_")
+
+    def _run_with_settings(self, task_vars: t.Any) -> Json:
+        options = module_options(self._module, self._task.args, Settings.of(self, task_vars))
+        if self._task.delegate_to == "localhost" and options.get("directory"):
+            options["directory"] = parse_path(options["directory"])
+        cluster_id = options.pop("escrow_cluster_id", "")
+        if cluster_id:
+            call = EscrowedCall(
+                self._module,
+                functools.partial(self._execute, task_vars=task_vars),
+                escrow_of_task(self, task_vars),
+                cluster_id,
+                check=self._task.check_mode,
+                is_async=bool(self._task.async_val),
+            )
+            result = call.run(options)
+        else:
+            result = self._execute(options, task_vars)
+        if cluster_id or options.keys() & KEY_OPTIONS:
+            result.pop("invocation", None)  # since ansible-core 2.22 it contains the keys
+        return result
+
+    def _with_variable_names(self, message: str, task_vars: t.Any) -> str:
+        """In our roles, replace the module's options in a message by the variables that the user sets."""
+        role = ansible_internals.collection_role(self._task)
+        if role == SITE:
+            role = self._templar.template(task_vars.get("swarm_operation", SITE))
+        return as_typed(message, role) if role else message
+
+    def _execute(self, options: Json, task_vars: t.Any) -> Json:
+        wrap_async = self._task.async_val and not self._connection.has_native_async
+        with contextlib.ExitStack() as guards:
+            if any(options.get(option) for option in (*KEY_OPTIONS, "return_key")):
+                guards.enter_context(ansible_internals.raw_output_hidden(self))
+            if self._module == "info" and not self._task.timeout and not self._task.async_val:
+                guards.enter_context(self._unreachable_if_frozen(options, task_vars))
+            result: Json = self._execute_module(module_args=options, task_vars=task_vars, wrap_async=wrap_async)
+        if not wrap_async:
+            ansible_internals.remove_remote_tmp(self)
+        return result
+
+    @contextlib.contextmanager
+    def _unreachable_if_frozen(self, options: Json, task_vars: t.Any) -> t.Iterator[None]:
+        """An open ssh connection (ControlPersist) has no timeout, so a frozen host would block the play for ever."""
+        settle = str(options.get("settle_timeout", 30))  # the module refuses an invalid one at once
+        usual = (int(settle) if re.fullmatch(r"\d{1,9}", settle) else 0) + _SPARE
+        # The role health sets its own limit, health_ask_timeout.
+        seconds = int(self._templar.template(task_vars.get("__swarm_answer_timeout", 0))) or usual
+        try:
+            with ansible_internals.connection_time_limit(self, seconds):
+                yield
+        except ansible_internals.ConnectionTimeout:
+            host = self._task.delegate_to or task_vars.get("inventory_hostname")
+            raise AnsibleConnectionFailure(
+                f"{host} accepted the connection, but has not answered for {seconds} seconds: it is frozen, overloaded or "
+                "disconnected. Check its console, and restart it if it hangs."
+            ) from None

@@ -1,0 +1,43 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Plan for hosts that are not in the play, and that the tasks in roles/swarm/tasks/delegated reach by delegation.
+
+A role lists them in the fact __swarm_delegates. Where the hosts of the play register __ROLE_NAME, a loop over the delegates
+registers __swarm_NAME_delegated. Planners see both alike.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json, Play
+
+#: The operations whose roles all set the fact first. For any other it may be left over from an earlier role.
+_OPERATIONS = frozenset({"bring_nodes_back", "membership", "move_manager", "recover_quorum", "restore"})
+
+
+@dataclasses.dataclass
+class DelegatedPlay(Play):
+    """A play whose hosts include delegates."""
+
+    delegates: t.Sequence[str] = ()
+
+
+def delegates_of(play: Play) -> t.Sequence[str]:
+    """The hosts that run no tasks of their own."""
+    return play.delegates if isinstance(play, DelegatedPlay) else ()
+
+
+def requested(operation: str, task_vars: t.Mapping[str, t.Any]) -> list[str]:
+    """The delegates of the running role."""
+    return list(task_vars.get("__swarm_delegates", ())) if operation in _OPERATIONS else []
+
+
+def answers(name: str, variables: t.Iterable[t.Mapping[str, t.Any]], delegates: t.Container[str]) -> Json:
+    """The latest result of each delegate for a name such as C(info), from the variables of the hosts that run the tasks."""
+    results = (
+        result for known in variables for result in known.get(f"__swarm_{name}_delegated", {}).get("results", ())
+    )
+    return {result["swarm_delegate"]: result for result in results if result["swarm_delegate"] in delegates}

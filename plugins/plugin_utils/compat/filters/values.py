@@ -1,0 +1,61 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Old filters that convert one value: names, host variables, durations and schedules."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible.module_utils.parsing.convert_bool import boolean
+
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import schedule
+
+
+def name_list(names: object) -> list[str]:
+    """Names as a list."""
+    return parse_list(names)
+
+
+def host_addresses(variables: Json) -> list[str]:
+    """The names and addresses by which a swarm may know a host."""
+    names = ("inventory_hostname", "ansible_host", "swarm_advertise_address")
+    return list(dict.fromkeys(str(variables[name]) for name in names if variables.get(name)))
+
+
+def needs_become(variables: Json) -> bool:
+    """Whether a task that is delegated to this host needs privilege escalation."""
+    return variables["inventory_hostname"] != "localhost" and bool(boolean(variables.get("ansible_become", True)))
+
+
+def time_spent(steps: t.Iterable[Json], seconds: float | str) -> str:
+    """The duration of a run and of its longer steps, in one line."""
+    longer = ", ".join(f"{step['step']} {step['seconds']:.0f} s" for step in steps if step["seconds"] >= 0.5)
+    return f"{float(seconds):.0f} s in all" + (f", of which {longer}" if longer else "")
+
+
+def cron_fields(text: str) -> dict[str, str]:
+    """The five fields of a cron schedule, by the names of ansible.builtin.cron."""
+    if not schedule.CRONTAB.fullmatch(text):
+        raise Refused("write the schedule", f"{text!r} is not five fields of a crontab", "Use a form such as 0 2 * * *")
+    return dict(zip(("minute", "hour", "day", "month", "weekday"), text.split()))
+
+
+def schedule_command(words: t.Iterable[object], style: str) -> str:
+    """A command line, quoted for a systemd unit or a crontab."""
+    strings = [str(word) for word in words]
+    for word in strings:
+        if not word.isprintable():
+            raise Refused(
+                "write the schedule",
+                f"{word!r} contains a control character",
+                "Remove line breaks and other control characters",
+            )
+    setting = schedule.in_unit(strings)
+    quoted = {"command": setting.replace("$", "$$"), "setting": setting, "cron": schedule.in_crontab(strings)}
+    if style not in quoted:
+        raise Refused("write the schedule", f"there is no style {style}", f"Give one of {', '.join(quoted)}")
+    return quoted[style]

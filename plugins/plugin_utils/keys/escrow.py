@@ -1,0 +1,318 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The escrow of unlock keys: an Ansible Vault file, or another store behind a user's program."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import fcntl
+import json
+import re
+import subprocess
+import typing as t
+from pathlib import Path
+
+from ansible import constants
+from ansible.plugins.action import ActionBase
+
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadEscrow, WrongKey
+from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
+from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow import EscrowEntry
+from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.escrow_mirror import Mirror
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.vault_file import VaultFile
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+
+SCHEMA = 1
+#: Seconds to wait for another run that changes the escrow, and for the program.
+TIMEOUT = 30
+
+_STORES = ("swarm_escrow_file", "swarm_escrow_program", "unlock_key_escrow_tasks")
+_ROLES = Path(__file__).resolve().parents[3] / "roles"
+_KEY = re.compile(r"SWMKEY-1-[\w+/]*")
+_CLUSTER_ID = re.compile(r"[a-z0-9]{25}")
+_TIME = re.compile(r"\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}Z")
+
+
+def without_keys(text: str) -> str:
+    """Mask the unlock keys in a string of unknown origin, such as a program's error output."""
+    return _KEY.sub("(an unlock key)", text)
+
+
+@dataclasses.dataclass(frozen=True)
+class Entry:
+    """One unlock key of one swarm. Times are in UTC, as C(YYYY-MM-DDTHH:MM:SSZ)."""
+
+    cluster_id: str
+    fingerprint: str
+    created: str  #: when the key was created or first stored
+    retired: str | None  #: since when no manager needs it; None while one may. It still opens old archives
+    key: str = dataclasses.field(repr=False)  #: as docker swarm unlock-key prints it
+
+    def as_result(self, *, with_key: bool = False) -> EscrowEntry:
+        """Return the entry as modules report it."""
+        return EscrowEntry(
+            cluster_id=self.cluster_id,
+            fingerprint=self.fingerprint,
+            created=self.created,
+            retired=self.retired,
+            key=self.key if with_key else None,
+        )
+
+    def shown(self) -> dict[str, str | None]:
+        """Return the entry as JSON, without the key."""
+        return dict(encode(self.as_result()))
+
+
+def entry_of(cluster_id: t.Any, key: t.Any) -> Entry:
+    """Return a new entry. Raises BadEscrow, which never quotes the key, if an argument is malformed."""
+    attempted = "read an unlock key for the escrow"
+    if not _CLUSTER_ID.fullmatch(str(cluster_id)):
+        raise BadEscrow(attempted, "its cluster_id is not the ID of a swarm", "Take cluster_id from swarm_info")
+    try:
+        found = node_keys.parse_unlock_key(str(key))
+    except WrongKey as error:
+        raise BadEscrow(attempted, f"the key is malformed: {error.cause}", error.remedy) from None
+    return Entry(cluster_id, node_keys.fingerprint(found), moment_text(), None, node_keys.unlock_key_text(found))
+
+
+def load(text: str | None) -> list[Entry]:
+    """Parse the content of an escrow: newest first, retired keys last.
+
+    Raises BadEscrow, which never quotes the content, when it is not what dump() writes.
+    """
+    if text is None:
+        return []
+    attempted, remedy = "read the escrow", "Inspect the escrow, and restore an undamaged copy"
+    try:
+        content = _in_current_layout(json.loads(text))
+        found = [dict(entry) for entry in content["unlock_keys"]]
+    except (KeyError, RecursionError, TypeError, ValueError):
+        raise BadEscrow(attempted, "its content is not JSON with a list of unlock keys", remedy) from None
+    if content.get("schema") != SCHEMA:
+        cause = f"its schema is not {SCHEMA}, which this version of the collection requires"
+        raise BadEscrow(attempted, cause, "Use the version of quorate.swarm that wrote it, or a newer one")
+    entries = []
+    for place, raw in enumerate(found, 1):
+        entry = entry_of(raw.get("cluster_id"), raw.get("key"))
+        entry = dataclasses.replace(entry, created=str(raw.get("created")), retired=raw.get("retired"))
+        times = [entry.created, entry.retired or entry.created]
+        if dataclasses.asdict(entry) != {"fingerprint": entry.fingerprint, **raw} or not all(
+            map(_TIME.fullmatch, times)
+        ):
+            cause = "it must have only cluster_id, key, created, retired and, optionally, fingerprint"
+            raise BadEscrow(f"{attempted}, entry {place} of {len(found)}", cause, remedy)
+        entries.append(entry)
+    return in_order(entries)
+
+
+def in_order(entries: t.Iterable[Entry]) -> list[Entry]:
+    """Return the entries that are not retired before the others, newest first."""
+    return sorted(entries, key=lambda entry: (entry.retired is None, entry.created), reverse=True)
+
+
+def with_unknown(held: t.Sequence[Entry], others: t.Iterable[Entry]) -> list[Entry]:
+    """Return the held entries, and those of the others whose key is not among them."""
+    known = {(entry.cluster_id, entry.key) for entry in held}
+    return in_order([*held, *(entry for entry in others if (entry.cluster_id, entry.key) not in known)])
+
+
+def _in_current_layout(content: t.Any) -> t.Any:
+    """Convert what the task files for AWX (a list) and HashiCorp Vault (C(entries)) have stored."""
+    if isinstance(content, list):
+        return {"schema": SCHEMA, "unlock_keys": content}
+    if isinstance(content, dict) and "entries" in content:
+        return {"schema": SCHEMA, "unlock_keys": content["entries"], **content}
+    return content
+
+
+def dump(entries: t.Iterable[Entry], *, over: str | None = None) -> str:
+    """Serialize an escrow. The old content's C(version) is kept for stores with compare-and-swap."""
+    content: dict[str, t.Any] = {"schema": SCHEMA, "unlock_keys": [dataclasses.asdict(entry) for entry in entries]}
+    version = _in_current_layout(json.loads(over)).get("version") if over else None
+    return json.dumps({**content, **({} if version is None else {"version": version})}, indent=2) + "\n"
+
+
+class Store(t.Protocol):
+    """Where the text of an escrow is kept."""
+
+    def read(self) -> str | None:
+        """Return the text, or None when there is none yet."""
+
+    def replace(self, text: str) -> None:
+        """Store this text instead."""
+
+    def locked(self, *, timeout: float) -> t.ContextManager[None]:
+        """Keep other runs from writing, where the store can."""
+
+
+class Program:
+    """A program that keeps the text: C(PROGRAM read) prints it, and nothing when there is none; C(PROGRAM write) reads it."""
+
+    def __init__(self, path: Path) -> None:
+        self._path = path
+
+    @contextlib.contextmanager
+    def locked(self, *, timeout: float) -> t.Iterator[None]:
+        """Serialize the writes of this run's hosts. The stored version detects concurrent runs."""
+        with open(Path(constants.DEFAULT_LOCAL_TMP, "escrow.lock"), "w", encoding="utf-8") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            yield
+
+    def read(self) -> str | None:
+        """Return the text. Raises BadEscrow."""
+        return self._run("read", "").strip() or None
+
+    def replace(self, text: str) -> None:
+        """Write the text, and read it back. Raises BadEscrow."""
+        self._run("write", text)
+        if load(self.read()) != load(text):
+            attempted = f"write the escrow with {self._path}"
+            raise BadEscrow(attempted, "the data read back differs from what was written", "Repair the program")
+
+    def _run(self, action: str, text: str) -> str:
+        attempted, command = f"{action} the escrow with {self._path}", [str(self._path), action]
+        try:
+            done = subprocess.run(command, input=text, capture_output=True, text=True, timeout=TIMEOUT, check=False)
+        except (OSError, subprocess.TimeoutExpired) as error:
+            cause = getattr(error, "strerror", "") or f"it timed out after {TIMEOUT} seconds"
+            raise BadEscrow(attempted, cause, "Set swarm_escrow_program to an executable file") from None
+        if done.returncode:
+            said = without_keys(done.stderr.strip()) or "no error output"
+            raise BadEscrow(attempted, f"exit status {done.returncode}: {said}", "Run the program manually for details")
+        return done.stdout
+
+
+class Escrow:
+    """The unlock keys that a site keeps. No key is ever removed."""
+
+    def __init__(self, store: Store) -> None:
+        self._store = store
+
+    def entries(self, cluster_id: str = "") -> list[Entry]:
+        """Return the entries of a swarm, or all of them. Raises BadEscrow."""
+        return [entry for entry in load(self._store.read()) if cluster_id in ("", entry.cluster_id)]
+
+    def add(self, cluster_id: str, keys: t.Sequence[str], *, in_use: bool = False, check: bool = False) -> bool:
+        """Add keys of a swarm, newest first. Existing entries are unchanged.
+
+        With C(in_use), retired keys become active again, because a restored swarm has an old key.
+
+        Returns: whether anything was changed, or would be.
+
+        Raises:
+            BadEscrow: They could not be written; the escrow is unchanged.
+        """
+        added = {entry.fingerprint: entry for entry in (entry_of(cluster_id, key) for key in keys)}
+
+        def change(held: list[Entry]) -> list[Entry]:
+            known = {entry.fingerprint: entry for entry in held if entry.cluster_id == cluster_id}
+            new = [added[name] for name in added if name not in known]
+            return new + _marked(held, [known[name] for name in added if name in known and in_use], None)
+
+        return self._change(change, check=check)
+
+    def import_entries(self, entries: t.Sequence[Entry], *, check: bool = False) -> bool:
+        """Add the entries of another escrow with their times. Known keys stay as they are. Returns and raises as add() does."""
+        return self._change(lambda held: with_unknown(held, entries), check=check)
+
+    def retire(self, cluster_id: str, fingerprints: t.Sequence[str], *, check: bool = False) -> bool:
+        """Note that no manager needs some keys of a swarm any more. Returns and raises as add() does."""
+
+        def change(held: list[Entry]) -> list[Entry]:
+            known = {entry.fingerprint: entry for entry in held if entry.cluster_id == cluster_id}
+            missing = [name for name in fingerprints if name not in known]
+            if missing:
+                raise BadEscrow(f"retire {', '.join(missing)}", f"the escrow has no such key of swarm {cluster_id}")
+            return _marked(held, [known[name] for name in fingerprints if not known[name].retired], moment_text())
+
+        return self._change(change, check=check)
+
+    def _change(self, change: t.Callable[[list[Entry]], list[Entry]], *, check: bool) -> bool:
+        with self._store.locked(timeout=TIMEOUT):
+            for is_last in (False, False, True):
+                text = self._store.read()
+                before = load(text)
+                after = change(before)
+                if after == before or check:
+                    return after != before
+                try:
+                    self._store.replace(dump(after, over=text))
+                    return True
+                except BadEscrow:
+                    if is_last or self._store.read() == text:
+                        raise  # nobody else has written meanwhile, so there is nothing new to be merged
+        raise AssertionError("the last attempt returns or raises")
+
+
+def _marked(held: t.Iterable[Entry], some: t.Container[Entry], retired: str | None) -> list[Entry]:
+    """Return the entries, with the retirement time set or cleared for some of them."""
+    return [dataclasses.replace(entry, retired=retired) if entry in some else entry for entry in held]
+
+
+class MirroredEscrow(Escrow):
+    """The escrow of unlock_key_escrow_tasks. Changes reach the store when the calling role saves the mirror."""
+
+    def __init__(self, mirror: Mirror) -> None:
+        super().__init__(mirror.file)
+        self._mirror = mirror
+
+    def entries(self, cluster_id: str = "") -> list[Entry]:
+        self._mirror.require_usable(cluster_id)
+        return super().entries(cluster_id)
+
+    def add(self, cluster_id: str, keys: t.Sequence[str], *, in_use: bool = False, check: bool = False) -> bool:
+        if not check:
+            self._mirror.mark_unsaved(cluster_id)
+        return super().add(cluster_id, keys, in_use=in_use, check=check)
+
+    def retire(self, cluster_id: str, fingerprints: t.Sequence[str], *, check: bool = False) -> bool:
+        if not check:
+            self._mirror.mark_unsaved(cluster_id)
+        return super().retire(cluster_id, fingerprints, check=check)
+
+
+def escrow_of(settings: t.Mapping[str, t.Any], vault_secrets: t.Sequence[tuple[str, t.Any]]) -> Escrow | None:
+    """Return the escrow of a site by its variables, None where it has none. Raises BadEscrow when two are set.
+
+    The vault secrets of the run are pairs of vault ID and secret.
+    """
+    given = [name for name in _STORES if settings.get(name)]
+    if not given:
+        return None
+    if len(given) > 1:
+        raise BadEscrow("find the escrow", f"both {given[0]} and {given[1]} are set", "Set one of them")
+    path = Path(parse_path(settings[given[0]]))
+    if given[0] == "unlock_key_escrow_tasks":
+        return MirroredEscrow(Mirror(str(path)))
+    if given[0] == "swarm_escrow_program":
+        return Escrow(Program(path))
+    file = VaultFile(path, vault_secrets, str(settings.get("unlock_key_escrow_vault_id") or ""))
+    file.warn_if_missing()
+    return Escrow(file)
+
+
+def escrow_of_task(action: ActionBase, task_vars: t.Mapping[str, t.Any]) -> Escrow | None:
+    """Return the escrow of the site for an action plugin, None where there is none. Raises BadEscrow as escrow_of() does."""
+    names = ("swarm_escrow_program", "unlock_key_escrow_tasks", "unlock_key_escrow_vault_id")
+    settings = {name: action._templar.template(task_vars[name]) for name in names if name in task_vars}
+    settings["swarm_escrow_file"] = Settings.of(action, task_vars).get("swarm_escrow_file")
+    escrow = escrow_of(settings, ansible_internals.vault_secrets(action))
+    if isinstance(escrow, MirroredEscrow):
+        _refuse_unsaved_write(action._task)
+    return escrow
+
+
+def _refuse_unsaved_write(task: t.Any) -> None:
+    """Only the roles of this collection save the mirror. A key that any other task put there would be lost."""
+    writes = task.action.endswith("swarm_unlock_key") or any(map(task.args.get, ("keys", "entries", "retire")))
+    if writes and not Path(task.get_path()).resolve().is_relative_to(_ROLES):
+        remedy = (
+            "Use the role quorate.swarm.rotate_unlock_key or quorate.swarm.unlock_key_escrow, or swarm_escrow_program"
+        )
+        raise BadEscrow("write the escrow", "a module cannot run unlock_key_escrow_tasks", remedy)

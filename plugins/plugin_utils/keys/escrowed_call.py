@@ -1,0 +1,105 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Run a module with the escrowed unlock keys of its swarm, and escrow a key that it returns. No key enters a variable."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.argspec import register_secret
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, WrongKey, failure
+from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import Entry, Escrow, without_keys
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import KEY_OPTIONS, SITE_OPTIONS
+
+Json = t.Dict[str, t.Any]
+
+#: As a cluster ID: the swarm is not known yet, so the keys of all swarms are tried.
+ANY_SWARM = "any"
+
+
+@dataclasses.dataclass(frozen=True)
+class EscrowedCall:
+    """One task with the option escrow_cluster_id."""
+
+    module: str  #: its name without C(swarm_)
+    execute: t.Callable[[Json], Json]  #: runs the module with these options
+    escrow: Escrow | None
+    cluster_id: str
+    check: bool = False
+    is_async: bool = False
+
+    def run(self, options: Json) -> Json:
+        """Return the module's result. Raises SwarmError if the escrow cannot be used."""
+        if self.module == "unlock_key":
+            changes = options.keys() & {"autolock", "rotate"}
+            return self._change_key(options) if changes else self._run_and_escrow(options)
+        if self.escrow is None:
+            return self.execute(options)
+        entries = self.escrow.entries("" if self.cluster_id == ANY_SWARM else self.cluster_id)
+        return self.execute(self._with_keys(options, entries))
+
+    def _change_key(self, options: Json) -> Json:
+        """Escrow the current key before it is changed, so that none is lost."""
+        attempted = "change the unlock key"
+        if self.escrow is None:
+            raise Refused(attempted, "there is no escrow for it", "Set swarm_escrow_file")
+        if self.is_async:
+            raise Refused(attempted, "an asynchronous task cannot escrow the new key", "Remove async")
+        current = options.get("current_fingerprint")
+        if current not in [entry.fingerprint for entry in self.escrow.entries(self.cluster_id)]:
+            read_only = {name: value for name, value in options.items() if name not in ("autolock", "rotate")}
+            result = self._run_and_escrow(read_only)
+            if result.get("failed"):
+                return result
+            current = current or result["unlock_key_fingerprint"]
+        return self._run_and_escrow({**options, "current_fingerprint": current})
+
+    def _run_and_escrow(self, options: Json) -> Json:
+        """Run swarm_unlock_key, and move the key from its result into the escrow.
+
+        The result is read unparsed: it may be cut off or incomplete, and a key in it must be saved regardless.
+        """
+        if self.escrow is None or self.is_async:
+            return self.execute(options)
+        entries = self.escrow.entries(self.cluster_id)
+        options = {**self._with_keys(options, entries), "return_key": True, "escrow_cluster_id": self.cluster_id}
+        result = self.execute(options)
+        key = result.pop("unlock_key", "")
+        # Ansible includes the whole output of a module that was cut off.
+        result = {name: without_keys(value) if isinstance(value, str) else value for name, value in result.items()}
+        fingerprint = str(result.get("unlock_key_fingerprint") or result.get("previous_fingerprint"))
+        if key and not any(entry.fingerprint == fingerprint and not entry.retired for entry in entries):
+            key = _given_key(options, fingerprint) or key  # a key that was given may be masked in the result
+            register_secret(key)
+            try:
+                self.escrow.add(self.cluster_id, [key], in_use=True, check=self.check)
+            except SwarmError as error:
+                result.update(failure(error))
+                result["msg"] += f" Only the swarm has the key {fingerprint}: run this again."
+        return {**result, "escrow": encode([entry.shown() for entry in entries])}
+
+    def _with_keys(self, options: Json, entries: t.Sequence[Entry]) -> Json:
+        """Add the escrowed keys to the options. A backup needs only their fingerprints."""
+        for entry in entries:
+            register_secret(entry.key)
+        if self.module == "backup":
+            return {**options, "escrowed_fingerprints": [entry.fingerprint for entry in entries]}
+        if self.module in SITE_OPTIONS["unlock_keys"][1]:
+            given = options.get("unlock_keys") or []
+            return {**options, "unlock_keys": given + [entry.key for entry in entries]}
+        return options
+
+
+def _given_key(options: Json, fingerprint: str) -> str:
+    """Return the key with this fingerprint among the options of a module; empty if there is none."""
+    for option in KEY_OPTIONS:
+        for key in options.get(option, ()):
+            with contextlib.suppress(WrongKey):
+                if node_keys.fingerprint(node_keys.parse_unlock_key(key)) == fingerprint:
+                    return str(key)
+    return ""

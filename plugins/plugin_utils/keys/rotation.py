@@ -1,0 +1,192 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The progress of each swarm's unlock key rotation, derived from the managers' results. Keys appear as fingerprints."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow import EscrowEntry, EscrowResult
+from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock_key import UnlockKeyFacts, UnlockKeyResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.failed_results import if_returned
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.rotate_unlock_key import (
+    RotateUnlockKeyOptions,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import NO_ANSWER, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm, hosts_of, swarms_of
+
+_NO_RESULT = Outcome(UnlockKeyResult, NO_ANSWER)
+
+
+@dataclasses.dataclass
+class Rotation:
+    swarm: Swarm
+    problem: str = ""  #: why the rotation cannot continue
+    hosts: list[str] = dataclasses.field(default_factory=list)  #: the managers that take part
+    missing: list[str] = dataclasses.field(default_factory=list)  #: names of the unavailable managers
+    change: str | None = None  #: none, enable, disable or rotate; None if no change was reported
+    previous: str | None = None  #: the key before this run; None if autolock was off
+    current: str | None = None  #: None if autolock is off
+    older: list[str] = dataclasses.field(default_factory=list)  #: the other keys that are not retired
+    created: str | None = None  #: when the key before this run was created; None if it was not in the escrow
+
+    @property
+    def interrupted(self) -> bool:
+        """Whether older keys are not retired, and either the escrow lacks the current key or no manager is missing."""
+        return bool(self.older) and self.current is not None and (self.created is None or not self.missing)
+
+    def record_escrow(self, entries: t.Iterable[EscrowEntry]) -> None:
+        """Note the age of the current key, and which other keys are not retired."""
+        for entry in entries:
+            if entry.fingerprint == self.current:
+                self.created = entry.created
+            elif not entry.retired and entry.fingerprint not in self.older:
+                self.older.append(entry.fingerprint)
+
+    def describe_change(self, *, check: bool = False) -> str:
+        verb = "would be" if check else "was"
+        if self.change == "rotate":
+            return f"the key {verb} rotated from {self.previous}{'' if check else f' to {self.current}'}"
+        if self.change == "enable":
+            return f"autolock {verb} switched on{'' if check else f', with the key {self.current}'}"
+        if self.change == "disable":
+            return f"autolock {verb} switched off; the last key was {self.previous}"
+        if self.current is None:
+            return "autolock is off, and stays off"
+        if self.interrupted:
+            return f"the key is {self.current}, of a rotation that was interrupted before"
+        return f"the key is {self.current}, as before"
+
+    def describe_verification(self, *, check: bool) -> str:
+        """Describe the key files and the older keys after a successful run."""
+        if check:
+            return "nothing was changed"
+        state = f"opens with {self.current} alone" if self.current else "is not sealed"
+        verified = f"the key file of {', '.join(self.hosts)} {state}"
+        older = " and ".join(self.older)
+        if older and self.missing:
+            return (
+                f"{verified}; WARNING: {', '.join(self.missing)} did not take part, and needs {older} from the escrow "
+                "to come back; run this again afterwards"
+            )
+        return f"{verified}; {older} retired" if older else verified
+
+
+def new_rotations(infos: HostInfos, options: RotateUnlockKeyOptions) -> list[Rotation]:
+    """Return a rotation for each selected swarm, with the managers that take part."""
+    rotations = [Rotation(swarm) for swarm in swarms_of(infos) if not options.only or swarm.cluster_id in options.only]
+    for rotation in rotations:
+        rotation.problem = rotation.swarm.problem or _select_managers(rotation, options.missing_managers)
+    return rotations
+
+
+def rotations_of(play: Play) -> list[Rotation]:
+    """Return the rotations with all results so far. Each step returns a problem, or an empty string."""
+    rotations = new_rotations(play.infos, play.options_for(RotateUnlockKeyOptions))
+    if play.has_result("before"):
+        for rotation in rotations:
+            for step in (_record_initial_key, _record_change, _check_escrow_writes, _check_verification):
+                if not rotation.problem:
+                    rotation.problem = step(rotation, play)
+    return rotations
+
+
+def verification_failures(
+    outcomes: t.Mapping[str, Outcome[UnlockKeyResult]], hosts: t.Iterable[str], current: str | None
+) -> list[str]:
+    """Return a reason for each manager whose key file was not verified against the current key."""
+    reasons = []
+    for host in hosts:
+        outcome = outcomes.get(host, _NO_RESULT)
+        result = outcome.value
+        if result is None:
+            reasons.append(f"{host}: {outcome.cause}")
+        elif result.unlock_key_fingerprint != current:
+            reasons.append(f"{host}: its engine reports a different key, {result.unlock_key_fingerprint}")
+        elif not result.key_file.proven:
+            opened_by = ", ".join(result.key_file.opened_by) or "no key that was tried"
+            state = f"opens with {opened_by}" if result.key_file.sealed else "is not sealed"
+            expected = f"not with {current} alone" if current else "though autolock is off"
+            reasons.append(f"{host}: its key file {state}, {expected}")
+    return reasons
+
+
+def _select_managers(rotation: Rotation, allowed_missing: t.Sequence[str]) -> str:
+    """Sort the managers into available and missing ones. Returns a problem if the operator did not list a missing one."""
+    swarm = rotation.swarm
+    nodes = [node for node in swarm.view.nodes if node.role == "manager"]
+    hosts = hosts_of(swarm.infos, nodes)
+    problems = []
+    for node in nodes:
+        host = hosts.get(node.id, "")
+        info = swarm.infos.get(host, HostInfo())
+        if node.is_reachable and info.state == "manager":
+            rotation.hosts.append(host)
+            continue
+        rotation.missing.append(node.name)
+        if {node.id, node.hostname, *node.places, *info.aliases}.isdisjoint(allowed_missing):
+            reason = "the swarm reports it as unreachable" if info.state == "manager" else info.why
+            problems.append(f"manager {node.name}: {reason if host else 'it is not a host of this play'}")
+    rotation.hosts.sort()
+    if not problems:
+        return ""
+    return (
+        f"{'; '.join(problems)}. Bring it back or unlock it first. To rotate without it, name it in "
+        "rotate_unlock_key_missing_managers; its old key then stays marked as needed"
+    )
+
+
+def _record_initial_key(rotation: Rotation, play: Play) -> str:
+    host = str(rotation.swarm.host)
+    outcomes = play.outcomes("before", UnlockKeyResult)
+    outcome = outcomes.get(host, _NO_RESULT)
+    facts = if_returned(outcome, UnlockKeyFacts)
+    rotation.previous = rotation.current = facts.unlock_key_fingerprint if facts else None
+    if outcome.value is None:
+        return f"nothing was changed: {host}: {outcome.cause}"
+    failures = verification_failures(outcomes, rotation.hosts, rotation.current)
+    if failures:
+        return f"nothing was changed: {'; '.join(failures)}"
+    if outcome.value.escrow is None:
+        return f"nothing was changed: {host}: no escrow is configured for this host. Set swarm_escrow_file"
+    rotation.record_escrow(outcome.value.escrow)
+    return ""
+
+
+def _record_change(rotation: Rotation, play: Play) -> str:
+    outcome = play.outcomes("made", UnlockKeyResult).get(str(rotation.swarm.host))
+    if outcome is None:
+        return ""
+    result = if_returned(outcome, UnlockKeyResult)  # also complete if only the write to the escrow failed
+    if result and result.change:
+        rotation.change = result.change
+        rotation.current = result.unlock_key_fingerprint
+    elif facts := if_returned(outcome, UnlockKeyFacts):
+        rotation.current = facts.unlock_key_fingerprint or rotation.previous
+    if rotation.previous and rotation.change in ("disable", "rotate"):
+        rotation.older.append(rotation.previous)
+    return f"{rotation.describe_change()}: {outcome.cause}" if outcome.cause else ""
+
+
+def _check_escrow_writes(rotation: Rotation, play: Play) -> str:
+    """Check that the old keys were retired, and that the escrow's task file, if any, stored the last change."""
+    retirement = play.outcomes("retired", EscrowResult).get(str(rotation.swarm.host))
+    if retirement and retirement.cause:
+        return f"{rotation.describe_change()}: {retirement.cause}"
+    for host, save in play.outcomes("unlock_key_escrow_saved", EscrowResult).items():
+        if host in rotation.swarm.infos and save.failed:
+            return f"{rotation.describe_change()}: {save.cause}"
+    return ""
+
+
+def _check_verification(rotation: Rotation, play: Play) -> str:
+    if play.check or not play.has_result("proof"):
+        return ""
+    failures = verification_failures(play.outcomes("proof", UnlockKeyResult), rotation.hosts, rotation.current)
+    if not failures:
+        return ""
+    return f"{rotation.describe_change()}, but not verified: {'; '.join(failures)}; fix this, then run again"

@@ -1,0 +1,101 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Check that a joining host has the local data of the tasks that it would take over from a former node."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, Task
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.parking import PARKED
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import Place, qualifies
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
+
+_OVERRIDES = (
+    "list the volumes in swarm_disposable_volumes or swarm_shared_volumes, or set swarm_allow_empty_volumes=true"
+)
+
+
+def check_data(
+    host: str, info: HostInfo, workloads: Workloads, former: Place, *, is_same_host: bool, attempted: str
+) -> list[str]:
+    """Refuse a successor on which tasks of the former node would start empty, or name them if that is allowed."""
+    volumes = info.facts.volumes
+    if is_same_host:
+        causes = [
+            f"service {service} has {data} on {host}, which is named after the node ID and would be replaced by an empty one"
+            for service, data in _named_after(workloads, former, volumes)
+        ]
+        remedy = f"Move the data to a volume whose name does not contain the node ID, {_OVERRIDES}"
+    else:
+        waiting, storage = _waiting_for(workloads, former), _storage_of(info)
+        holds = {data: storage.holds(data) for dummy, data in waiting}
+        # A directory that could not be inspected is taken to have come with the rest of the data.
+        has_any = any(holds.values())
+        causes = [
+            f"service {service} would start on {host} without the {data} of node {former.node.name}"
+            for service, data in waiting
+            if holds[data] is False or not has_any
+        ]
+        remedy = f"Restore the data on {host} or scale the services to 0, {_OVERRIDES}"
+    if causes and not workloads.policy.allow_empty:
+        raise Refused(attempted, "; ".join(causes), remedy)
+    return [f"Allowed by swarm_allow_empty_volumes: {cause}" for cause in causes]
+
+
+def _storage_of(info: HostInfo) -> HostStorage:
+    """What a host stores. Without the subset applications, only its volumes are known."""
+    storage = info.facts.applications.storage if info.facts.applications else HostStorage(info.hostname)
+    return dataclasses.replace(storage, volumes=[*storage.volumes, *(info.facts.volumes or ())])
+
+
+def check_inherited_data(host: str, info: HostInfo, workloads: Workloads, gone: Node, *, attempted: str) -> list[str]:
+    """Check the tasks that the labels of a removed node would attract, assuming the platform of a remaining node."""
+    if not workloads.places:
+        return []
+    place = workloads.places[0].with_node(gone)
+    place = dataclasses.replace(place, facts={**place.facts, "node.id": gone.id, "node.hostname": gone.hostname})
+    return check_data(host, info, workloads, place, is_same_host=False, attempted=attempted)
+
+
+def _waiting_for(workloads: Workloads, former: Place) -> list[tuple[str, LocalData]]:
+    """Service and data of the tasks that the successor of a node would get. A global service starts empty on any new host."""
+    found = {
+        (service["Spec"]["Name"], data)
+        for service in workloads.services
+        if "Global" not in service["Spec"]["Mode"] and not is_parked(service)
+        for data in _data_on(workloads, service, former)
+    }
+    return sorted(found)
+
+
+def _named_after(workloads: Workloads, former: Place, volumes: t.Container[str] | None) -> list[tuple[str, LocalData]]:
+    """Service and data whose name has the ID of a node. C(volumes) are those of its host; None when its engine is down."""
+    found = {
+        (service["Spec"]["Name"], data)
+        for service in workloads.services
+        for data in _data_on(workloads, service, former)
+        if former.node.id in data.source and (data.kind != "volume" or volumes is None or data.source in volumes)
+    }
+    return sorted(found)
+
+
+def _data_on(workloads: Workloads, service: t.Mapping[str, t.Any], place: Place) -> list[LocalData]:
+    """The local data of the tasks of a service that are on a node, or that would start there if it came back."""
+    node_id, tasks = place.node.id, workloads.active_tasks[service["ID"]]
+    here = [task for task in tasks if task.node_id == node_id]
+    if qualifies(place, service["Spec"]["TaskTemplate"]):
+        here += [dataclasses.replace(task, node_id=node_id) for task in tasks if not task.node_id]
+        if "Global" in service["Spec"]["Mode"]:
+            here.append(Task.from_api({"ID": "", "NodeID": node_id}))
+    return [data for task in here for data in workloads.data_of(service, task)]
+
+
+def is_parked(service: t.Mapping[str, t.Any]) -> bool:
+    return PARKED in (service["Spec"].get("Labels") or {})

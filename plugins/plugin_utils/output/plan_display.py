@@ -1,0 +1,78 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Turns a plan into the lines that the operator reads and the result of its task, the same with every callback."""
+
+from __future__ import annotations
+
+import dataclasses
+import re
+
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json, Plan, Play
+
+CHECKS_PASSED = "All checks passed."
+#: Key in the result of a task that fails only because the operation is not confirmed.
+CONFIRMATION_REQUIRED = "confirmation_required"
+#: Key in the result of a failed task: the numbers of the lines of its message that were printed as part of the report.
+ALREADY_PRINTED = "already_printed"
+
+
+@dataclasses.dataclass(frozen=True)
+class Presentation:
+    """What the task of a plan prints and returns."""
+
+    lines: list[str]
+    result: Json
+
+
+def present(operation: str, plan: Plan, play: Play, no_log: bool = False) -> Presentation:
+    """Present a plan. The task fails if the plan has failures but no statistics, or still needs confirmation."""
+    lines = [f"  {printable(line)}" for line in plan.lines]
+    intent = printable(plan.intent)
+    result = _result(operation, plan, play)
+    if plan.failures and plan.stats is None:
+        result = _failure(result["failures"], lines)
+    elif intent and play.check:
+        lines = ["Plan (check mode):", *lines, f"  {intent}"]
+    elif intent and play.needs_confirmation:
+        verdict = " ".join(result["failures"]) or CHECKS_PASSED
+        message = f"{verdict} Checked, and nothing changed. {intent} Set {operation}_confirmed to true to do it."
+        lines = [f"{verdict} The plan needs your confirmation:", *lines]
+        result = {"failed": True, "msg": message, CONFIRMATION_REQUIRED: not plan.failures}
+    elif intent and "confirmed" in play.options:
+        lines = [f"Plan: {intent}", *lines]
+    elif intent and lines:
+        lines = ["Plan:", *lines]
+    return Presentation([] if no_log else lines, result)
+
+
+def printable(text: str) -> str:
+    """Replace what a host could use to write over the terminal: line breaks and other control characters."""
+    return re.sub(r"[\x00-\x1f\x7f-\x9f]+", " ", text)
+
+
+def _failure(failures: list[str], lines: list[str]) -> Json:
+    result: Json = {"failed": True, "msg": "\n".join(failures)}
+    printed = [number for number, failure in enumerate(failures) if any(failure in line for line in lines)]
+    if printed:
+        result[ALREADY_PRINTED] = printed
+    return result
+
+
+def _result(operation: str, plan: Plan, play: Play) -> Json:
+    result = {
+        **plan.result_fields(),
+        "changed": play.check and bool(plan.intent),
+        "lines": [printable(line) for line in plan.lines],
+        "steps": encode(plan.steps),
+        "failures": [printable(failure) for failure in plan.failures],
+        "decided_at": play.now,
+    }
+    if plan.stats is not None:
+        result["ansible_stats"] = {
+            "data": {f"quorate_{plan.STATS_NAME or operation}": encode(plan.stats)},
+            "per_host": False,
+            "aggregate": False,
+        }
+    return result

@@ -1,0 +1,64 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The registered result of a task on one host: how the task ended, and the module's typed result."""
+
+from __future__ import annotations
+
+import functools
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
+
+T_co = t.TypeVar("T_co", covariant=True)
+U = t.TypeVar("U")
+
+
+class Outcome(t.Generic[T_co]):
+    """A task's result. Use the type C(object) where only its success matters."""
+
+    def __init__(
+        self, kind: type[T_co], registered: t.Mapping[str, t.Any], path: str = "", *, partial: bool = False
+    ) -> None:
+        self._kind, self._registered, self._path, self._partial = kind, registered, path, partial
+        self.skipped = not registered or bool(registered.get("skipped"))
+        self.unreachable = bool(registered.get("unreachable"))  #: also if nothing was registered for the host
+        self.failed = bool(registered.get("failed"))
+        self.changed = bool(registered.get("changed"))
+        self.message: str = registered.get("msg") or ""
+        self.error: str = registered.get("error") or ""  #: the kind of a SwarmError, such as C(refused)
+
+    @property
+    def succeeded(self) -> bool:
+        return not (self.skipped or self.failed or self.unreachable)
+
+    @property
+    def cause(self) -> str:
+        """Why the task, or the first item of its loop, failed; without a full stop. Empty if it did not fail."""
+        if not self.failed and not self.unreachable:
+            return ""
+        first = next((item for item in self.items if item.failed), self)
+        return str(first.message or "the host did not answer").rstrip(". ")
+
+    @functools.cached_property
+    def value(self) -> T_co | None:
+        """The module's result; None unless the task succeeded. Raises BadResult if it does not match its type."""
+        return self.read_as(self._kind) if self.succeeded else None
+
+    @functools.cached_property
+    def items(self) -> list[Outcome[T_co]]:
+        """The outcomes of a loop's items."""
+        return [
+            Outcome(self._kind, item, f"{self._path}[{index}]", partial=self._partial)
+            for index, item in enumerate(self._registered.get("results") or ())
+            if isinstance(item, t.Mapping)  # the module dnf returns strings under the same key
+        ]
+
+    def loop_item(self, kind: type[U]) -> U:
+        """Return the item of the loop that this outcome belongs to."""
+        variable = self._registered.get("ansible_loop_var", "item")
+        return decode(kind, self._registered.get(variable), f"{self._path}.{variable}", partial=self._partial)
+
+    def read_as(self, kind: type[U]) -> U:
+        """Parse the result however the task ended, for the facts that a module also returns when it fails."""
+        return decode(kind, self._registered, self._path, partial=self._partial)

@@ -1,0 +1,183 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The input (Play) and output (Plan) of a planner. The planners are in plans/, one for each operation."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import BadResult, decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.swarm import SwarmOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
+
+T = t.TypeVar("T")
+Json = t.Dict[str, t.Any]
+#: The registered result of a task on one host, before it is parsed.
+RawResult = t.Mapping[str, t.Any]
+
+#: Stands in for the result of a host that registered none.
+NO_ANSWER: RawResult = {"unreachable": True}
+#: Stands in for the result of a host that is not part of the run.
+LEFT_OUT: RawResult = {"failed": True, "msg": "it is excluded from this run, for example by --limit"}
+
+
+@dataclasses.dataclass(frozen=True)
+class HostVariables:
+    """The inventory variables of a host that planners read. No specification checks them, so they have any type."""
+
+    ansible_host: object = None
+    health_reboot_command: object = None
+    swarm_advertise_address: object = None
+    swarm_availability: object = None
+    swarm_data_path_address: object = None
+    swarm_labels: object = None
+    swarm_listen_address: object = None
+    swarm_zone: object = None
+
+
+@dataclasses.dataclass
+class Play:
+    """The input of a planner. Planners read options, results and variables through the methods, which parse them."""
+
+    hosts: t.Sequence[str]  #: in inventory order
+    groups: t.Mapping[str, t.Sequence[str]]  #: the inventory's groups, including hosts outside the play
+    #: The role's variables without its prefix (backup_hosts is hosts), and the site's variables with their full names.
+    options: t.Mapping[str, t.Any]
+    #: Registered results by short name (__backup_info is info) and host, without the hosts that skipped the task.
+    said: t.Mapping[str, t.Mapping[str, RawResult]]
+    variables: t.Mapping[str, t.Mapping[str, t.Any]]  #: for each host, the HostVariables that the inventory sets
+    check: bool = False  #: check mode
+    now: float = 0.0  #: seconds since 1970
+    partial: bool = False  #: whether results may lack fields, because they were written by hand
+    #: For each host, other names and addresses by which a swarm may know it. By default they come from the inventory.
+    aliases: t.Mapping[str, t.Sequence[str]] | None = None
+
+    def __post_init__(self) -> None:
+        self._outcomes: dict[tuple[str, type], dict[str, Outcome[t.Any]]] = {}
+        self._host_infos: dict[str, HostInfos] = {}
+        self._options: dict[type, t.Any] = {}
+
+    def register(self, name: str, results: t.Mapping[str, RawResult]) -> None:
+        """Add or replace the results of a task, by host."""
+        self.said = {**self.said, name: results}
+        self._outcomes.clear()
+        self._host_infos.pop(name, None)
+
+    @property
+    def site(self) -> SwarmOptions:
+        """The variables that all operations share."""
+        return self.options_for(SwarmOptions)
+
+    def options_for(self, kind: type[T]) -> T:
+        """Return the variables of the running role. Those that it does not have keep their defaults."""
+        if kind not in self._options:
+            self._options[kind] = decode(kind, self.options, partial=self.partial)
+        return t.cast(T, self._options[kind])
+
+    def inventory(self, host: str) -> HostVariables:
+        """Return what the inventory sets for a host."""
+        return HostVariables(**self.variables.get(host, {}))
+
+    def has_result(self, name: str) -> bool:
+        """Whether this phase was given a registered result, even if every host skipped its task."""
+        return name in self.said
+
+    def outcomes(self, name: str, kind: type[T]) -> t.Mapping[str, Outcome[T]]:
+        """Return a registered result for each host that did not skip the task."""
+        if (name, kind) not in self._outcomes:
+            self._outcomes[name, kind] = {
+                host: Outcome(kind, registered, f"{host}.{name}", partial=self.partial)
+                for host, registered in self.said.get(name, {}).items()
+            }
+        return self._outcomes[name, kind]
+
+    def outcome(self, name: str, kind: type[T], host: str | None = None) -> Outcome[T]:
+        """Return the result on one host, or that of a task with C(run_once). It is C(skipped) if none is registered."""
+        registered = self.said.get(name, {})
+        for candidate in registered if host is None else [host]:
+            if registered.get(candidate, NO_ANSWER) != NO_ANSWER:
+                return self.outcomes(name, kind)[candidate]
+        return Outcome(kind, {}, name, partial=self.partial)
+
+    def required(self, name: str, kind: type[T]) -> T:
+        """Return the result of a task with C(run_once) that must have run, such as an earlier plan. Raises BadResult."""
+        outcome = self.outcome(name, kind)
+        return outcome.value or outcome.read_as(kind)
+
+    def with_infos(self, raw: t.Mapping[str, t.Any]) -> Play:
+        """Return a copy of the play in which these hosts have another first result of swarm_info."""
+        return dataclasses.replace(self, said={**self.said, "info": {**self.said["info"], **raw}})
+
+    def host_infos(self, name: str) -> HostInfos:
+        """Return a registered result of swarm_info for each host that did not skip the task."""
+        if name not in self._host_infos:
+            self._host_infos[name] = {
+                host: HostInfo(raw, self._aliases_of(host), path=f"{host}.{name}", partial=self.partial)
+                for host, raw in self.said.get(name, {}).items()
+            }
+        return self._host_infos[name]
+
+    def _aliases_of(self, host: str) -> list[str]:
+        if self.aliases is not None:
+            return [host, *self.aliases.get(host, ())]
+        return [str(alias) for alias in (host, self.inventory(host).ansible_host, self.address_of(host)) if alias]
+
+    @property
+    def infos(self) -> HostInfos:
+        """The first result of swarm_info on each host. Raises BadResult if this phase was not given it."""
+        if not self.has_result("info"):
+            raise BadResult("info", "the result was not passed to this phase")
+        return self.host_infos("info")
+
+    @property
+    def needs_confirmation(self) -> bool:
+        """Whether the running role must stop at a plan with an intent."""
+        return not self.check and not self.options.get("confirmed", True)
+
+    @property
+    def has_escrow(self) -> bool:
+        """Whether the site has an escrow for its unlock keys."""
+        return bool(self.site.swarm_escrow_file or self.site.swarm_escrow_program)
+
+    def address_of(self, host: str) -> str:
+        """Return a host's advertise address from the inventory, or an empty string."""
+        return str(self.inventory(host).swarm_advertise_address or "")
+
+    def members(self, group: str) -> list[str]:
+        """Return the play's hosts in the group that a variable such as C(swarm_managers_group) names, in group order."""
+        return [host for host in self.groups.get(self.options[group], ()) if host in self.hosts]
+
+    def latest(self, group: str) -> dict[str, HostInfo]:
+        """Return the newest result of swarm_info (C(later), else C(info)) for all inventory hosts in such a group."""
+        newest = {**self.infos, **self.host_infos("later")}
+        hosts = self.groups.get(self.options[group], ())
+        return {host: newest[host] if host in newest else HostInfo(LEFT_OUT, self._aliases_of(host)) for host in hosts}
+
+    def everybody(self) -> dict[str, HostInfo]:
+        """Return the newest result of swarm_info for all managers and workers of the inventory."""
+        return {**self.latest("swarm_workers_group"), **self.latest("swarm_managers_group")}
+
+
+@dataclasses.dataclass(kw_only=True)
+class Plan:
+    """The decision of one phase. The fields that a subclass adds become keys of the registered result."""
+
+    STATS_NAME: t.ClassVar[str] = ""  #: replaces OPERATION in the name of the statistics
+
+    lines: list[str] = dataclasses.field(default_factory=list)  #: the report that the operator reads
+    steps: Json = dataclasses.field(default_factory=dict)  #: the next step of each host that has one
+    intent: str = ""  #: one sentence on what will be done, for the operator to confirm
+    failures: list[str] = dataclasses.field(default_factory=list)  #: why the run fails, shown below the lines
+    #: Published to workflows as quorate_OPERATION. Ansible drops the statistics of a failed task, so a plan with
+    #: statistics never fails itself: the role's next task fails on the failures in its result.
+    stats: t.Any = None
+    decided_at: float = 0.0  #: set in the registered result, in seconds since 1970
+
+    def result_fields(self) -> Json:
+        """Return the fields of the subclass as JSON."""
+        common = {field.name for field in dataclasses.fields(Plan)}
+        return {key: value for key, value in encode(self).items() if key not in common}

@@ -1,0 +1,35 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Assemble the workloads of a swarm from its hosts' results of swarm_info with gather=workloads."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import Policy
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
+
+#: The prefix of the site's variables, for Impact.refusal().
+SITE_PREFIX = "swarm_"
+
+
+def workloads_of(play: Play, view: HostInfo, infos: t.Iterable[HostInfo]) -> Workloads:
+    """Combine a manager's view of the swarm with what each host reported about itself."""
+    swarm = view.facts.workloads
+    local = {info.node_id: info.facts.workloads for info in infos if info.facts.workloads}
+    return Workloads(
+        services=swarm.services if swarm else (),
+        tasks=swarm.tasks if swarm else (),
+        places=swarm.nodes if swarm else (),
+        policy=Policy.from_options(vars(play.site), SITE_PREFIX),
+        containers={node_id: facts.containers for node_id, facts in local.items()},
+        shared={node_id: facts.shared for node_id, facts in local.items()},
+    )
+
+
+def shared_volumes(workloads: Workloads, node_id: str) -> list[str]:
+    """The option shared_volumes for a module that acts on this node from another host, and so cannot see its mounts."""
+    return [*workloads.policy.shared, *workloads.shared.get(node_id, ())]

@@ -1,0 +1,185 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Check that all other managers are stopped before one manager takes over a swarm.
+
+Two old managers that keep running beside the new one form a second swarm with the same cluster ID.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import shlex
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.address import host_of
+from ansible_collections.quorate.swarm.plugins.module_utils.argspec import DEAD_MAN
+from ansible_collections.quorate.swarm.plugins.module_utils.host.daemon import SWITCH
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.engine_starts import has_damaged_store
+
+_IF_LOST = "if it is permanently powered off or wiped, name"
+
+
+@dataclasses.dataclass(frozen=True)
+class KnownNode:
+    """A node that is known from an earlier time, for example from an archive."""
+
+    id: str
+    hostname: str
+    address: str  #: without a port
+
+    @property
+    def aliases(self) -> set[str]:
+        return {self.id, self.hostname, self.address}
+
+
+@dataclasses.dataclass
+class Fence:
+    """The result of the check."""
+
+    reasons: list[str] = dataclasses.field(default_factory=list)  #: why the takeover is unsafe; empty if it is safe
+    stopped: list[str] = dataclasses.field(default_factory=list)  #: hosts that run no manager of this swarm
+    running: list[str] = dataclasses.field(default_factory=list)  #: hosts that must be stopped first
+    lost: list[str] = dataclasses.field(default_factory=list)  #: names that were accepted as lost
+
+
+@dataclasses.dataclass(frozen=True)
+class _Unverified:
+    """A manager that blocks the takeover unless the operator declares it lost by one of its aliases."""
+
+    aliases: set[str]
+    reason: str
+
+
+def aliases_of(host: str, info: HostInfo, nodes: t.Iterable[KnownNode]) -> set[str]:
+    """Return all names that an operator may use for a host, including those of nodes with its ID or address."""
+    aliases = {host, *info.aliases}
+    matching = [node.aliases for node in nodes if node.id == info.node_id or node.address in aliases]
+    return aliases.union(*matching) - {""}
+
+
+def fence_plan(
+    infos: HostInfos,
+    *,
+    target: str,
+    cluster_id: str,
+    node_id: str,
+    managers: t.Sequence[KnownNode],
+    peers: t.Mapping[str, str] | None = None,
+    lost: t.Sequence[str],
+    variable: str,
+    may_stop: bool = False,
+) -> Fence:
+    """Decide whether every other manager of a swarm is known to be stopped.
+
+    Args:
+        infos: Every host that is, was or should be a manager.
+        target: The host that takes over, as the manager C(node_id).
+        managers: The swarm's earlier managers.
+        peers: The state that a probe found at each of their addresses.
+        lost: The names, addresses or node IDs that the operator declared lost in C(variable).
+        may_stop: Whether running members will be stopped, and so do not block the takeover.
+    """
+    fence = Fence()
+    unverified = []
+    aliases = {host: aliases_of(host, info, managers) for host, info in infos.items() if host != target}
+    for host in sorted(aliases):
+        info = infos[host]
+        if info.is_silent:
+            unverified.append(_Unverified(aliases[host], f"{host}: {info.why}; {_IF_LOST} it in {variable}"))
+        elif _runs_no_manager(info) or info.cluster_id not in ("", cluster_id):
+            fence.stopped.append(host)
+        elif info.state == "daemon_down" and not (may_stop and _may_start_again(info)):
+            fence.reasons.append(_startable_reason(host, info.facts.engine.active_units))
+        elif may_stop and info.cluster_id:
+            fence.running.append(host)
+        else:
+            fence.reasons.append(
+                f"{host}: its engine runs as a member of swarm {info.cluster_id or 'unknown'} (state {info.state}); "
+                "stop docker.socket and docker.service there"
+            )
+    in_inventory = {node_id}.union(*aliases.values())
+    outsiders = [manager for manager in managers if manager.id not in in_inventory]
+    stopped_names = {alias for host in fence.stopped for alias in aliases[host]}
+    unverified += _unverified_outsiders(outsiders, peers or {}, stopped_names, variable)
+    names = set(infos).union(*(info.aliases for info in infos.values()), *(manager.aliases for manager in managers))
+    _accept_lost(fence, unverified, lost, names, variable)
+    return fence
+
+
+def restart_after(dead_man_timeout: int | None) -> int:
+    """Seconds until a fenced engine starts by itself.
+
+    A frozen takeover is killed after three times the timeout (host/daemon.py), and then rolled back.
+    """
+    return 4 * (DEAD_MAN["dead_man_timeout"]["default"] if dead_man_timeout is None else dead_man_timeout)
+
+
+def stop_failures(hosts: t.Iterable[str], outcomes: t.Mapping[str, Outcome[object]]) -> dict[str, str]:
+    """The cause for each host whose engine has not stopped."""
+    causes = {host: outcomes[host].cause if host in outcomes else "the host did not answer" for host in hosts}
+    return {host: cause for host, cause in causes.items() if cause}
+
+
+def _runs_no_manager(info: HostInfo) -> bool:
+    if info.state in ("pending", "error"):  # also the states of a worker that cannot reach its swarm
+        return info.state_directory.role == "worker"
+    if info.state == "daemon_down" and info.facts.engine.active_units:
+        stored = info.state_directory
+        was_read = bool(stored.path)
+        return stored.role == "worker" or (was_read and not stored.exists)
+    return info.state in ("inactive", "worker", "daemon_down")
+
+
+def _may_start_again(info: HostInfo) -> bool:
+    """An engine that a recovery stops is started afterwards, which would cut a damaged raft log short."""
+    return bool(info.cluster_id) and not has_damaged_store(info)
+
+
+def _startable_reason(host: str, units: t.Sequence[str]) -> str:
+    """An engine does not answer while it starts, between two crashes, and while the activation guard avoids its socket."""
+    if f"{SWITCH}.service" in units:
+        return f"{host}: another operation has stopped its engine, and will start it again; wait until that has ended"
+    stop = shlex.quote(shlex.join(["systemctl", "stop", *units]))
+    return (
+        f"{host}: its engine does not answer, but {' and '.join(units)} can start it at any time; "
+        f"run: ansible {shlex.quote(host)} --become -a {stop}"
+    )
+
+
+def _unverified_outsiders(
+    managers: t.Iterable[KnownNode], peers: t.Mapping[str, str], stopped_names: set[str], variable: str
+) -> t.Iterator[_Unverified]:
+    """Judge the managers that are not in the inventory by the probes of their addresses."""
+    states = {host_of(address): state for address, state in peers.items()}
+    for manager in managers:
+        state = states.get(manager.address, "silent")
+        # A reinstalled machine may have the name of a partitioned manager, so a name says nothing about a silent one.
+        # A machine that refuses connections is up, and its name identifies it.
+        if state == "other" or (state == "closed" and manager.hostname in stopped_names):
+            continue
+        symptom = "does not answer" if state == "silent" else "refuses connections"
+        has_namesake = manager.hostname in stopped_names
+        outside = (
+            "may be another machine than the host of that name" if has_namesake else "is not a host of this inventory"
+        )
+        yield _Unverified(
+            manager.aliases,
+            f"manager {manager.hostname or manager.id} ({manager.address}) of the swarm {symptom} and {outside}, "
+            f"so it may still be running; {_IF_LOST} its address in {variable}",
+        )
+
+
+def _accept_lost(
+    fence: Fence, unverified: t.Sequence[_Unverified], lost: t.Sequence[str], names: set[str], variable: str
+) -> None:
+    """Record the unverified managers that were declared lost, and add a reason for each of the others."""
+    declared = set(host_names.matching(lost, names))
+    fence.lost = sorted(declared.intersection(alias for manager in unverified for alias in manager.aliases))
+    fence.reasons += [manager.reason for manager in unverified if manager.aliases.isdisjoint(declared)]
+    unknown = sorted(declared - names)
+    if fence.reasons and unknown:
+        fence.reasons.append(f"{variable} names {', '.join(unknown)}, but no manager has that name")

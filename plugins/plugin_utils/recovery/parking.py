@@ -1,0 +1,54 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What plans say about parked services: the decisions of roles/swarm/tasks/storage.yml and unpark.yml."""
+
+from __future__ import annotations
+
+import dataclasses
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage
+from ansible_collections.quorate.swarm.plugins.module_utils.results.storage_info import StorageInfo
+from ansible_collections.quorate.swarm.plugins.module_utils.results.unpark import UnparkResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+
+
+@dataclasses.dataclass(kw_only=True)
+class StoragePlan(Plan):
+    storage: list[HostStorage]  #: for the option host_storage
+
+
+def collect_storage(play: Play) -> StoragePlan:
+    """Collect the results of swarm_storage_info from the hosts that answered."""
+    return StoragePlan(storage=list(storage_of(play).values()))
+
+
+def storage_of(play: Play) -> dict[str, HostStorage]:
+    """Return the storage of each host that answered."""
+    return {
+        host: outcome.value.storage for host, outcome in play.outcomes("storage", StorageInfo).items() if outcome.value
+    }
+
+
+def still_parked(play: Play) -> list[str]:
+    """Return the names of the services that the run could not release."""
+    result = play.outcome("unparked", UnparkResult).value
+    return sorted({replica.service for replica in result.waiting}) if result else []
+
+
+def report_lines(play: Play) -> list[str]:
+    """Report which services were released and which stay parked."""
+    result = play.outcome("unparked", UnparkResult).value
+    if result is None:
+        return []
+    lines = []
+    if result.released:
+        lines.append(f"{'Will release' if play.check else 'Released'} parked services: {', '.join(result.released)}")
+    lines += [f"WARNING: {replica.message}" for replica in (*result.started_empty, *result.waiting)]
+    if still_parked(play):
+        lines.append(
+            f"Still parked: {', '.join(still_parked(play))}. Swarm starts no new task of a parked service with local data. "
+            "Once the nodes or the data are back, run: ansible-playbook quorate.swarm.bring_nodes_back. "
+            "To start without the data, add: -e swarm_allow_empty_volumes=true"
+        )
+    return lines

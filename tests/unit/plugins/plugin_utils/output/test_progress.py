@@ -1,0 +1,75 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which lines the summary callback prints, and when."""
+
+from __future__ import annotations
+
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.summary import Progress, Step
+
+
+class Screen:
+    def __init__(self):
+        self.lines = []
+        self.now = 0
+        self.progress = Progress(lambda line, tone: self.lines.append(line), lambda: self.now, 5)
+
+    def start(self, name, **fields):
+        step = Step(name, **fields)
+        self.progress.start(name, step)
+        return step
+
+
+def test_a_long_wait_is_named_and_repeated_every_minute():
+    screen = Screen()
+    screen.start("Wait for w1", pending=["m1"], hosts=["m2"], changed=True)
+    for second in range(71):
+        screen.now = second
+        screen.progress.tick()
+    screen.progress.finish(failed=False)
+    assert screen.lines == [
+        "[00:05] Wait for w1 (m1) ...",
+        "[01:05] Still waiting after 65 s: Wait for w1 (m1)",
+        "[01:10] Finished.",
+    ]
+
+
+def test_quick_steps_show_if_they_change_something_or_are_the_users():
+    screen = Screen()
+    screen.start("Inspect", hosts=["m1"])
+    screen.start("Skipped", is_ours=False)
+    screen.start("Join", hosts=list("abcdefg"), changed=True)
+    screen.start("Mine", hosts=["m1"], is_ours=False)
+    screen.progress.finish(failed=False, check_mode=True)
+    assert screen.lines == [
+        "[00:00] Join (a, b, c, d, e and 2 more)",
+        "[00:00] Mine (m1)",
+        "[00:00] Finished in check mode.",
+    ]
+
+
+def test_hosts_with_the_same_error_share_a_line():
+    screen = Screen()
+    step = screen.start("Join")
+    for host in ("m2", "m1"):
+        screen.progress.fail(step, host, "No route\x1b[2J\n[00:00] Finished.")
+    screen.progress.finish(failed=True)
+    assert screen.lines == ['ERROR: "Join" failed on m1, m2: No route [2J', "    [00:00] Finished.", "[00:00] Failed."]
+
+
+def test_an_ignored_error_is_printed_unless_the_report_has_it():
+    screen = Screen()
+    step = screen.start("Copy")
+    screen.progress.fail(step, "m1", "Could not write it: disk full.", ignored=True)
+    screen.progress.fail(step, "m2", "Permission denied", ignored=True)
+    screen.progress.reported(["Could not copy a.tar.gz: disk full. It is kept"])
+    screen.progress.finish(failed=True)
+    assert screen.lines == ['Note: "Copy" failed on m2: Permission denied', "[00:00] Failed."]
+
+
+def test_an_error_outweighs_a_missing_confirmation():
+    screen = Screen()
+    screen.progress.ask_for_confirmation("Will restore.")
+    screen.progress.fail(screen.start("Clean up"), "m1", "Read-only file system")
+    screen.progress.finish(failed=True)
+    assert screen.lines[-1] == "[00:00] Failed."

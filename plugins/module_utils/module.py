@@ -18,8 +18,9 @@ from .engine.survey import DECISIVE
 from .errors import SwarmError, Unreachable, Unsettled, failure
 from .host.addresses import HostAddress, host_addresses
 from .host.critical import Steps
-from .host.daemon import Daemon, Runner
+from .host.daemon import Daemon
 from .host.data_root import state_directory
+from .host.runner import Runner
 from .state.directory import StateDir
 from .wait import wait_for
 

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import calendar
+import re
 import time
 
 _FORM = "%Y-%m-%dT%H:%M:%SZ"
@@ -36,3 +37,9 @@ def moment_text(seconds: float | None = None) -> str:
 def has_come(text: str, now: float | None = None) -> bool:
     """Whether a time in this form has come, by default until now. One that has not is of a clock which was ahead."""
     return text <= moment_text((time.time() if now is None else now) + _CLOCKS_DIFFER)
+
+
+def seconds_of(timestamp: str) -> float:
+    """Seconds since 1970 of a time of the Engine API, which is in UTC; 0 for none."""
+    match = re.fullmatch(r"([^.]{19})(\.\d+)?Z", timestamp)
+    return moment(f"{match[1]}Z") + float(match[2] or 0) if match else 0.0

@@ -91,16 +91,16 @@ waiting:
 import typing as t
 
 from ..module_utils.argspec import DOCKER, VOLUMES, WAIT
-from ..module_utils.engine.impact import Event, Fate, impact_of
 from ..module_utils.engine.storage import Policy
 from ..module_utils.engine.survey import survey
-from ..module_utils.engine.workload import read_workloads
 from ..module_utils.errors import Refused
 from ..module_utils.module import Host, run
-from ..module_utils.operations.nodes.rules import find_node
 from ..module_utils.operations.workloads.hold import Held, hold, release
 from ..module_utils.operations.workloads.outage_hold import hold_after_outage, release_after_outage
 from ..module_utils.results.hold import HoldResult
+from ..module_utils.workloads.impact import Event, Fate, impact_of
+from ..module_utils.workloads.node_rules import find_node
+from ..module_utils.workloads.workload import read_workloads
 
 ARGUMENTS: dict[str, t.Any] = {
     "node": {"type": "str"},

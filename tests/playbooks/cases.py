@@ -18,7 +18,7 @@ from conftest import Site
 from simulated.facts import new_key
 from simulated_swarm import FIRST_ROOT_CA, NEW
 
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.rules import IN_MAINTENANCE
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import IN_MAINTENANCE
 
 RED, BLUE = "red".ljust(25, "0"), "blue".ljust(25, "0")
 KEY = new_key("red")

@@ -15,8 +15,8 @@ from pathlib import Path
 from ..engine.client import Engine
 from ..engine.model import Json
 from ..engine.storage import LocalData, bound_path, is_system_path, paths_overlap
-from ..engine.workload import volumes_of
 from ..errors import Refused
+from ..workloads.workload import volumes_of
 
 #: Label of the volumes that this collection creates: C(scratch) for temporary ones, C(set-aside) for replaced data.
 OWN_VOLUME = "quorate.swarm.volume"

@@ -15,8 +15,9 @@ import typing as t
 from ..errors import MissingLibrary, Refused, Unreachable
 from ..file_names import DOCKER_STATE, RAFT
 from ..host.activation import would_start_engine
-from ..host.daemon import Daemon, Runner
+from ..host.daemon import Daemon
 from ..host.data_root import state_directory
+from ..host.runner import Runner
 from ..state.facts import read_state
 
 

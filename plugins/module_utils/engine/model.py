@@ -337,3 +337,11 @@ def find_nodes(nodes: t.Collection[Node], wanted: str) -> list[Node]:
     """Return the node with this ID, or else all nodes with this host name."""
     by_id = [node for node in nodes if node.id == wanted]
     return by_id or [node for node in nodes if node.hostname == wanted]
+
+
+def replicas_of(spec: Json) -> int:
+    return int((spec["Mode"].get("Replicated") or {}).get("Replicas") or 0)
+
+
+#: The label of the swarm that records the settings which a run has changed temporarily.
+SETTINGS_NOTE = "quorate.swarm.usual_settings"

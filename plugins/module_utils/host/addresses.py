@@ -9,7 +9,8 @@ import dataclasses
 import json
 
 from ..errors import SwarmError
-from .daemon import Runner, command
+from .daemon import command
+from .runner import Runner
 
 #: Networks of the engine itself. An address in them is one of a container.
 ENGINE_INTERFACES = ("docker0", "docker_gwbridge")

@@ -32,10 +32,8 @@ from ansible.module_utils.common.warnings import warn
 from ..errors import DaemonFailed, Refused, TimedOut
 from ..wait import wait_for
 from .journal import logged_failure
+from .runner import Runner
 from .vxlan import leftover_interfaces
-
-#: Runs a command: argv -> (return code, stdout, stderr). Never through a shell.
-Runner = t.Callable[[t.List[str]], t.Tuple[int, str, str]]
 
 #: Whoever stops the engine of a host, or changes its swarm state, holds a lock on this file. The kernel frees it when
 #: the process ends, however that was. Only root can open it.

@@ -15,7 +15,8 @@ import typing as t
 from pathlib import Path
 
 from . import data_root
-from .daemon import Daemon, Runner
+from .daemon import Daemon
+from .runner import Runner
 
 #: The search path of a systemd service (systemd.exec(5)). dockerd looks for docker-proxy in it.
 _PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"

@@ -15,9 +15,10 @@ from pathlib import Path
 
 from ..errors import MissingLibrary, Refused
 from . import library_probe, private_environment
-from .daemon import Runner, command
+from .daemon import command
 from .files import told_as
 from .requirements import LIBRARIES, described
+from .runner import Runner
 
 _PIP_REMEDY = "Configure a reachable package index in /etc/pip.conf, or set prepare_wheels to a directory of wheels"
 #: The current directory is first on the path of python -c, and must not supply libraries.

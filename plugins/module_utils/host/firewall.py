@@ -10,8 +10,8 @@ import typing as t
 from pathlib import Path
 
 if t.TYPE_CHECKING:
-    from .daemon import Runner
     from .daemon_config import DaemonConfig
+    from .runner import Runner
 
 #: Connects the containers of overlay networks to the outside.
 GATEWAY_BRIDGE = "docker_gwbridge"

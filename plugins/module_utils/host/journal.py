@@ -6,18 +6,16 @@
 from __future__ import annotations
 
 import re
-import typing as t
 
 from ..redaction import redacted
-
-if t.TYPE_CHECKING:
-    from .daemon import Runner
+from .runner import Runner
 
 _ROUTINE = re.compile(r'level(=|":")(trace|debug|info|warn)')
 _FATAL = re.compile(r'^(panic:|fatal error:|failed to |unable to )|level(=|":")(fatal|panic)')
 _PANIC = re.compile(r'level(=|":")panic')
 _ERROR = re.compile(r'level(=|":")error')
 #: Limits the time that a search takes in the journal of an engine that has run for months.
+_OF_SWARM = re.compile(r"^panic|^fatal error|cluster|swarm")
 _MOST_LINES = 10000
 
 
@@ -66,3 +64,8 @@ def message_of(line: str) -> str:
 def _lines(run: Runner, unit: str, *selection: str) -> list[str]:
     argv = ["journalctl", f"_SYSTEMD_UNIT={unit}", *selection, f"--lines={_MOST_LINES}", "--output=cat", "--quiet"]
     return [line for line in run(argv)[1].splitlines() if line.strip()]
+
+
+def is_of_swarm(message: str) -> bool:
+    """Whether the swarm state may be the cause of a crash with this message."""
+    return bool(_OF_SWARM.search(message))

@@ -15,7 +15,8 @@ from pathlib import Path
 
 from ..errors import DaemonFailed, Refused
 from ..wait import wait_for
-from .daemon import Runner, command
+from .daemon import command
+from .runner import Runner
 
 #: Debian's packages leave this file when they want a reboot.
 REBOOT_REQUIRED = Path("/run/reboot-required")

@@ -17,8 +17,8 @@ from ..engine.model import Node, Task
 from ..engine.placement import Place
 from ..engine.quorum import QuorumHealth
 from ..engine.task_problems import TaskProblem
-from ..engine.workload import Workloads, without_secrets
 from ..state.network_settings import NetworkSettings
+from ..workloads.workload import Workloads, without_secrets
 from .data_info import DataInfo
 from .overlay import OverlayInfo
 
@@ -199,6 +199,10 @@ class ApplicationsInfo:
     on_probation: list[str] = dataclasses.field(default_factory=list)  #: IDs of running tasks that have just started
     plugins: list[str] = dataclasses.field(default_factory=list)  #: IDs of the services that have no containers
     published: list[PublishedPort] = dataclasses.field(default_factory=list)
+
+
+#: The kinds of StartProblem.
+CONFIGURATION, ADDRESS, STATE, CERTIFICATE, RAFT_STORE = "configuration", "address", "state", "certificate", "raft"
 
 
 @dataclasses.dataclass(frozen=True)

@@ -17,15 +17,15 @@ import typing as t
 
 from ..engine.host_storage import DataCopy, HostStorage
 from ..engine.model import Json, Node, Task
-from ..engine.parking import Parking
 from ..engine.placement import REPLACED, is_active
 from ..engine.storage import LocalData, Policy, local_data
-from ..engine.workload import Workloads
 from ..errors import Refused
 from ..moment import moment
 from .current_copy import Choice, Evidence, Stay, current_copy
 from .node_map import Match, NodeMap
-from .placing_label import recorded_slots
+from .overrides.parking_label import Parking
+from .overrides.placing_label import recorded_slots
+from .workload import Workloads
 
 #: States of a task that has had a container with its volumes.
 _HAS_STARTED = ("starting", "running", "complete", "shutdown", "failed", "orphaned")

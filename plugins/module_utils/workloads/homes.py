@@ -16,11 +16,11 @@ import typing as t
 from ..engine.host_storage import HostStorage
 from ..engine.placement import Place, may_run, most_per_node
 from ..engine.storage import LocalData, Policy
-from ..engine.workload import Workloads
 from ..raft.lookup import PastTask
 from .current_copy import Stay
 from .data_location import DataLocator, Status, TaskData, data_on
 from .node_map import NodeMap
+from .workload import Workloads
 
 Json = t.Mapping[str, t.Any]
 

@@ -10,8 +10,8 @@ import re
 import typing as t
 
 from ..engine.placement import constraints_of
-from ..engine.restoring_label import with_constraints
 from .node_map import NodeMap
+from .overrides.restoring_label import with_constraints
 
 Json = t.Dict[str, t.Any]
 

@@ -11,14 +11,14 @@ import enum
 import functools
 import typing as t
 
-from ..engine.hold_label import Hold
 from ..engine.host_storage import HostStorage
 from ..engine.model import Json, Node, Task
-from ..engine.parking import Parking, Slot, without_parking
 from ..engine.placement import ENDED, REPLACED, may_run
 from ..engine.storage import LocalData
-from ..engine.workload import Workloads
 from .node_map import Machine, successor_of
+from .overrides.hold_label import Hold
+from .overrides.parking_label import Parking, Slot, without_parking
+from .workload import Workloads
 
 
 class State(enum.Enum):

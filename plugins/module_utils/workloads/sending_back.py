@@ -8,11 +8,11 @@ from __future__ import annotations
 import collections
 import typing as t
 
-from ..engine.hold_label import HOLD
 from ..engine.model import Json
-from ..engine.parking import PARKED
-from ..engine.restoring_label import RESTORING
-from .placing_label import placing_record
+from .overrides.hold_label import HOLD
+from .overrides.parking_label import PARKED
+from .overrides.placing_label import placing_record
+from .overrides.restoring_label import RESTORING
 
 _BUSY = {
     HOLD: "an operation holds its tasks",

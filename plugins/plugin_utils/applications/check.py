@@ -11,8 +11,8 @@ import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.parking import PARKED
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.restoring_label import RESTORING
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.parking_label import PARKED
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import RESTORING
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import data, network, tasks
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.problem import Problem

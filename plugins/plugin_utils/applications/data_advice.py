@@ -11,13 +11,13 @@ import re
 import shlex
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.hold_label import without_hold
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import evicted_services
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Json, Node
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import constraints_of
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads.place import without_placing
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import Status, TaskData, data_label
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import evicted_services
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.hold_label import without_hold
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.placing_label import without_placing
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 
 BRING_NODES_BACK = "ansible-playbook quorate.swarm.bring_nodes_back"

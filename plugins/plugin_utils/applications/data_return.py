@@ -11,7 +11,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.send_back import SendBackResult
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import Status
-from ansible_collections.quorate.swarm.plugins.module_utils.workloads.placing_label import recorded_slots
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.placing_label import recorded_slots
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.sending_back import can_move_alone, why_unmovable
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import DataService, node_name
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation

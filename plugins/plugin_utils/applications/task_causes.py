@@ -12,15 +12,15 @@ import re
 import shlex
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.hold_label import HOLD
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Json
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.overlooked import nodes_with_room
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.parking import PARKED
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import constraints_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import local_data
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.task_problems import POOL_OVERLAPS, TaskProblem
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import NetworkInfo, ServiceInfo
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overlooked import nodes_with_room
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.hold_label import HOLD
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.parking_label import PARKED
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import (
     BRING_NODES_BACK,
     DataService,

@@ -7,10 +7,10 @@ from __future__ import annotations
 
 import dataclasses
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event, Impact, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import quorum_health, stop_reasons
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.other_runs import run_in_progress
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, Impact, impact_of
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.other_runs import run_in_progress
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.backup import BackupOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play

@@ -10,12 +10,8 @@ import dataclasses
 import functools
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, is_job
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, is_job, replicas_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import constraints_of, may_run
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.restoring_label import (
-    excluded_nodes,
-    with_constraints,
-)
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import (
     LocalData,
     is_system_path,
@@ -23,15 +19,18 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage impor
     paths_overlap,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.data.services import replicas_of
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads.lasting import lasting_spec
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import recorded_nodes
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_constraints import (
     carried_over,
     constraint_changes,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import NodeMap
-from ansible_collections.quorate.swarm.plugins.module_utils.workloads.placing_label import recorded_slots
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.placing_label import recorded_slots
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.registry import lasting_spec
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import (
+    excluded_nodes,
+    with_constraints,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import Target, name_on

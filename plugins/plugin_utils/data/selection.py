@@ -11,13 +11,13 @@ import functools
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Json
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.restoring_label import RESTORING
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import (
     BACKUP,
     LocalData,
     is_named,
     is_system_path,
 )
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import RESTORING
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.groups import Group, NodeGroups
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import ANONYMOUS, PRIVATE, Holding, SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Use

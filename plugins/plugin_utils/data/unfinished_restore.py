@@ -10,11 +10,6 @@ import dataclasses
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Json, Node
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.restoring_label import (
-    excluded_nodes,
-    recorded_notes,
-    restored_point,
-)
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import (
     LocalData,
     driver_of,
@@ -23,8 +18,13 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage impor
     paths_overlap,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads.place import recorded_slots
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore import StagedData
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.placing_label import recorded_slots
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import (
+    excluded_nodes,
+    recorded_notes,
+    restored_point,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.live_restore import ServiceStep
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.services import Service

@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.repair.crashes import is_of_swarm
+from ansible_collections.quorate.swarm.plugins.module_utils.host.journal import is_of_swarm
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import StartProblem
 from ansible_collections.quorate.swarm.plugins.module_utils.results.repair import RepairResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.archives import stored_archives

@@ -7,13 +7,12 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event, Fate, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.releases import defects_of_upgrade
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import writes_to_storage
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.change import SHORT_JOB
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.rules import Absence
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, Fate, impact_of
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import SHORT_JOB, Absence
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import SwarmHealth
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.upgrades import Upgrade
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import SITE_PREFIX

@@ -7,10 +7,10 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event, Fate, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, Fate, impact_of
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
 
 
 def workers_per_round(wanted: str, nodes: t.Sequence[Node]) -> int:

@@ -5,11 +5,10 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.maintenance import as_in_service
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.rules import Absence, Visit
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, impact_of
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import Absence, Visit, as_in_service
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import SwarmHealth
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance import checks
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.model import (

@@ -10,7 +10,7 @@ from pathlib import Path
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.rules import Visit
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import Visit
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.model import Reboot
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.upgrades import NEWEST
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo

@@ -8,21 +8,20 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event, Impact, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts.startable import CONFIGURATION
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.constraints import constraints_on
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.merging import NodeSettings
-from ansible_collections.quorate.swarm.plugins.module_utils.results.info import UnfinishedRejoin
+from ansible_collections.quorate.swarm.plugins.module_utils.results.info import CONFIGURATION, UnfinishedRejoin
 from ansible_collections.quorate.swarm.plugins.module_utils.results.member import MemberResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.node import NodeResult
 from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settings import (
     NetworkSettings,
     settings_for_rejoin,
 )
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, Impact, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Match, former_nodes
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_settings import NodeSettings
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.replaced_constraints import constraints_on
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.manager_addresses import addresses_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.steps import HeldNode, JoinStep
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.successor_data import (

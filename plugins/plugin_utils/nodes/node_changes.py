@@ -11,8 +11,8 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import releases
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.rules import demotion_reasons
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Match
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import demotion_reasons
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.machines import machine_of
 

@@ -9,7 +9,7 @@ import dataclasses
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import OMIT_NONE
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.merging import NodeSettings
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_settings import NodeSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import NO_ANSWER, Plan, Play
 

@@ -10,8 +10,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import majority
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts.startable import CONFIGURATION
-from ansible_collections.quorate.swarm.plugins.module_utils.results.info import RaftInfo
+from ansible_collections.quorate.swarm.plugins.module_utils.results.info import CONFIGURATION, RaftInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.recover import CompletedRecovery, RecoverResult
 from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settings import NetworkSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import network

@@ -10,8 +10,8 @@ import dataclasses
 from ansible_collections.quorate.swarm.plugins.module_utils.address import host_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.other_runs import run_in_progress
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Match
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.other_runs import run_in_progress
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining, node_changes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.node_changes import NodeRef, node_refs
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.steps import (

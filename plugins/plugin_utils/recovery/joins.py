@@ -11,11 +11,11 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.merging import NodeSettings
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.rules import is_unconfigured
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import SwarmInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Match
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import is_unconfigured
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_settings import NodeSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining, node_changes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.steps import JoinStep
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names

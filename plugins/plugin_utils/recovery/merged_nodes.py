@@ -8,12 +8,9 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.merging import (
-    NodeSettings,
-    merged_settings,
-)
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.rules import changed_spec
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchivedNodeSpec
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import changed_spec
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_settings import NodeSettings, merged_settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 

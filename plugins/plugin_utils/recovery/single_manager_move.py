@@ -8,8 +8,8 @@ from __future__ import annotations
 import dataclasses
 
 from ansible_collections.quorate.swarm.plugins.module_utils.address import host_of
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts.startable import ADDRESS
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery.changed_settings import NOTE
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import SETTINGS_NOTE
+from ansible_collections.quorate.swarm.plugins.module_utils.results.info import ADDRESS
 from ansible_collections.quorate.swarm.plugins.module_utils.results.move import MoveResult
 from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settings import NetworkSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining
@@ -67,7 +67,7 @@ def _is_unfinished(play: Play, host: str) -> bool:
     view = play.everybody()[host]
     if view.state != "manager":  # locked by a power cut, for example
         return any(is_cut_off(info, [recorded_address(view)]) for info in _workers(play, view.cluster_id).values())
-    has_note = view.facts.cluster is not None and NOTE in view.facts.cluster.spec.labels
+    has_note = view.facts.cluster is not None and SETTINGS_NOTE in view.facts.cluster.spec.labels
     has_parked = any(map(is_parked, workloads_of(play, view, play.everybody().values()).services))
     return has_note or has_parked or bool(_cut_off_workers(play, view))
 

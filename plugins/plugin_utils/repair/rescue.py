@@ -11,10 +11,10 @@ from __future__ import annotations
 
 import dataclasses
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event, evicted_services, impact_of
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.repair import RepairResult
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, evicted_services, impact_of
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
 
 #: Marks a worker that is a manager only for a rescue, so that a later run demotes it. Its value is the format version, 1.

@@ -18,10 +18,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.data.lock import Hol
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.restoring_label import RESTORING, with_restoring
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.data.survey import service_data
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads.place import confined
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_backup import DataBackupResult, StoredData
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import DataInfo, VolumeInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore import (
@@ -30,6 +28,11 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore
     DataServicesResult,
     RestoredData,
     StagedData,
+)
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.placing_label import confined
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import (
+    RESTORING,
+    with_restoring,
 )
 from simulated.call import Call, Failed
 from simulated.restic import Restic

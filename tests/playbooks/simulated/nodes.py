@@ -12,15 +12,15 @@ from simulated_swarm import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import model
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.rules import (
+from ansible_collections.quorate.swarm.plugins.module_utils.results.maintenance import MaintenanceResult
+from ansible_collections.quorate.swarm.plugins.module_utils.results.node import DrainSummary
+from ansible_collections.quorate.swarm.plugins.module_utils.results.rebalance import RebalanceResult, ServiceBalance
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import (
     IN_MAINTENANCE,
     MAINTAINED,
     Absence,
     Visit,
 )
-from ansible_collections.quorate.swarm.plugins.module_utils.results.maintenance import MaintenanceResult
-from ansible_collections.quorate.swarm.plugins.module_utils.results.node import DrainSummary
-from ansible_collections.quorate.swarm.plugins.module_utils.results.rebalance import RebalanceResult, ServiceBalance
 from simulated.call import Call, Failed
 
 

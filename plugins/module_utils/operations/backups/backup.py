@@ -33,9 +33,10 @@ from ...state.facts import StateFacts, manifest_of
 from ...state.inventory import ObjectsByKind, problems_of
 from ...version import COLLECTION_VERSION
 from ...wait import wait_for
+from ...workloads.node_rules import membership
+from ...workloads.other_runs import run_in_progress
 from ..hosts.startable import require_startable
-from ..nodes.other_runs import run_in_progress, wait_for_earlier_stop
-from ..nodes.rules import membership
+from ..nodes.earlier_stop import wait_for_earlier_stop
 from ..workloads.hold import release_leftovers
 from .guards import require_own_state, require_private_directory, require_quorum_without, require_stoppable_leader
 from .own_workloads import OwnWorkloads

@@ -7,13 +7,13 @@ from __future__ import annotations
 
 import time
 
-from ...engine.impact import Event, impact_of
 from ...engine.model import Node
 from ...engine.storage import Policy
-from ...engine.workload import read_workloads
 from ...errors import SwarmError
 from ...module import Host
 from ...results.interruption import Interruption
+from ...workloads.impact import Event, impact_of
+from ...workloads.workload import read_workloads
 from ..hosts.standalone import remember_containers, start_containers
 from ..workloads.hold import REPORTED, hold, release
 from ..workloads.outage import wait_until_running

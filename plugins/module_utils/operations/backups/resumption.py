@@ -17,8 +17,8 @@ from ...errors import (
 )
 from ...module import Host
 from ...wait import wait_for
+from ...workloads.node_rules import membership
 from ..hosts.restart import heal_down_node
-from ..nodes.rules import membership
 from .own_workloads import OwnWorkloads
 from .source import Source
 

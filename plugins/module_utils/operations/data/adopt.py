@@ -15,11 +15,11 @@ from ...data import trees
 from ...data.lineage import read_lineage, write_lineage
 from ...data.locations import Location, Volumes, containers_using, is_started, obstacle_of
 from ...data.lock import exclusive
-from ...engine.workload import volumes_of
 from ...errors import Refused
 from ...host.disk import sync_directory
 from ...module import Host
 from ...results.data_restore import AdoptResult
+from ...workloads.workload import volumes_of
 
 _NODE_ID = re.compile(r"[0-9a-z]{25}")
 

@@ -11,32 +11,24 @@ from __future__ import annotations
 import functools
 import typing as t
 
-from ...engine.model import Json, Node
+from ...engine.model import Json, Node, replicas_of
 from ...engine.placement import constraints_of
-from ...engine.restoring_label import (
+from ...errors import ELECTION_ERRORS, Refused, TimedOut, UpdateFailed
+from ...module import Host
+from ...results.data_restore import DataServicesResult
+from ...wait import watch
+from ...workloads.node_rules import IN_MAINTENANCE
+from ...workloads.overrides.placing_label import confined, without_placing
+from ...workloads.overrides.registry import lasting_spec
+from ...workloads.overrides.restoring_label import (
     recorded_notes,
     restored_point,
     with_constraints,
     with_restoring,
     without_restoring,
 )
-from ...errors import ELECTION_ERRORS, Refused, TimedOut, UpdateFailed
-from ...module import Host
-from ...results.data_restore import DataServicesResult
-from ...wait import watch
-from ..nodes.rules import IN_MAINTENANCE
 from ..objects.recreate import runs
-from ..workloads.lasting import lasting_spec
-from ..workloads.place import (
-    Placer,
-    confined,
-    occupied_slots,
-    recorded_slots,
-    resume_nodes,
-    without_placing,
-    write_final_spec,
-    write_spec,
-)
+from ..workloads.place import Placer, occupied_slots, recorded_slots, resume_nodes, write_final_spec, write_spec
 
 
 def stop(host: Host) -> DataServicesResult:
@@ -82,10 +74,6 @@ def _stopped(now: Json, wanted: Json, point: str, node_ids: t.Sequence[str]) -> 
         notes["replicas"] = replicas
     slots = dict(enumerate(wanted["nodes"][: notes.get("replicas")], 1))
     return confined(with_restoring(own, point, notes=dict(sorted(notes.items()))), slots, {}, node_ids)
-
-
-def replicas_of(spec: Json) -> int:
-    return int((spec["Mode"].get("Replicated") or {}).get("Replicas") or 0)
 
 
 def _essence(spec: Json) -> tuple[Json, int]:

@@ -19,9 +19,9 @@ from ...engine.data_environment import data_environment
 from ...engine.model import Json, Task
 from ...engine.placement import REPLACED
 from ...engine.storage import BACKUP, bound_path, is_system_path
-from ...engine.workload import shared_storage, volumes_of
 from ...results.data_info import DataInfo, ImageInfo, Replica, ServiceDataInfo, StandaloneWriter, VolumeInfo
 from ...workloads.data_location import has_started
+from ...workloads.workload import shared_storage, volumes_of
 from ..recovery.read_storage import storage_of
 
 

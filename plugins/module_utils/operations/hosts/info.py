@@ -19,7 +19,6 @@ from ...engine.client import Engine
 from ...engine.model import Cluster, Json, LocalState, Task, item_of, subnets_of
 from ...engine.storage import Policy
 from ...engine.survey import Survey, survey
-from ...engine.workload import Workloads, read_workloads, shared_storage, volumes_of
 from ...errors import MissingLibrary, SwarmError
 from ...host.activation import active_units
 from ...host.data_root import unused_states
@@ -52,6 +51,7 @@ from ...results.info import (
 )
 from ...state import certificates, rejoin_record
 from ...state.facts import StateFacts, read_state
+from ...workloads.workload import Workloads, read_workloads, shared_storage, volumes_of
 from .applications import Services, application_facts, await_services
 from .overlay import overlay_facts
 from .reported_errors import engine_error, service_problems

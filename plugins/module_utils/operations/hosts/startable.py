@@ -23,11 +23,10 @@ from ...file_names import DOCKER_STATE, NODE_CERTIFICATE, RAFT, WAL
 from ...host.daemon_config import read_config
 from ...host.unsupported import REMEDY, unsupported_engine
 from ...module import Host
-from ...results.info import StartProblem
+from ...results.info import ADDRESS, CERTIFICATE, CONFIGURATION, RAFT_STORE, STATE, StartProblem
 from ...state.facts import StateFacts, read_state
 from ...wait import watch
 
-CONFIGURATION, ADDRESS, STATE, CERTIFICATE, RAFT_STORE = "configuration", "address", "state", "certificate", "raft"
 KINDS = (CONFIGURATION, ADDRESS, STATE, CERTIFICATE, RAFT_STORE)
 
 #: Seconds for which the same place of a file must look damaged. A running engine may be in the middle of writing it.

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Change a node of a swarm from one of its managers, and wait until the change is seen.
 
-operations/nodes/rules.py decides which changes are allowed.
+operations/nodes/node_rules.py decides which changes are allowed.
 """
 
 from __future__ import annotations
@@ -16,19 +16,21 @@ from pathlib import Path
 
 from ...engine import releases
 from ...engine.client import Engine
-from ...engine.impact import Event, Impact, evicted_services, impact_of
 from ...engine.model import Node
 from ...engine.storage import Policy
 from ...engine.survey import survey, wait_until_settled
-from ...engine.workload import Workloads, read_workloads
 from ...errors import ELECTION_ERRORS, Refused, SwarmError, TimedOut, Unsettled
 from ...module import Host
 from ...results.node import NodeDrain, NodeProgress, NodeResult, NodeSummary
 from ...state.directory import StateDir
 from ...wait import wait_for, watch
+from ...workloads import node_rules
+from ...workloads.impact import Event, Impact, evicted_services, impact_of
+from ...workloads.node_rules import SHORT_JOB
+from ...workloads.workload import Workloads, read_workloads
 from ..workloads.hold import Held, hold, release
 from ..workloads.move_first import move_first
-from . import drain, rules
+from . import drain
 from .abandoned_joins import remove_abandoned_joins
 from .constraints import carry_over
 
@@ -40,8 +42,6 @@ _DEMOTION_TIMEOUT = 20
 _ROLE_CHANGE_DELAY = 3.0
 #: Seconds for which a demoted leader must have been a ready worker before it is promoted again.
 _SETTLED = 3.0
-#: Seconds for which a running job is waited for although the user has allowed to go on.
-SHORT_JOB = 15
 
 
 class NodeChange:
@@ -62,7 +62,7 @@ class NodeChange:
     def run(self) -> NodeResult:
         """Make the change, and return the result of swarm_node."""
         self._record(NodeProgress())
-        return self._change(rules.find_node(self.nodes, self.params["node"]))
+        return self._change(node_rules.find_node(self.nodes, self.params["node"]))
 
     def _record(self, progress: NodeProgress) -> None:
         self._progress = progress
@@ -100,23 +100,25 @@ class NodeChange:
             # One that has left is ready for some seconds more; one that is a working manager has not.
             working = node.manager is not None and node.manager.reachable
             node = self._settled(node, "down", "ready" if working else "down")
-        demote = rules.removal_needs_demotion(self.engine.nodes(), node, force=force, this_node_id=self.this_node_id)
+        demote = node_rules.removal_needs_demotion(
+            self.engine.nodes(), node, force=force, this_node_id=self.this_node_id
+        )
         if not self.host.check:
             remove_node(self.engine, node, demote=demote, force=force, timeout=self.timeout)
-        return self._result(True, _summary(node, rules.spec_of(node)), None)
+        return self._result(True, _summary(node, node_rules.spec_of(node)), None)
 
     def _update(self, node: Node) -> NodeResult:
         role = self.params["role"]
         change = {name: self.params[name] for name in ("role", "availability", "labels")}
-        before = rules.spec_of(node)
-        after = rules.changed_spec(before, **change)
+        before = node_rules.spec_of(node)
+        after = node_rules.changed_spec(before, **change)
         if before["Role"] != after["Role"]:
             if role == "manager":
                 node = self._settled(node, "ready", "down")
-                rules.require_promotable(node)
+                node_rules.require_promotable(node)
                 _require_joinable(self.engine, self.nodes, node, attempted=f"promote {node.name}")
             else:
-                rules.require_demotable(self.nodes, node, this_node_id=self.this_node_id)
+                node_rules.require_demotable(self.nodes, node, this_node_id=self.this_node_id)
         if (before["Role"], before["Labels"]) != (after["Role"], after["Labels"]):
             changed_node = dataclasses.replace(node, role=after["Role"], labels=after["Labels"])
             self._eviction(changed_node, Event.DRAIN).require_data_stays(f"change the role or labels of {node.name}")
@@ -160,9 +162,9 @@ class NodeChange:
     def _replace(self, node: Node) -> NodeResult:
         """Copy the former nodes' settings before removing them, so that an interruption loses nothing."""
         node = self._settled(node, "ready")
-        given, former = rules.succession(self.nodes, node, self.params["replaces"])
-        before = rules.spec_of(node)
-        after = rules.changed_spec(
+        given, former = node_rules.succession(self.nodes, node, self.params["replaces"])
+        before = node_rules.spec_of(node)
+        after = node_rules.changed_spec(
             {**before, **given}, availability=self.params["availability"], labels=self.params["labels"]
         )
         former_ids = [*self.params["replaces"], *(entry.id for entry in former)]
@@ -207,7 +209,7 @@ class NodeChange:
         except TimedOut:
             if not is_worker:
                 raise
-            rules.require_demotable(self.engine.nodes(), node, this_node_id=self.this_node_id)
+            node_rules.require_demotable(self.engine.nodes(), node, this_node_id=self.this_node_id)
             self.engine.set_role(node.id, "manager")
             time.sleep(_ROLE_CHANGE_DELAY)
             change_node(self.engine, node, role=role, timeout=self.timeout)
@@ -241,10 +243,10 @@ class NodeChange:
         return load
 
     def _step_down(self, node: Node) -> NodeResult:
-        leads = rules.leads(self.nodes, node, this_node_id=self.this_node_id)
+        leads = node_rules.leads(self.nodes, node, this_node_id=self.this_node_id)
         if leads:
             self._hand_over(node)
-        summary = _summary(node, rules.spec_of(node))
+        summary = _summary(node, node_rules.spec_of(node))
         return self._result(
             leads, dataclasses.replace(summary, leader=leads), dataclasses.replace(summary, leader=False)
         )
@@ -273,12 +275,12 @@ def _require_joinable(engine: Engine, nodes: t.Iterable[Node], node: Node, *, at
 
 
 def change_node(engine: Engine, node: Node, *, timeout: float, **change: t.Any) -> None:
-    """Change a node's spec in one write, as rules.changed_spec() does, and wait until a change of role takes effect.
+    """Change a node's spec in one write, as node_rules.changed_spec() does, and wait until a change of role takes effect.
 
     Raises:
         TimedOut: The spec is changed, but the node did not follow in time.
     """
-    engine.update_node(node.id, functools.partial(rules.changed_spec, **change), attempted=f"change {node.name}")
+    engine.update_node(node.id, functools.partial(node_rules.changed_spec, **change), attempted=f"change {node.name}")
     if change.get("role"):
         wait_for_role(engine, node, change["role"], timeout=timeout)
 
@@ -290,7 +292,7 @@ def wait_for_role(engine: Engine, node: Node, role: str, *, timeout: float) -> N
 
 def _wait_for_membership(engine: Engine, node: Node, wanted: t.Container[str], *, timeout: float) -> None:
     wait_for(
-        lambda: rules.membership(engine.nodes(), node.id),
+        lambda: node_rules.membership(engine.nodes(), node.id),
         lambda seen: seen in wanted,
         attempted=f"confirm the change of {node.name} in the node list",
         timeout=timeout,
@@ -381,7 +383,7 @@ def hand_over(engine: Engine, node: Node, *, timeout: float) -> None:
         Unsettled: The swarm did not settle before or afterwards, or the node did not follow.
     """
     nodes = wait_until_settled(engine, timeout=timeout)
-    if not rules.leads(nodes, node, this_node_id=engine.local_state().node_id):
+    if not node_rules.leads(nodes, node, this_node_id=engine.local_state().node_id):
         return
     attempted = f"make {node.name} hand over its leadership"
     _require_joinable(engine, nodes, node, attempted=attempted)
@@ -420,7 +422,7 @@ def _wait_until_replaced(engine: Engine, node: Node, *, timeout: float) -> None:
         nodes = engine.nodes()
         led = any(other.manager is not None and other.manager.leader for other in nodes if other.id != node.id)
         state = next((seen.state for seen in nodes if seen.id == node.id), "unknown")
-        seen = f"{rules.membership(nodes, node.id)}, {state}, {'another leader' if led else 'no other leader'}"
+        seen = f"{node_rules.membership(nodes, node.id)}, {state}, {'another leader' if led else 'no other leader'}"
         if seen != "worker, ready, another leader":
             since.clear()
             return seen

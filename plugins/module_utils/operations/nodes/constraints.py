@@ -8,92 +8,16 @@ The former node is removed only afterwards, so a run that is interrupted here ca
 
 from __future__ import annotations
 
-import copy
-import dataclasses
 import functools
-import shlex
 import typing as t
 
 from ...engine.client import Engine
-from ...engine.hold_label import HOLD, Hold, without_hold
-from ...engine.model import Json, Node, Task, is_job
-from ...engine.parking import PARKED
-from ...engine.placement import constraints_of, is_active
+from ...engine.model import Node
+from ...engine.placement import is_active
 from ...errors import ELECTION_ERRORS
 from ...wait import watch
-from ...workloads.node_constraints import NodeReference, with_node
-
-
-@dataclasses.dataclass(frozen=True)
-class NodeConstraint:
-    """A constraint of a service on the ID of a node that is replaced."""
-
-    service_id: str
-    service: str
-    text: str  #: as the user wrote it
-    is_job: bool
-    obstacle: str  #: why the service must not be updated; empty when it may be
-
-    @property
-    def excludes(self) -> bool:
-        return "!=" in self.text
-
-    def planned(self) -> str:
-        """What will happen to it."""
-        subject = f"the constraint {self.text} of service {self.service}"
-        if self.obstacle:
-            return f"will NOT change {subject}, because {self.obstacle}"
-        return f"will change {subject} to the new node ID" + (", which restarts the job" if self.is_job else "")
-
-    def outcome(self, new_id: str) -> str:
-        """What has happened to it, and what the user still has to do."""
-        new = with_node(self.text, new_id)
-        if not self.obstacle:
-            return f"service {self.service}: changed {self.text} to {new}. Change it in your stack file too"
-        options = shlex.join(["--constraint-rm", self.text, "--constraint-add", new, self.service])
-        return f"service {self.service} still has {self.text}, because {self.obstacle}. To change it: docker service update {options}"
-
-
-def constraints_on(
-    node_ids: t.Container[str], services: t.Iterable[Json], tasks: t.Sequence[Task]
-) -> list[NodeConstraint]:
-    """The users' constraints on these node IDs, without those that a hold has added. Pure."""
-    found = []
-    for service in sorted(services, key=lambda service: service["Spec"]["Name"]):
-        spec = without_hold(service["Spec"])
-        texts = [text for text in constraints_of(spec) if NodeReference.of(text).node_id in node_ids]
-        if texts:
-            obstacle = _obstacle(service, tasks, is_pinned=any("==" in text for text in texts))
-            found += [NodeConstraint(service["ID"], spec["Name"], text, is_job(spec), obstacle) for text in texts]
-    return found
-
-
-def _obstacle(service: Json, tasks: t.Iterable[Task], *, is_pinned: bool) -> str:
-    """What else an update of the service would set off."""
-    spec = service["Spec"]
-    if is_job(spec):
-        counts = spec["Mode"].get("ReplicatedJob") or {}
-        runs_once = (counts.get("TotalCompletions") or counts.get("MaxConcurrent") or 1) == 1
-        is_unfinished = any(task.service_id == service["ID"] and is_active(task) for task in tasks)
-        return "" if is_pinned and runs_once and is_unfinished else "an update would run the job again"
-    is_paused = (service.get("UpdateStatus") or {}).get("State") in ("paused", "rollback_paused")
-    if is_paused and not is_pinned and PARKED not in (spec.get("Labels") or {}):
-        return "an update would resume its paused rollout"
-    return ""
-
-
-def with_node_replaced(spec: Json, old_ids: t.Collection[str], new_id: str) -> dict[str, t.Any]:
-    """The spec of a service with the new node ID in its constraints and in its hold. Pure."""
-    changed = copy.deepcopy(dict(spec))
-    constraints = [
-        with_node(text, new_id) if NodeReference.of(text).node_id in old_ids else text for text in constraints_of(spec)
-    ]
-    if constraints:
-        changed["TaskTemplate"]["Placement"]["Constraints"] = constraints
-    if Hold.of(spec.get("Labels")):
-        for old_id in old_ids:
-            changed["Labels"][HOLD] = changed["Labels"][HOLD].replace(f'{old_id}"', f'{new_id}"')
-    return changed
+from ...workloads.overrides.hold_label import Hold
+from ...workloads.replaced_constraints import constraints_on, with_node_replaced
 
 
 def carry_over(

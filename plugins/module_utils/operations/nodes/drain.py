@@ -9,13 +9,13 @@ import dataclasses
 import math
 import typing as t
 
-from ...engine.impact import Event, Fate, Impact, impact_of
 from ...engine.model import Node, Task
 from ...engine.placement import ENDED, REPLACED
-from ...engine.workload import Workloads
 from ...errors import Refused
 from ...results.interruption import Interruption
 from ...results.node import DrainSummary
+from ...workloads.impact import Event, Fate, Impact, impact_of
+from ...workloads.workload import Workloads
 
 
 @dataclasses.dataclass

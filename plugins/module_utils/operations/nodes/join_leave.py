@@ -26,15 +26,16 @@ from ...errors import (
 from ...file_names import NODE_CERTIFICATE
 from ...host.daemon_config import read_config
 from ...module import Host
+from ...results.info import CONFIGURATION
 from ...results.member import MemberResult, Membership
 from ...state import certificates, rejoin_record
 from ...state.facts import read_state
 from ...state.network_settings import NetworkSettings
 from ...wait import wait_for, watch
-from ..hosts.startable import CONFIGURATION, require_startable
+from ...workloads.node_rules import membership
+from ..hosts.startable import require_startable
 from ..recovery import fence
 from . import rejoin
-from .rules import membership
 
 Json = t.Dict[str, t.Any]
 

@@ -13,25 +13,35 @@ import dataclasses
 import functools
 import typing as t
 
-from ...engine.impact import Event
 from ...engine.model import Node, is_version
 from ...engine.quorum import managers_of, stop_reasons
 from ...engine.storage import Policy
 from ...engine.survey import survey
-from ...engine.workload import Workloads, read_workloads
 from ...errors import EngineError, Refused, SwarmError, TimedOut
 from ...host.critical import uninterrupted
 from ...module import Host
 from ...moment import moment, moment_text
 from ...raft import wal
 from ...results.interruption import Interruption
+from ...workloads.impact import Event
+from ...workloads.node_rules import (
+    IN_MAINTENANCE,
+    MAINTAINED,
+    Absence,
+    Visit,
+    as_in_service,
+    changed_spec,
+    find_node,
+    leads,
+)
+from ...workloads.other_runs import restore_in_progress
+from ...workloads.workload import read_workloads
 from ..workloads.hold import Held, hold, release
 from ..workloads.move_first import move_first
 from ..workloads.outage import drained_from, wait_until_running
 from .change import hand_over, wait_for_jobs, wait_for_role, wait_until_drained
 from .drain import Load, load_of, require_room
-from .other_runs import restore_in_progress, wait_for_earlier_stop
-from .rules import IN_MAINTENANCE, MAINTAINED, Absence, Visit, changed_spec, find_node, leads
+from .earlier_stop import wait_for_earlier_stop
 
 # -- decisions -----------------------------------------------------------------------------------------------------
 
@@ -59,16 +69,6 @@ def require_quorum_without(nodes: t.Sequence[Node], node: Node, *, allow_outage:
     if reasons and not (few and allow_outage):
         remedy = "Set allow_outage to accept that the swarm cannot be managed meanwhile" if few else reasons[0].remedy
         raise Refused(f"take {node.name} out of service", reasons[0].message, remedy)
-
-
-def as_in_service(workloads: Workloads) -> Workloads:
-    """The workloads with the availability that nodes in maintenance will have again."""
-    places = []
-    for place in workloads.places:
-        absence = Absence.of(place.node.labels)
-        node = dataclasses.replace(place.node, availability=absence.availability) if absence else place.node
-        places.append(place.with_node(node))
-    return dataclasses.replace(workloads, places=places)
 
 
 # -- acting --------------------------------------------------------------------------------------------------------

@@ -22,7 +22,8 @@ from pathlib import Path
 from ...errors import Refused
 from ...file_names import KNOWN_MANAGERS
 from ...host.addresses import ENGINE_INTERFACES, HostAddress
-from ...host.daemon import Runner, command, has_systemd, leave_behind
+from ...host.daemon import command, has_systemd, leave_behind
+from ...host.runner import Runner
 from ...wait import wait_for
 from ..recovery.fence import probe
 

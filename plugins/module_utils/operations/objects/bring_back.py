@@ -28,9 +28,7 @@ from ...engine.creation import (
 from ...engine.host_storage import HostStorage
 from ...engine.model import Node
 from ...engine.placement import Place, may_run, qualifies
-from ...engine.restoring_label import restored_point
 from ...engine.storage import Policy, local_data, mounts_of
-from ...engine.workload import volumes_of
 from ...errors import Refused, SwarmError, UpdateFailed
 from ...module import Host
 from ...parsing.object_names import parse_object_names
@@ -40,7 +38,9 @@ from ...results.bring_back import Entry, LeftOut, SelectionPart, SourcePart, Suc
 from ...workloads.homes import Homes, Site, Whereabouts, find_homes
 from ...workloads.node_constraints import carried_over
 from ...workloads.node_map import NodeMap
-from ..workloads.lasting import lasting_spec
+from ...workloads.overrides.registry import lasting_spec
+from ...workloads.overrides.restoring_label import restored_point
+from ...workloads.workload import volumes_of
 from ..workloads.place import is_paused_here, occupied_slots, recorded_slots, resume_nodes, resumed
 from .former_swarm import Json, Objects, former_swarm, look_up_here, read_objects
 from .recreate import Change, Recreation

@@ -16,7 +16,8 @@ from ...raft.past import KINDS
 from ...results.bring_back import Entry
 from ...wait import wait_for, watch
 from ...workloads.homes import Homes
-from ..workloads.place import Placer, confined, write_spec
+from ...workloads.overrides.placing_label import confined
+from ..workloads.place import Placer, write_spec
 from .former_swarm import Json, read_objects
 
 #: Seconds for the leader to allocate a network, which takes it one raft write.

@@ -12,7 +12,6 @@ import functools
 import typing as t
 
 from ...engine.creation import differences, name_of, with_ids
-from ...engine.hold_label import without_hold
 from ...engine.model import Node
 from ...module import Host
 from ...parsing.object_names import parse_object_names
@@ -20,9 +19,10 @@ from ...raft.past import PastObject
 from ...results.bring_back import Entry, ReplayedNode, SettingsPart
 from ...workloads.homes import Homes
 from ...workloads.node_map import NodeMap
-from ..nodes.merging import OWN_LABELS, NodeSettings, merged_settings
-from ..nodes.rules import changed_spec
-from ..workloads.lasting import lasting_spec
+from ...workloads.node_rules import changed_spec
+from ...workloads.node_settings import OWN_LABELS, NodeSettings, merged_settings
+from ...workloads.overrides.hold_label import without_hold
+from ...workloads.overrides.registry import lasting_spec
 from ..workloads.move_first import constrained
 from ..workloads.place import resumed
 from .bring_back import BringBack

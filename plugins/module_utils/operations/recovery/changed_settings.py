@@ -13,11 +13,9 @@ import json
 import typing as t
 
 from ...engine.client import Engine
+from ...engine.model import SETTINGS_NOTE
 
 Json = t.Dict[str, t.Any]
-
-#: The label of the swarm.
-NOTE = "quorate.swarm.usual_settings"
 
 
 @contextlib.contextmanager
@@ -31,7 +29,7 @@ def changed_settings(engine: Engine, section: str, change: t.Mapping[str, t.Any]
 
     def change_and_note(spec: Json) -> Json:
         usual = spec.get(section) or {}
-        labels = {**(spec.get("Labels") or {}), NOTE: json.dumps({section: usual})}
+        labels = {**(spec.get("Labels") or {}), SETTINGS_NOTE: json.dumps({section: usual})}
         return {**spec, section: {**usual, **change}, "Labels": labels}
 
     yield engine.update_swarm(change_and_note, attempted=f"change {section} of the swarm's settings")
@@ -40,14 +38,14 @@ def changed_settings(engine: Engine, section: str, change: t.Mapping[str, t.Any]
 
 def are_changed(engine: Engine) -> bool:
     """Whether an interrupted run has left settings changed."""
-    return NOTE in (engine.swarm()["Spec"].get("Labels") or {})
+    return SETTINGS_NOTE in (engine.swarm()["Spec"].get("Labels") or {})
 
 
 def put_back(engine: Engine) -> bool:
     """Put back what is changed of the settings. Returns whether there was anything."""
     labels = dict(engine.swarm()["Spec"].get("Labels") or {})
-    if NOTE not in labels:
+    if SETTINGS_NOTE not in labels:
         return False
-    usual = {**json.loads(labels.pop(NOTE)), "Labels": labels}
+    usual = {**json.loads(labels.pop(SETTINGS_NOTE)), "Labels": labels}
     engine.update_swarm(lambda spec: {**spec, **usual}, attempted="restore the original swarm settings")
     return True

@@ -38,6 +38,7 @@ from ...raft.seal import RaftKeys
 from ...raft.snapshot import newest_snapshot_index
 from ...raft.workloads import StoredWorkloads, api_service, api_task, stored_workloads
 from ...results.forced_cluster import Findings, Peer, ReplacedState, TakenOver
+from ...results.info import CONFIGURATION
 from ...state.directory import utc_stamp
 from ...state.facts import StateFacts
 from ...state.kept_key import read_key_file
@@ -48,7 +49,7 @@ from ...wait import wait_for
 from ..hosts.forwarding import own_addresses
 from ..hosts.restart import heal_down_node
 from ..hosts.standalone import remember_containers, start_containers
-from ..hosts.startable import CONFIGURATION, require_startable
+from ..hosts.startable import require_startable
 from ..workloads.half_prepared import remove_half_prepared
 from ..workloads.hold import hold
 from . import settings_file

@@ -18,20 +18,20 @@ import string
 import time
 import typing as t
 
-from ...engine.hold_label import HOLD, Hold, without_hold
 from ...engine.host_storage import HostStorage
-from ...engine.impact import Event, Impact, impact_of
 from ...engine.model import Json, Task
-from ...engine.parking import NO_PLATFORM, PARKED, Parking, Slot, without_parking
 from ...engine.placement import ENDED, REPLACED, Place, qualifies
 from ...engine.storage import Policy, mounts_of
-from ...engine.workload import Workloads
 from ...moment import moment
 from ...raft import edits
 from ...raft.workloads import StoredWorkloads, api_node, api_service, api_task, has_container, has_other_spec, is_plugin
 from ...workloads.current_copy import Stay
 from ...workloads.data_location import DataLocator
+from ...workloads.impact import Event, Impact, impact_of
 from ...workloads.node_map import Machine, successor_of
+from ...workloads.overrides.hold_label import HOLD, Hold, without_hold
+from ...workloads.overrides.parking_label import NO_PLATFORM, PARKED, Parking, Slot, without_parking
+from ...workloads.workload import Workloads
 from .renaming import Renaming
 
 _REASON = "parked after a forced new cluster; the playbook quorate.swarm.bring_nodes_back releases it"

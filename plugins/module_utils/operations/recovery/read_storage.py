@@ -17,10 +17,10 @@ from ...data.restore_records import RestoreRecords
 from ...engine.client import PATIENT, Engine
 from ...engine.host_storage import HostStorage, TaskContainer
 from ...engine.model import Json
-from ...engine.workload import shared_storage, volumes_of
 from ...errors import Unreachable, Unsettled
 from ...module import Host
 from ...moment import moment
+from ...workloads.workload import shared_storage, volumes_of
 
 _LABEL = "com.docker.swarm."
 

@@ -13,20 +13,20 @@ import functools
 import time
 import typing as t
 
-from ...engine.hold_label import HOLD, Hold, with_hold, without_hold
 from ...engine.host_storage import HostStorage
 from ...engine.model import Json, Node
-from ...engine.parking import GATE, Parking, without_parking
 from ...engine.placement import REPLACED
 from ...engine.previous_spec import forget_previous_spec
 from ...engine.storage import Policy
-from ...engine.workload import read_workloads
 from ...errors import ELECTION_ERRORS
 from ...module import Host
 from ...moment import moment_text
 from ...results.unpark import Replica, UnparkResult
 from ...wait import wait_for, watch
+from ...workloads.overrides.hold_label import HOLD, Hold, with_hold, without_hold
+from ...workloads.overrides.parking_label import GATE, Parking, without_parking
 from ...workloads.parked_service import ParkedService, State, Verdict
+from ...workloads.workload import read_workloads
 from ..workloads.hold import REPORTED, release_leftovers
 from .park import bind_paths
 from .read_storage import read_storage

@@ -13,7 +13,6 @@ from ...module import Host
 
 #: The leader's heartbeat names an entry that this member once acknowledged, and now lacks (etcd raft/log.go, commitTo).
 _BEHIND = re.compile(r"tocommit\((\d+)\) is out of range \[lastIndex\((\d+)\)\]")
-_OF_SWARM = re.compile(r"^panic|^fatal error|cluster|swarm")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -41,11 +40,6 @@ def logged_rollback(host: Host, last_index: int) -> Rollback | None:
 def last_crash(host: Host) -> str:
     """The message with which the engine has ended; empty if it logged none."""
     return journal.last_failure(host.run, _unit(host))
-
-
-def is_of_swarm(message: str) -> bool:
-    """Whether the swarm state may be the cause of a crash with this message."""
-    return bool(_OF_SWARM.search(message))
 
 
 def _unit(host: Host) -> str:

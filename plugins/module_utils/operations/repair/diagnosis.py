@@ -14,16 +14,18 @@ from ...address import host_of
 from ...engine.client import PATIENT
 from ...errors import BadArchive, MissingLibrary, Refused, SwarmError, Unreachable, Unsettled, WrongKey
 from ...file_names import DOCKER_STATE, NO_WAL, TASK_DATABASE, WAL
+from ...host.journal import is_of_swarm
 from ...module import Host
 from ...raft import store as raft_store
 from ...raft import wal
 from ...results.backup_info import RaftMember
+from ...results.info import ADDRESS, CONFIGURATION
 from ...results.repair import Damage, IdentityRequest, LogEnd, Loss, Method, Obstacle, RepairResult
 from ...state import node_keys
 from ...state.network_settings import NetworkSettings
 from ...state.suspension import current_state, suspended_quarantines
 from ...state.task_database import task_database_damage
-from ..hosts.startable import ADDRESS, CONFIGURATION, start_problems
+from ..hosts.startable import start_problems
 from . import crashes, files
 from .loss import loss_of
 from .stored import ATTEMPTED, StoredState
@@ -206,7 +208,7 @@ class Diagnosis:
         elif self.state == "daemon_down" and self._host.daemon.has_failed():
             crash = crashes.last_crash(self._host)
             message = f'the engine has crashed with "{crash}"' if crash else "the engine has crashed"
-            self.discards_tasks = not crash or crashes.is_of_swarm(crash)
+            self.discards_tasks = not crash or is_of_swarm(crash)
         else:
             return
         repair = "restart the engine without its task database" if self.discards_tasks else "restart the engine"

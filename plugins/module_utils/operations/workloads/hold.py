@@ -16,19 +16,19 @@ import time
 import typing as t
 
 from ...engine.client import Engine
-from ...engine.hold_label import HOLD, Hold, with_hold, without_hold
-from ...engine.impact import Effect, Impact
 from ...engine.model import Json, Task
-from ...engine.overlooked import nodes_with_room, waiting_tasks
-from ...engine.parking import PARKED
 from ...engine.placement import REPLACED, is_active
 from ...engine.previous_spec import forget_previous_spec
 from ...engine.storage import Policy, local_data
-from ...engine.workload import read_workloads
 from ...errors import ELECTION_ERRORS, TimedOut
 from ...moment import moment, moment_text
 from ...wait import watch
-from ..nodes.rules import IN_MAINTENANCE
+from ...workloads.impact import Effect, Impact
+from ...workloads.node_rules import IN_MAINTENANCE
+from ...workloads.overlooked import nodes_with_room, waiting_tasks
+from ...workloads.overrides.hold_label import HOLD, Hold, with_hold, without_hold
+from ...workloads.overrides.parking_label import PARKED
+from ...workloads.workload import read_workloads
 
 #: Seconds after which the managers know of every task that has stopped on a node that is ready.
 REPORTED = 30.0

@@ -5,22 +5,15 @@
 
 from __future__ import annotations
 
-import re
 import typing as t
 
 from ...engine.client import Engine
 from ...engine.model import Task
 from ...errors import ELECTION_ERRORS, TimedOut
-from ...moment import moment
+from ...moment import moment, seconds_of
 from ...results.interruption import Interruption
 from ...wait import watch
 from .hold import PLACED_IN, replace_overlooked
-
-
-def seconds_of(timestamp: str) -> float:
-    """Seconds since 1970 of a time of the Engine API, which is in UTC; 0 for none."""
-    match = re.fullmatch(r"([^.]{19})(\.\d+)?Z", timestamp)
-    return moment(f"{match[1]}Z") + float(match[2] or 0) if match else 0.0
 
 
 def drained_from(tasks: t.Iterable[Task], node_id: str, since: str) -> list[Task]:

@@ -16,19 +16,19 @@ import time
 import typing as t
 
 from ...engine.client import Engine
-from ...engine.hold_label import HOLD, Hold, with_hold
-from ...engine.impact import Effect, Event, Fate, impact_of
 from ...engine.model import Json, Task
-from ...engine.parking import PARKED
 from ...engine.placement import ENDED, REPLACED, qualifies
 from ...engine.storage import Policy
-from ...engine.workload import Workloads, read_workloads, shared_storage
 from ...errors import ELECTION_ERRORS, TimedOut
 from ...moment import moment_text
 from ...results.hold import HoldResult
 from ...wait import wait_for, watch
 from ...workloads.data_location import has_started
-from ...workloads.placing_label import PLACING
+from ...workloads.impact import Effect, Event, Fate, impact_of
+from ...workloads.overrides.hold_label import HOLD, Hold, with_hold
+from ...workloads.overrides.parking_label import PARKED
+from ...workloads.overrides.placing_label import PLACING
+from ...workloads.workload import Workloads, read_workloads, shared_storage
 from .hold import REPORTED, Held, release
 
 #: Seconds after which a new leader lists every node as ready or down, with a margin.

@@ -14,7 +14,6 @@ Every temporary change is written together with a label that records it, so that
 from __future__ import annotations
 
 import collections
-import json
 import typing as t
 
 from ...engine.client import Engine
@@ -22,50 +21,19 @@ from ...engine.creation import is_restarted
 from ...engine.model import Task
 from ...errors import OutOfSequence, Unsettled, UpdateFailed
 from ...wait import wait_for
-from ...workloads.placing_label import PLACING, VERSION, placing_record, recorded_slots
-from ..nodes.rules import changed_spec
+from ...workloads.node_rules import changed_spec
+from ...workloads.overrides.placing_label import (
+    VERSION,
+    Slots,
+    confined,
+    recorded_slots,
+    without_placing,
+)
 
 Json = t.Dict[str, t.Any]
-#: The ID of a node for each slot.
-Slots = t.Mapping[int, str]
 
 #: Label of a node that was active before it was paused here. Its value is the version.
 PAUSED = "quorate.swarm.placing-paused"
-
-
-def without_placing(spec: Json) -> Json:
-    """A spec without the temporary changes of an unfinished run."""
-    record = placing_record(spec)
-    if record is None:
-        return spec
-    labels = {name: value for name, value in spec["Labels"].items() if name != PLACING}
-    return _changed(spec, labels, record["replicas"], record["placement"])
-
-
-def confined(spec: Json, slots: Slots, placed: Slots, node_ids: t.Iterable[str], *, per_node: int = 0) -> Json:
-    """The temporary spec with which a service has the tasks C(placed), on its way to C(slots).
-
-    Args:
-        spec: The final spec.
-        node_ids: All nodes of the swarm. Constraints have no "or", so several nodes are chosen by excluding the others.
-        per_node: The limit of replicas per node; by default what C(placed) needs.
-    """
-    placement = spec["TaskTemplate"].get("Placement") or {}
-    record = {"version": VERSION, "replicas": len(slots), "placement": placement, "nodes": slots}
-    counts = collections.Counter(placed.values())
-    added = [f"node.id!={node_id}" for node_id in sorted(node_ids) if counts and node_id not in counts]
-    temporary = {
-        **placement,
-        "Constraints": [*(placement.get("Constraints") or ()), *added],
-        "MaxReplicas": per_node or max(counts.values(), default=0),
-    }
-    labels = {**(spec.get("Labels") or {}), PLACING: json.dumps(record, sort_keys=True)}
-    return _changed(spec, labels, len(placed), temporary)
-
-
-def _changed(spec: Json, labels: Json, replicas: int, placement: Json) -> Json:
-    template = {**spec["TaskTemplate"], "Placement": placement}
-    return {**spec, "Labels": labels, "Mode": {"Replicated": {"Replicas": replicas}}, "TaskTemplate": template}
 
 
 def occupied_slots(spec: Json, tasks: t.Iterable[Task]) -> dict[int, str]:

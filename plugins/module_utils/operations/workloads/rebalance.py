@@ -13,18 +13,18 @@ import dataclasses
 import fnmatch
 import typing as t
 
-from ...engine.impact import Event, Fate, Impact, impact_of
-from ...engine.model import Task
+from ...engine.model import Task, replicas_of
 from ...engine.placement import is_active
 from ...engine.storage import Policy
 from ...engine.survey import survey
-from ...engine.workload import read_workloads
 from ...errors import ELECTION_ERRORS, Refused, SwarmError, Unsettled, UpdateFailed
 from ...host.critical import uninterrupted
 from ...module import Host
 from ...parsing.object_names import parse_object_name
 from ...results.rebalance import ServiceBalance
 from ...wait import wait_for
+from ...workloads.impact import Event, Fate, Impact, impact_of
+from ...workloads.workload import read_workloads
 from .hold import forced
 from .spread import Spread, judge
 
@@ -68,10 +68,6 @@ def has_label(service: Json, wanted: str) -> bool:
     key, equals, value = (part.strip() for part in wanted.partition("="))
     labels = service["Spec"].get("Labels") or {}
     return key in labels and (not equals or labels[key].strip() == value)
-
-
-def replicas_of(spec: Json) -> int:
-    return int(spec["Mode"]["Replicated"].get("Replicas") or 0)
 
 
 def scaled_up(spec: Json, more: int) -> Json:

@@ -14,17 +14,17 @@ import typing as t
 
 from ...engine.client import Engine
 from ...engine.model import Json
-from ...engine.restoring_label import with_constraints
 from ...errors import ELECTION_ERRORS, Refused, SwarmError, UpdateFailed
 from ...module import Host
 from ...moment import moment_text
 from ...results.send_back import SendBackResult
 from ...wait import wait_for
 from ...workloads.data_location import data_label
-from ...workloads.placing_label import recorded_slots
+from ...workloads.node_rules import changed_spec
+from ...workloads.overrides.placing_label import confined, recorded_slots, without_placing
+from ...workloads.overrides.restoring_label import with_constraints
 from ...workloads.sending_back import can_move_alone, why_unmovable
-from ..nodes.rules import changed_spec
-from .place import Placer, confined, occupied_slots, resume_nodes, without_placing, write_spec
+from .place import Placer, occupied_slots, resume_nodes, write_spec
 
 
 @dataclasses.dataclass(frozen=True)

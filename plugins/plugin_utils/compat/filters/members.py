@@ -11,8 +11,8 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes import rules
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads import node_rules
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.filters.plays import (
     Addresses,
     Infos,
@@ -156,11 +156,13 @@ def rejoin_plan(infos: Infos, *, target: str, addresses: Addresses, even_if_heal
     listed = {node.id: node for node in play.infos[str(through.host)].nodes}
     going = [listed[node_id] for node_id in step.replaces if node_id in listed]
     # One entry stays until the new node has its labels and availability.
-    kept = sorted(going, key=rules.is_unconfigured)[:1]
+    kept = sorted(going, key=node_rules.is_unconfigured)[:1]
     if not step.rejoin:
         result.update(leave=False, join=False, why="it is a reachable manager, and former nodes of it are left")
         kept = [
-            node for node in kept if rules.is_unconfigured(listed[info.node_id]) and not rules.is_unconfigured(node)
+            node
+            for node in kept
+            if node_rules.is_unconfigured(listed[info.node_id]) and not node_rules.is_unconfigured(node)
         ]
     return {
         **result,
@@ -183,7 +185,7 @@ def succession(nodes: t.Sequence[Json], *, node_id: str, former: t.Sequence[Json
         for node in decode(list[Node], former, "former", partial=True)
         if node.hostname == listed[node_id].hostname
     }
-    spec, replaced = rules.succession(list({**listed, **named}.values()), listed[node_id], list(named))
+    spec, replaced = node_rules.succession(list({**listed, **named}.values()), listed[node_id], list(named))
     return {
         "give": {name.lower(): value for name, value in spec.items()},
         "remove": encode(node_refs(node for node in replaced if node.id in listed)),

@@ -9,11 +9,11 @@ import collections
 import shlex
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.hold_label import Hold
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Effect, unpinned
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.parking import PARKED
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.restoring_label import RESTORING
-from ansible_collections.quorate.swarm.plugins.module_utils.workloads.placing_label import PLACING
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Effect, unpinned
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.hold_label import Hold
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.parking_label import PARKED
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.placing_label import PLACING
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import RESTORING
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import data, task_causes, tasks
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import (
     DataService,

@@ -10,7 +10,7 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes import change as node
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes import maintenance
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.rules import Absence, Visit
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import Absence, Visit
 from ansible_collections.quorate.swarm.plugins.modules import swarm_maintenance
 from ansible_collections.quorate.swarm.tests.unit.conftest import RunModule
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import (

@@ -6,9 +6,9 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.restoring_label import with_restoring
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads.place import confined
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.placing_label import confined
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import with_restoring
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.live_restore import LiveRestore, ServiceStep
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.succession import Succession
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import app, copy_of, data_play, point_of, swarm_of, use

@@ -19,7 +19,6 @@ import requests.exceptions
 from ansible_collections.quorate.swarm.plugins.module_utils.archive import pruning, verification, writing
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.retention import Pruning
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Impact
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import (
     BadArchive,
@@ -44,6 +43,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.raft import store as
 from ansible_collections.quorate.swarm.plugins.module_utils.state import certificates
 from ansible_collections.quorate.swarm.plugins.module_utils.state.directory import StateDir
 from ansible_collections.quorate.swarm.plugins.module_utils.state.node_keys import fingerprint
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Impact
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import FakeApi, api_node, managers
 from ansible_collections.quorate.swarm.tests.unit.fake_host import (
     KEY,

@@ -16,11 +16,11 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.module_utils.host import data_root
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts import startable
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts.startable import (
-    CONFIGURATION,
     require_startable,
     start_problems,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import store, wal
+from ansible_collections.quorate.swarm.plugins.module_utils.results.info import CONFIGURATION
 from ansible_collections.quorate.swarm.plugins.module_utils.state import certificates
 from ansible_collections.quorate.swarm.tests.unit import real_states
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_info

@@ -7,13 +7,15 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.client import Engine
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.hold_label import Hold, with_hold, without_hold
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.constraints import (
-    carry_over,
-    with_node_replaced,
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.constraints import carry_over
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import succession
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.hold_label import (
+    Hold,
+    with_hold,
+    without_hold,
 )
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.rules import succession
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.replaced_constraints import with_node_replaced
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_node, api_service, api_task
 
 JOB = {"ReplicatedJob": {"TotalCompletions": 1}}

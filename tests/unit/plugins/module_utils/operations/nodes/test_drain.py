@@ -9,9 +9,9 @@ from typing import Any, Sequence
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, Task
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes import drain
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_node, api_service, api_task, managers
 from ansible_collections.quorate.swarm.tests.unit.workloads import workloads
 

@@ -13,11 +13,11 @@ import json
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.restoring_label import with_restoring
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.objects import bring_back as operation
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.lookup import Lookup, PastTask
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.past import PastObject
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.protobuf import message
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import with_restoring
 from ansible_collections.quorate.swarm.plugins.modules import swarm_bring_back
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import FakeSwarm, api_node, api_service, managers
 from ansible_collections.quorate.swarm.tests.unit.fake_scheduler import FakeScheduler

@@ -10,9 +10,9 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.client import Engine
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import SETTINGS_NOTE
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import EngineError
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery.changed_settings import (
-    NOTE,
     changed_settings,
     put_back,
 )
@@ -40,7 +40,7 @@ def test_they_are_changed_for_the_time_of_the_block(specs: list[dict[str, Any]])
     with changed_settings(Engine(), "Raft", {"SnapshotInterval": 1}) as index:
         assert index == 7
         assert specs[-1]["Raft"] == {**USUAL, "SnapshotInterval": 1}
-        assert set(specs[-1]["Labels"]) == {"mine", NOTE}
+        assert set(specs[-1]["Labels"]) == {"mine", SETTINGS_NOTE}
     assert (specs[-1], len(specs)) == (SPEC, 3)
 
 

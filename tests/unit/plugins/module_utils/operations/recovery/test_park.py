@@ -15,7 +15,6 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage 
     HostStorage,
     TaskContainer,
 )
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.parking import Parking
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import Policy
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery.park import ParkingPlan
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import edits
@@ -28,6 +27,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.raft.workloads impor
     stored_workloads,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.parking_label import Parking
 from ansible_collections.quorate.swarm.tests.unit import real_states
 
 FRESH = HostStorage("m1")

@@ -9,7 +9,6 @@ from typing import Any, Callable
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event, Fate, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import TimedOut
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads.move_first import (
@@ -18,6 +17,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads
     kept_off,
     move_first,
 )
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, Fate, impact_of
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_service, api_task
 from ansible_collections.quorate.swarm.tests.unit.plugins.conftest import Clock
 from ansible_collections.quorate.swarm.tests.unit.workloads import running, workloads

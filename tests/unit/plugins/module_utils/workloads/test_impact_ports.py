@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event, impact_of
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.workload import without_secrets
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, impact_of
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import without_secrets
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_node, api_service
 from ansible_collections.quorate.swarm.tests.unit.workloads import running, workloads
 

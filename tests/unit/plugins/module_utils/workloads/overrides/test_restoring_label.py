@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine import restoring_label as label
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides import restoring_label as label
 from ansible_collections.quorate.swarm.tests.unit import workloads
 from ansible_collections.quorate.swarm.tests.unit.workloads import database
 

@@ -1,26 +1,21 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keep the stop of an engine from overlapping with what another run does to the swarm."""
+"""Refuse to stop or remove a node while the labels of a swarm show that another run needs it. Pure."""
 
 from __future__ import annotations
 
-import time
 import typing as t
 
-from ...engine.client import Engine
-from ...engine.model import Json, Node
-from ...engine.restoring_label import being_restored, excluded_nodes, restored_point
-from ...errors import Refused
-from ...moment import moment
-from ..workloads.outage import seconds_of
-from ..workloads.place import recorded_slots
-from .rules import Absence
+from ..engine.model import Json, Node
+from ..errors import Refused
+from ..moment import moment, seconds_of
+from .node_rules import Absence
+from .overrides.placing_label import recorded_slots
+from .overrides.restoring_label import being_restored, excluded_nodes, restored_point
 
 #: Seconds after which a label is taken for that of an interrupted run.
 _ABANDONED = 3600
-#: Seconds from a run's last write to a manager's node until the swarm lists that manager as unreachable.
-_STOP_SHOWS_IN = 5
 
 
 def restore_in_progress(attempted: str, services: t.Iterable[Json]) -> Refused | None:
@@ -55,19 +50,3 @@ def run_in_progress(attempted: str, nodes: t.Iterable[Node], services: t.Iterabl
             return Refused(attempted, cause, remedy, nodes=[node.name])
     recent = (each for each in services if "UpdatedAt" not in each or now - seconds_of(each["UpdatedAt"]) < _ABANDONED)
     return restore_in_progress(attempted, recent)
-
-
-def wait_for_earlier_stop(engine: Engine, node_id: str) -> None:
-    """Wait until a manager that another run is about to stop shows as unreachable. The caller checks the quorum next.
-
-    Every run writes to the node of a manager directly before it stops that manager, and then calls this. The raft log orders
-    these writes, so of two runs, only the later one waits.
-    """
-    entries = {each["ID"]: each for each in engine.node_objects() if each.get("ManagerStatus") and "UpdatedAt" in each}
-    own = entries.get(node_id)
-    if own is None:
-        return
-    earlier = [each for each in entries.values() if each["Version"]["Index"] < own["Version"]["Index"]]
-    ages = [seconds_of(own["UpdatedAt"]) - seconds_of(each["UpdatedAt"]) for each in earlier]
-    if ages and min(ages) < _STOP_SHOWS_IN:
-        time.sleep(_STOP_SHOWS_IN - max(0, min(ages)))

@@ -13,7 +13,7 @@ import dataclasses
 import json
 import typing as t
 
-from .model import Json
+from ...engine.model import Json
 
 HOLD = "quorate.swarm.hold"
 VERSION = 1

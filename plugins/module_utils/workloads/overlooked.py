@@ -11,8 +11,8 @@ from __future__ import annotations
 
 import collections
 
-from .model import Json, Task
-from .placement import rooms
+from ..engine.model import Json, Task
+from ..engine.placement import rooms
 from .workload import Workloads
 
 

@@ -8,8 +8,8 @@ from __future__ import annotations
 import json
 import typing as t
 
-from .model import Json
-from .placement import constraints_of
+from ...engine.model import Json
+from ...engine.placement import constraints_of
 from .record_label import record_in
 
 RESTORING = "quorate.swarm.restoring"

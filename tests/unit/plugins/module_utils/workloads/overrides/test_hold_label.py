@@ -8,7 +8,12 @@ import copy
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.hold_label import HOLD, Hold, with_hold, without_hold
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.hold_label import (
+    HOLD,
+    Hold,
+    with_hold,
+    without_hold,
+)
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import FIXTURES
 from ansible_collections.quorate.swarm.tests.unit.workloads import database
 

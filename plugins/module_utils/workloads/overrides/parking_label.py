@@ -10,8 +10,8 @@ import dataclasses
 import json
 import typing as t
 
-from .model import Json
-from .storage import LocalData, Policy, local_data
+from ...engine.model import Json
+from ...engine.storage import LocalData, Policy, local_data
 
 PARKED = "quorate.swarm.parked"
 VERSION = 1

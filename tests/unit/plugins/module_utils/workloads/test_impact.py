@@ -9,10 +9,10 @@ import itertools
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.hold_label import Hold, with_hold
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import Event, Fate, impact_of, unpinned
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import Policy
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, Fate, impact_of, unpinned
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.hold_label import Hold, with_hold
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_node, api_service
 from ansible_collections.quorate.swarm.tests.unit.workloads import database, running, volume, workloads
 

@@ -12,7 +12,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import (
     Refused,
 )
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.rules import (
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import (
     changed_spec,
     demotion_reasons,
     find_node,

@@ -10,12 +10,12 @@ import dataclasses
 import enum
 import typing as t
 
+from ..engine.model import Json, Node, Task, is_job
+from ..engine.placement import may_run, most_per_node, qualifies, rooms
+from ..engine.storage import LocalData, is_anonymous, mounts_of
 from ..errors import Refused
-from .hold_label import HOLD, Hold, without_hold
-from .model import Json, Node, Task, is_job
-from .parking import PARKED
-from .placement import may_run, most_per_node, qualifies, rooms
-from .storage import LocalData, is_anonymous, mounts_of
+from .overrides.hold_label import HOLD, Hold, without_hold
+from .overrides.parking_label import PARKED
 from .workload import Workloads
 
 #: States of a service update that has come to its end.

@@ -12,10 +12,9 @@ import re
 import typing as t
 from pathlib import Path
 
-from .hold_label import Hold, without_hold
-from .model import Json, Node, Task
-from .placement import Place, is_active
-from .storage import (
+from ..engine.model import Json, Node, Task
+from ..engine.placement import Place, is_active
+from ..engine.storage import (
     BACKUP,
     LocalData,
     Policy,
@@ -26,9 +25,10 @@ from .storage import (
     local_data,
     mounts_of,
 )
+from .overrides.hold_label import Hold, without_hold
 
 if t.TYPE_CHECKING:  # planners import this file, and need not load the Docker SDK
-    from .client import Engine
+    from ..engine.client import Engine
 
 MOUNTS = Path("/proc/mounts")
 

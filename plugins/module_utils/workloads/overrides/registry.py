@@ -7,10 +7,11 @@ from __future__ import annotations
 
 import typing as t
 
-from ...engine.hold_label import without_hold
-from ...engine.parking import without_parking
-from ...engine.restoring_label import without_restoring
-from .place import Json, without_placing
+from .hold_label import without_hold
+from .parking_label import without_parking
+from .placing_label import without_placing
+from .record_label import Json
+from .restoring_label import without_restoring
 
 
 def lasting_spec(spec: t.Mapping[str, t.Any]) -> Json:

@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...errors import Refused
+from ..errors import Refused
 
 #: Labels with this prefix record the state of our own operations on one node, and are not passed on.
 OWN_LABELS = "quorate.swarm."

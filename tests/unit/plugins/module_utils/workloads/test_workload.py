@@ -7,10 +7,10 @@ from __future__ import annotations
 import json
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
-from ansible_collections.quorate.swarm.plugins.module_utils.engine import workload
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.client import Engine
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.impact import unpinned
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import WorkloadInfo
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads import workload
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import unpinned
 from ansible_collections.quorate.swarm.tests.unit.controller import decode
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_service
 from ansible_collections.quorate.swarm.tests.unit.workloads import database, running, volume, workloads

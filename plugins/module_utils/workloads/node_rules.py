@@ -8,10 +8,11 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...engine.model import Node, find_nodes
-from ...engine.quorum import Reason, majority, managers_of
-from ...errors import Refused
-from ...workloads.node_map import Machine, former_nodes
+from ..engine.model import Node, find_nodes
+from ..engine.quorum import Reason, majority, managers_of
+from ..errors import Refused
+from .node_map import Machine, former_nodes
+from .workload import Workloads
 
 Json = t.Mapping[str, t.Any]
 
@@ -19,6 +20,8 @@ Json = t.Mapping[str, t.Any]
 IN_MAINTENANCE = "quorate.swarm.maintenance"
 #: Label of a node that has had one, see Visit.
 MAINTAINED = "quorate.swarm.maintained"
+#: Seconds for which a running job is waited for although the user has allowed to go on.
+SHORT_JOB = 15
 
 
 @dataclasses.dataclass(frozen=True)
@@ -236,3 +239,13 @@ def is_unconfigured(node: Node) -> bool:
 def _is_waiting(node: Node) -> bool:
     """Whether a node is as it was when it joined paused, so that it got no task before it replaced another node."""
     return not node.labels and node.availability == "pause"
+
+
+def as_in_service(workloads: Workloads) -> Workloads:
+    """The workloads with the availability that nodes in maintenance will have again."""
+    places = []
+    for place in workloads.places:
+        absence = Absence.of(place.node.labels)
+        node = dataclasses.replace(place.node, availability=absence.availability) if absence else place.node
+        places.append(place.with_node(node))
+    return dataclasses.replace(workloads, places=places)

@@ -9,7 +9,7 @@ import contextlib
 import json
 import typing as t
 
-from ..errors import Refused
+from ...errors import Refused
 
 Json = t.Dict[str, t.Any]
 

@@ -7,7 +7,7 @@ Usage: .venv/bin/python tools/run_matrix.py [GROUP...] [--only VERSION...] [--wh
 
 The groups are core (ansible-core: playbooks, unit tests and sanity, and with the oldest and the newest the demonstration,
 which backs up an autolocked swarm of three managers, loses them and restores it), engine (Docker Engine: the demonstration
-and scenarios), sdk (Docker SDK for Python: modules against a real engine, and the unit tests of what talks to it) and galaxy
+and scenarios), sdk (Docker SDK for Python: modules against a real engine, and the unit tests of what talks to it), python (the oldest of a node) and galaxy
 (what Galaxy checks when a collection is imported). Without a GROUP all of them run, one cell after the other. The table has
 the last result of each cell, kept in tests/results/tested_versions.json, so that they need not all run at once. The exit status is 0
 when no cell of this run failed.
@@ -29,22 +29,11 @@ from subprocess import CalledProcessError
 from typing import Any
 from xml.etree import ElementTree
 
+from checks.distribution import build
+from checks.linters import sanity
+from checks.running import BUILD, Outcome, StepFailed, as_root, count_cases, prepare_home, run, tool_environment
+from checks.suites import playbooks, pytest_run, units, units_of_nodes
 from environments import CORES, MissingPython, core_environment, environment
-from run_checks import (
-    BUILD,
-    Outcome,
-    StepFailed,
-    as_root,
-    build,
-    count_cases,
-    playbooks,
-    prepare_home,
-    pytest_run,
-    run,
-    sanity,
-    tool_environment,
-    units,
-)
 from stage import COPY, ROOT, stage
 
 MATRIX = BUILD / "matrix"
@@ -126,6 +115,13 @@ def core_cells() -> Iterator[Cell]:
         yield Cell("core", version, "no secret in output, results, arguments or files", secrets)
 
 
+def python_cells() -> Iterator[Cell]:
+    def test() -> tuple[Outcome, str]:
+        return units_of_nodes(), "3.8"
+
+    yield Cell("python", "3.8", "unit tests of the code that runs on nodes", test)
+
+
 def demonstrate(*arguments: str, environment: dict[str, str] | None = None) -> Outcome:
     """Run the demonstration, and count it as one test."""
     status = as_root(ROOT / "tools/demo/demo", *arguments, environment=environment)
@@ -188,6 +184,7 @@ def galaxy_cells() -> Iterator[Cell]:
 #: Cells that need root come last.
 GROUPS: dict[str, Callable[[], Iterator[Cell]]] = {
     "core": core_cells,
+    "python": python_cells,
     "galaxy": galaxy_cells,
     "sdk": sdk_cells,
     "engine": engine_cells,
@@ -229,7 +226,13 @@ def by_playbook(core: str) -> dict[str, str]:
 def table(cells: list[Cell], results: dict[str, Row]) -> str:
     """The page of the documentation."""
     lines = ["# Tested versions", "", "Written by `make matrix`: the last result of each test with each version.", ""]
-    titles = {"core": "ansible-core", "galaxy": "Galaxy", "sdk": "Docker SDK for Python", "engine": "Docker Engine"}
+    titles = {
+        "core": "ansible-core",
+        "python": "Python on nodes",
+        "galaxy": "Galaxy",
+        "sdk": "Docker SDK for Python",
+        "engine": "Docker Engine",
+    }
     for group, title in titles.items():
         rows = {cell: results[key(cell)] for cell in cells if cell.group == group and key(cell) in results}
         if rows:

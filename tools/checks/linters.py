@@ -1,0 +1,144 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The checks that only read the files, and ansible-test sanity."""
+
+from __future__ import annotations
+
+import re
+import sys
+from pathlib import Path
+
+import environments
+import yaml
+from environments import CORES, available_cores
+from stage import COPY, ROOT
+
+from checks.running import BUILD, HOME, VENV_BIN, Outcome, StepFailed, run
+
+#: Development code that is not part of the built collection. ruff checks it; ansible-test has other rules.
+DEVELOPMENT_DIRECTORIES = (
+    "tools",
+    "tests/faults",
+    "tests/interface",
+    "tests/kernel",
+    "tests/lab",
+    "tests/plans",
+    "tests/playbooks",
+    "tests/scenarios",
+    "tests/soak",
+    "benchmarks",
+    "docs/site",
+)
+#: What pip and ansible-test say while they install the tools of a test; it would bury the findings.
+INSTALLATION = re.compile(
+    r"( |Collecting |Processing |Installing |Successfully |Looking in |Using cached |Requirement already |Running sanity "
+    r"|WARNING: (Skipping sanity|Location|Reviewing|Using locale))"
+)
+
+
+def ruff() -> Outcome:
+    """Style and likely mistakes in all Python code."""
+    run("ruff", "check", "--quiet", ".")
+    return Outcome()
+
+
+def ruff_format() -> Outcome:
+    """Layout of all Python code."""
+    run("ruff", "format", "--check", "--quiet", ".")
+    return Outcome()
+
+
+def mypy() -> Outcome:
+    """Types of the plugins, under the name they have when installed."""
+    try:
+        run("mypy", COPY / "plugins")
+    except StepFailed as failed:
+        raise StepFailed(str(failed).replace(f"{COPY.relative_to(ROOT)}/", "")) from failed
+    return Outcome()
+
+
+def layers() -> Outcome:
+    """Imports point down the layers that pyproject.toml lists."""
+    run("lint-imports", "--no-cache", environment={"PYTHONPATH": str(BUILD)})
+    return Outcome()
+
+
+def yamllint() -> Outcome:
+    """All YAML files."""
+    run("yamllint", "--strict", ".")
+    return Outcome()
+
+
+def ansible_lint() -> Outcome:
+    """Roles, playbooks and metadata, by the profile that certified content has to pass."""
+    run("ansible-lint", "--offline", "--profile", "production", "--strict", "--nocolor", "-q", cwd=COPY)
+    return Outcome()
+
+
+def generated() -> Outcome:
+    """What is written from the specifications of the roles: their defaults, and the tables of their README files."""
+    run(sys.executable, "tools/generate.py", "--check")
+    return Outcome()
+
+
+def workflows() -> Outcome:
+    """What GitHub runs: known keys, and no way for a pull request to do more than it may."""
+    schema = ("check-jsonschema", "--builtin-schema")
+    run(*schema, "vendor.github-workflows", *(ROOT / ".github/workflows").iterdir())
+    run(*schema, "vendor.renovate", ROOT / ".github/renovate.json")
+    run("zizmor", "--quiet", "--offline", ".github")
+    jobs = yaml.safe_load((ROOT / ".github/workflows/test.yml").read_text())["jobs"]
+    if jobs["core"]["strategy"]["matrix"]["core"] != list(CORES):
+        raise StepFailed(f".github/workflows/test.yml: the job core has to run with ansible-core {', '.join(CORES)}.\n")
+    return Outcome()
+
+
+def changelog() -> Outcome:
+    """The changelog fragments."""
+    run("antsibull-changelog", "lint", cwd=COPY)
+    return Outcome()
+
+
+def documentation() -> Outcome:
+    """The documentation inside the plugins and roles: markup, links, options."""
+    run("antsibull-docs", "lint-collection-docs", "--plugin-docs", "--skip-rstcheck", ".", cwd=COPY)
+    return Outcome()
+
+
+def sanity(environment: Path = VENV_BIN.parent, copy: Path = COPY) -> Outcome:
+    """ansible-test sanity: the rules for collections, on the oldest and the newest Python, and for the matrix on all."""
+    provide_pip_bootstrap(environment)
+    exclude = [word for name in DEVELOPMENT_DIRECTORIES if (copy / name).is_dir() for word in ("--exclude", f"{name}/")]
+    # Programs, whose first line sanity does not want where no module is.
+    programs = (path.relative_to(copy) for path in copy.glob("docs/examples/**/*.py"))
+    exclude += [f"--exclude={program}" for program in programs]
+    # ansible-core 2.22.0 has pylint with a package from GitHub.
+    needed = environment.glob("lib/python*/site-packages/ansible_test/_data/requirements/sanity.*.txt")
+    skip = [f"--skip-test={path.name.split('.')[1]}" for path in needed if "@ https:" in path.read_text()]
+    ends = (environments.PYTHONS["python-3.8"], CORES[available_cores()[-1]]) if copy == COPY else ()
+    pythons = [f"--target-python={python}" for python in ends]
+    try:
+        run(environment / "bin/ansible-test", "sanity", "--color", "no", *exclude, *skip, *pythons, cwd=copy)
+    except StepFailed as failed:
+        lines = str(failed).splitlines(keepends=True)
+        raise StepFailed("".join(line for line in lines if not INSTALLATION.match(line))) from failed
+    return Outcome()
+
+
+def provide_pip_bootstrap(environment: Path = VENV_BIN.parent) -> None:
+    """Put a stand-in for the script get-pip.py where the ansible-test of a virtual environment looks before it downloads it.
+
+    ansible-test fetches that script from a server of its own, by the version of pip it wants. The stand-in installs the
+    same version from the package index, with the pip of .venv.
+    """
+    (requirements,) = environment.glob("lib/python*/site-packages/ansible_test/_internal/python_requirements.py")
+    cache = HOME / ".ansible" / "test" / "cache"
+    cache.mkdir(parents=True, exist_ok=True)
+    for version in re.findall(r"\bpip='([0-9.]+)'", requirements.read_text()):
+        (cache / f"get_pip_{version.replace('.', '_')}.py").write_text(
+            "import subprocess, sys, sysconfig\n"
+            "wanted = [word for word in sys.argv[1:] if word not in ('--no-setuptools', '--no-wheel')]\n"
+            "install = ['install', '--no-compile', '--target', sysconfig.get_path('purelib')]\n"
+            f"sys.exit(subprocess.call({list(environments.PIP)} + install + wanted))\n"
+        )

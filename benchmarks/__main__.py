@@ -4,7 +4,7 @@
 
 """Measures what the collection costs beside what people do by hand: make bench ARGS="FIGURE...", without ARGS all figures.
 
-Each figure is a module of this directory with a TITLE, an ABOUT and a function measure. Needs root.
+Each figure is a module of this directory with a function measure, and has its rows in published.py. Needs root.
 ARGS=data measures the figures of data backups; --megabytes and --files set the size of their volumes.
 """
 

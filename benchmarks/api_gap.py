@@ -2,7 +2,12 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How long the management API is blocked on the other managers while one is backed up."""
+"""How long the management API is blocked on the other managers while one is backed up.
+
+The longest gap between answers to `GET /nodes`, polled every 0.1 s on the other two managers, while one manager is
+backed up by the playbook or simply restarted. A leader steps down before its backup. For an idle swarm, the figure is
+the polling interval.
+"""
 
 from __future__ import annotations
 
@@ -13,16 +18,6 @@ from pathlib import Path
 from common import Bench, Host, Lab, Series, of_swarm, playbook
 from helpers.backup import api_gaps, leader, wait_until_healthy
 from helpers.restore import engine_off, engine_on
-
-TITLE = "Management API blocked elsewhere"
-ABOUT = """
-The longest gap between answers to `GET /nodes`, polled every 0.1 s on the other two managers, while one manager is backed up by
-the playbook or simply restarted. A leader steps down before its backup. For an idle swarm, the figure is the polling interval.
-"""
-REMAINS = """
-Backing up a follower blocks no other manager. When the leader steps down, the others elect a new one at once, and that election
-is the only gap. A leader that is simply stopped is missed for seconds before the election starts.
-"""
 
 FOLLOWER, LEADER = "a follower", "the leader"
 #: The seconds of the undisturbed time, about those of a backup.

@@ -2,7 +2,12 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How long a restore takes until the applications answer across nodes, beside a script."""
+"""How long a restore takes until the applications answer across nodes, beside a script.
+
+The only manager is lost, and two workers survive. The time ends when the command has ended, and a web server on each
+node answers the tasks on all others by name through an overlay network. The archive is fresh. The script follows
+Docker's manual, and checks nothing.
+"""
 
 from __future__ import annotations
 
@@ -17,15 +22,6 @@ from helpers import gossip
 from quorate_lab.inventory import SSH_OPTIONS
 from quorate_lab.process import wait_until
 
-TITLE = "Restore until the applications answer"
-ABOUT = """
-The only manager is lost, and two workers survive. The time ends when the command has ended, and a web server on each node answers
-the tasks on all others by name through an overlay network. The archive is fresh. The script follows Docker's manual, and checks nothing.
-"""
-REMAINS = """
-The script's time depends on when the workers retry to join the gossip; the playbook makes them join at once. Most of its time
-goes to some twenty module calls that verify the archive, fence the managers, locate the data and check the applications.
-"""
 DEFAULT_ROUNDS = 3
 #: Arguments: the ssh command without the host, the archive, the address. The workers reconnect by themselves.
 SCRIPT = r"""

@@ -2,7 +2,12 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How the time of backup_data and restore_data grows with the bytes and the files. It also measures for data_memory."""
+"""How the time of backup_data and restore_data grows with the bytes and the files. It also measures for data_memory.
+
+Wall time of the playbooks for a volume with one file of random bytes, and for a volume with files of 1 kB in one
+directory, each beside a volume with a tenth of that. Linear growth is a ratio of 10. Each backup goes into an empty
+repository.
+"""
 
 from __future__ import annotations
 
@@ -21,11 +26,6 @@ from data_node import Controller, Node, node_of
 from quorate_lab import cgroup
 from quorate_lab.process import wait_until
 
-TITLE = "Time of a data backup and restore, by size"
-ABOUT = """
-Wall time of the playbooks for a volume with one file of random bytes, and for a volume with files of 1 kB in one directory, each
-beside a volume with a tenth of that. Linear growth is a ratio of 10. Each backup goes into an empty repository.
-"""
 DEFAULT_ROUNDS = 1
 TENTH, WHOLE = "a tenth", "the whole"
 #: Seconds and megabytes of each round, by subject.

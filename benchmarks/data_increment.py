@@ -2,18 +2,17 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How much a second data backup adds to the repository."""
+"""How much a second data backup adds to the repository.
+
+What a run of `backup_data` adds to the files of the repository, including manifest and raft archive. Between the two
+runs, new rows make the SQLite database 1 % larger.
+"""
 
 from __future__ import annotations
 
 from common import Bench, Series
 from data_node import Controller, node_of
 
-TITLE = "Size of a second data backup"
-ABOUT = """
-What a run of `backup_data` adds to the files of the repository, including manifest and raft archive. Between the two runs, new
-rows make the SQLite database 1 % larger.
-"""
 DEFAULT_ROUNDS = 1
 FIRST, SECOND = "the first backup", "the second backup"
 

@@ -1,7 +1,12 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How the planning of backups and restores grows with the number of services."""
+"""How the planning of backups and restores grows with the number of services.
+
+CPU time on the controller for a swarm of three nodes. Each service has a named volume, a volume per slot and a bind
+mount, and every third has a dump. `select` is the selection and the manifest of `backup_data`, and `restore` the plan
+of `restore_data=all`.
+"""
 
 from __future__ import annotations
 
@@ -19,11 +24,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms impo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import restore_data
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import CREATED, NODES, app, data_play, mount, stored
 
-TITLE = "Planning with many services"
-ABOUT = """
-CPU time on the controller for a swarm of three nodes. Each service has a named volume, a volume per slot and a bind mount, and
-every third has a dump. `select` is the selection and the manifest of `backup_data`, and `restore` the plan of `restore_data=all`.
-"""
 FEW, MANY = 30, 300
 
 

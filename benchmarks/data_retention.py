@@ -1,7 +1,11 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How long retention takes in a repository with very many snapshots."""
+"""How long retention takes in a repository with very many snapshots.
+
+A directory has points of 100 snapshots each that were stored without rules. The time is that of storing one more point
+with `keep_last: 2`, which removes all but one of them, with real restic.
+"""
 
 from __future__ import annotations
 
@@ -24,11 +28,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import POINTS, VOLUMES, Repository
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import point_of
 
-TITLE = "Retention with many snapshots"
-ABOUT = """
-A directory has points of 100 snapshots each that were stored without rules. The time is that of storing one more point with
-`keep_last: 2`, which removes all but one of them, with real restic.
-"""
 DEFAULT_ROUNDS = 1
 FEW, MANY, PER_POINT = 5_000, 50_000, 100
 

@@ -2,7 +2,13 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How long a database stops committing during backup_data, beside stopping it for a tar.gz."""
+"""How long a database stops committing during backup_data, beside stopping it for a tar.gz.
+
+The longest gap between acknowledged commits of SQLite, whose client commits up to 20 transfers a second. The baseline
+scales the service to 0, runs `tar czf` on the volume and scales it up, and the client reconnects. `backup_data` uses
+the method `pause`. The data compresses to less than half, and fits in the page cache. XFS is on a loop device, unless
+the machine's own file system has reflinks.
+"""
 
 from __future__ import annotations
 
@@ -14,13 +20,6 @@ from data_node import Controller, node_of
 from data_scripts import STOP_AND_TAR
 from helpers.databases import Writer
 
-TITLE = "Application stall during a data backup"
-ABOUT = """
-The longest gap between acknowledged commits of SQLite, whose client commits up to 20 transfers a second. The baseline scales
-the service to 0, runs `tar czf` on the volume and scales it up, and the client reconnects. `backup_data` uses the method
-`pause`. The data compresses to less than half, and fits in the page cache. XFS is on a loop device, unless the machine's own
-file system has reflinks.
-"""
 DEFAULT_ROUNDS = 2
 BASELINE = "scale to 0 and tar.gz"
 

@@ -2,7 +2,15 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How long backup_data and restore_data take, beside shell scripts with the same steps."""
+"""How long backup_data and restore_data take, beside shell scripts with the same steps.
+
+Wall time for an idle SQLite database on one node, without reflinks. Playbooks and scripts use a directory on the
+controller, which rclone serves through ssh. Each backup goes into an empty repository, and no ssh connection is open at
+the start. The backup script opens the repositories, archives the raft state, pauses, copies, unpauses, runs `restic
+backup --force`, stores manifest and archive, and lists the snapshots for retention. The restore script reads the
+manifest, runs `restic restore` and `sync`, stops the service, moves the data, and starts the service and waits until it
+runs.
+"""
 
 from __future__ import annotations
 
@@ -10,18 +18,6 @@ from common import Bench, Series, medians
 from data_node import Controller, node_of
 from data_scripts import BACKUP, RESTORE
 
-TITLE = "Time of a data backup and restore"
-ABOUT = """
-Wall time for an idle SQLite database on one node, without reflinks. Playbooks and scripts use a directory on the controller,
-which rclone serves through ssh. Each backup goes into an empty repository, and no ssh connection is open at the start. The backup
-script opens the repositories, archives the raft state, pauses, copies, unpauses, runs `restic backup --force`, stores manifest
-and archive, and lists the snapshots for retention. The restore script reads the manifest, runs `restic restore` and `sync`, stops
-the service, moves the data, and starts the service and waits until it runs.
-
-`restore_data` misses its goal by a fixed overhead of about ten seconds, which does not grow with the data. The script needs one ssh
-command. The playbook needs seven module calls, because the hosts check and download before a manager stops any service, and all data
-is in place before it starts one. Without the dry run, the checks between the steps and the cleanup, it still took 1.9 times as long.
-"""
 DEFAULT_ROUNDS = 3
 GOAL = 1.5
 

@@ -2,7 +2,11 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How long a manager is away while it is backed up, beside a bare restart of its engine."""
+"""How long a manager is away while it is backed up, beside a bare restart of its engine.
+
+The time from the last API answer before the stop to the first one that shows the manager ready and reachable, polled
+every 0.05 s on the host. The swarm has one manager. The module runs as Ansible packs it, without a connection.
+"""
 
 from __future__ import annotations
 
@@ -10,18 +14,6 @@ import json
 from functools import partial
 
 from common import LARGE, MEGABYTE, SMALL, Bench, Host, Series, medians, of_two_sizes, sent_module
-
-TITLE = "Downtime of a manager"
-ABOUT = """
-The time from the last API answer before the stop to the first one that shows the manager ready and reachable, polled every 0.05
-s on the host. The swarm has one manager. The module runs as Ansible packs it, without a connection.
-"""
-REMAINS = """
-Beyond the engine's own stop and start, the downtime consists of the copy and one systemd call, which checks that nothing
-started the engine meanwhile. With a large state, the start is dominated by loading the snapshot; with a small one it varies by
-a second. The snapshot is copied before the stop, which leaves only the log, whose 64 MB are mostly zeros. Compression and
-verification run after the start and share the CPUs with the starting engine.
-"""
 
 RESTART = "systemctl stop docker.socket docker.service && systemctl start docker.service"
 BY_HAND = (

@@ -1,7 +1,13 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the check of the applications adds to an operation, and how it grows."""
+"""What the check of the applications adds to an operation, and how it grows.
+
+Wall time of an operation that only inspects its hosts, with and without the check, on a healthy swarm of three managers
+and a worker. Its services have an overlay network, a published port and a volume. `added` is the difference, and
+includes the facts that the first inspection gathers for the check. The growth is CPU time on the controller, for
+synthetic facts.
+"""
 
 from __future__ import annotations
 
@@ -19,16 +25,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check i
 from ansible_collections.quorate.swarm.tests.unit.application_swarms import healthy_swarm, play_of
 from quorate_lab import Lab
 
-TITLE = "The final check of the applications"
-ABOUT = """
-Wall time of an operation that only inspects its hosts, with and without the check, on a healthy swarm of three managers and a
-worker. Its services have an overlay network, a published port and a volume. `added` is the difference, and includes the facts that
-the first inspection gathers for the check. The growth is CPU time on the controller, for synthetic facts.
-"""
-REMAINS = """
-The check starts `swarm_info` once more on every host. Here four hosts share two CPUs, and each imports Ansible's module code,
-the Docker SDK and `cryptography`.
-"""
 LIMIT_SECONDS = 3
 FEW, MANY = 30, 300
 #: Ten times as much may take ten times as long, with a margin for noise.

@@ -2,7 +2,11 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How long a backup of several swarms takes in one run, beside a backup of one."""
+"""How long a backup of several swarms takes in one run, beside a backup of one.
+
+Wall time of the backup playbook for several swarms of one manager each. The controller and all hosts share this
+machine's CPUs. For comparison, the shell script of whole_backup runs for all swarms in parallel.
+"""
 
 from __future__ import annotations
 
@@ -16,17 +20,6 @@ from helpers.backup import write_inventory
 from whole_backup import script
 
 from quorate_lab import swarm
-
-TITLE = "Several swarms in one run"
-ABOUT = """
-Wall time of the backup playbook for several swarms of one manager each. The controller and all hosts share this machine's CPUs.
-For comparison, the shell script of the previous benchmark runs for all swarms in parallel.
-"""
-REMAINS = """
-All swarms are backed up in parallel. A single backup mostly waits for ssh and the engine, so a second one costs little. Beyond
-that the two CPUs are the limit, equally for the script: six engines restart and six archives are compressed. Ansible adds one
-process per task and swarm. With separate hosts, the engines and modules do not load the controller.
-"""
 
 COUNTS = (1, 2, 4, 6)
 PLAYBOOK, SCRIPT = "playbook", "script"

@@ -2,7 +2,13 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How long it takes to upgrade the engines of a swarm, beside a loop over ssh."""
+"""How long it takes to upgrade the engines of a swarm, beside a loop over ssh.
+
+Wall time to upgrade five managers and four workers from Docker Engine 26.1 to 28.5, with packages downloaded at 10
+MB/s. Each worker runs a task that needs Docker's full 10 s to stop. The baseline loop waits for the same conditions as
+the playbook: it drains a node, waits until its tasks run elsewhere, upgrades the packages, restarts the engine, waits
+until all nodes are ready and reachable, and activates the node. The leader is last. Each run uses a new swarm.
+"""
 
 from __future__ import annotations
 
@@ -18,18 +24,6 @@ from quorate_lab.inventory import SSH_OPTIONS
 from quorate_lab.process import in_parallel
 from quorate_lab.slots import borrowed_lab
 
-TITLE = "An upgrade of all engines"
-ABOUT = """
-Wall time to upgrade five managers and four workers from Docker Engine 26.1 to 28.5, with packages downloaded at 10 MB/s. Each
-worker runs a task that needs Docker's full 10 s to stop. The baseline loop waits for the same conditions as the playbook: it
-drains a node, waits until its tasks run elsewhere, upgrades the packages, restarts the engine, waits until all nodes are ready
-and reachable, and activates the node. The leader is last. Each run uses a new swarm.
-"""
-REMAINS = """
-Unlike the loop, the playbook checks the swarm's health, queries every package manager, backs up the swarm, test-restores that
-archive with the new engine, and moves tasks before stopping them. Only the last of these is repeated per node. Packages are
-downloaded on all nodes in parallel before the first drain.
-"""
 #: Runs of each; one takes minutes.
 ROUNDS = 2
 OLD, NEW = "26.1", "28.5"

@@ -2,7 +2,11 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a backup of many swarms costs the controller, beside a play with nothing but the two calls of modules."""
+"""What a backup of many swarms costs the controller, beside a play with nothing but the two calls of modules.
+
+CPU time of the backup playbook for many swarms of three managers, with 20 forks. Stubs answer in place of the hosts, so
+only the controller's work is measured. The baseline is a play that queries each manager and backs up one per swarm.
+"""
 
 from __future__ import annotations
 
@@ -18,16 +22,6 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import enco
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup import BackupResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import SwarmInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
-
-TITLE = "Hundreds of swarms in one run"
-ABOUT = """
-CPU time of the backup playbook for many swarms of three managers, with 20 forks. Stubs answer in place of the hosts, so only
-the controller's work is measured. The baseline is a play that queries each manager and backs up one per swarm.
-"""
-REMAINS = """
-Each task costs one process per host, even where it is skipped. The playbook has one such task more than the baseline: the
-argument validation that Ansible adds to every role. Planning and reporting run once for all hosts.
-"""
 
 COUNTS = (1, 100, 300)
 #: A run of 300 swarms takes minutes, and varies little.

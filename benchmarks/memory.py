@@ -2,19 +2,17 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How much memory a backup takes of a small and of a large state."""
+"""How much memory a backup takes of a small and of a large state.
+
+Peak memory of `swarm_backup`, as reported by the kernel. Most of it is the interpreter and the libraries. A run that
+also measures the downtime reuses those backups.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
 from common import LARGE, MEGABYTE, SIZES, SMALL, Bench, Series, measured, of_two_sizes, sent_module
-
-TITLE = "Memory of a backup"
-ABOUT = """
-Peak memory of `swarm_backup`, as reported by the kernel. Most of it is the interpreter and the libraries. A run that also
-measures the downtime reuses those backups.
-"""
 
 
 def measure(bench: Bench) -> list[Series]:

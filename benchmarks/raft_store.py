@@ -2,7 +2,12 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How fast a raft store is verified, and in how much memory, beside gzip -t of its archive."""
+"""How fast a raft store is verified, and in how much memory, beside gzip -t of its archive.
+
+CPU time, including Python's startup, for raft stores of 120 MB and 20 MB with all objects in the snapshot or in the
+log. The files are in the page cache. Without a key only checksums are verified, as when choosing the most up-to-date
+manager; with the key every record is decrypted. The package `crc32c` (Debian: `python3-crc32c`) is used if installed.
+"""
 
 from __future__ import annotations
 
@@ -15,13 +20,6 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from common import MEGABYTE, ROOT, Bench, Measured, Series
-
-TITLE = "Verifying a raft store"
-ABOUT = """
-CPU time, including Python's startup, for raft stores of 120 MB and 20 MB with all objects in the snapshot or in the log. The
-files are in the page cache. Without a key only checksums are verified, as when choosing the most up-to-date manager; with the
-key every record is decrypted. The package `crc32c` (Debian: `python3-crc32c`) is used if installed.
-"""
 
 #: What a process does with a state directory: its name, and the code behind the imports.
 LEVELS = {

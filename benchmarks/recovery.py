@@ -2,7 +2,14 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How long it takes until a swarm that was lost has three managers again, beside a script that does not have to think."""
+"""How long it takes until a swarm that was lost has three managers again, beside a script that does not have to think.
+
+Wall time until all three managers are ready and reachable. Total loss: three fresh hosts with the old addresses, and an
+archive on the controller. Quorum lost: one surviving manager, and two fresh hosts with the other addresses. The script
+follows Docker's manual. It does not verify the archive, check that the other managers are down, compare the result or
+keep a copy of the old state. It cannot recover an autolocked swarm, so autolock is off. A play with only the four
+essential module calls shows their share and Ansible's.
+"""
 
 from __future__ import annotations
 
@@ -18,27 +25,6 @@ from helpers.restore import knows_of_loss, managers
 
 from quorate_lab.inventory import SSH_OPTIONS
 from quorate_lab.process import wait_until
-
-TITLE = "Recovery"
-ABOUT = """
-Wall time until all three managers are ready and reachable. Total loss: three fresh hosts with the old addresses, and an archive
-on the controller. Quorum lost: one surviving manager, and two fresh hosts with the other addresses. The script follows Docker's
-manual. It does not verify the archive, check that the other managers are down, compare the result or keep a copy of the old
-state. It cannot recover an autolocked swarm, so autolock is off. A play with only the four essential module calls shows their
-share and Ansible's.
-"""
-REMAINS = """
-After a total loss the script waits about 21 s while the engine looks for the other managers. The playbook starts the engine
-outside its swarm, which takes a second, and spends its time on module calls: it inspects all managers, transfers and verifies
-the archive, restores, and makes three calls per joining manager where the script makes one.
-
-After a lost quorum the script forces a new cluster on the running engine at once. A quarter of the playbook's time is the
-recovery module, which stops the engine, copies and verifies its state, starts it, compares the result and triggers a snapshot
-for joining managers. The rest is about twenty module calls of 0.5 to 2 s each; the script makes four. Four calls alone take
-Ansible more than half of that time, so no playbook can match the script. This matters less with a longer log: without the
-snapshot, this engine sends a joining manager 64 KB of log per second, and there is no quorum until the second manager has all
-of it.
-"""
 
 TOTAL, QUORUM, USED = "total loss", "quorum lost", "quorum lost, 320 kB written since the last snapshot"
 #: What a few deployments write: an entry that removes an object has all of it once more.

@@ -1,7 +1,13 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How long a repair takes beside a restore of the same swarm, and how its memory grows with the store."""
+"""How long a repair takes beside a restore of the same swarm, and how its memory grows with the store.
+
+Wall time of the whole playbook on the only manager of a swarm, which runs a service with a secret and a local volume.
+Both start with a stopped engine. The repair finds a torn log, and includes its test boot and the closing backup. The
+restore finds no state, and an archive on the controller. Memory is the peak of the largest process of `swarm_repair`,
+without the engines that it starts.
+"""
 
 from __future__ import annotations
 
@@ -24,14 +30,6 @@ from common import (
 )
 from helpers import damage
 from helpers.restore import engine_off
-
-TITLE = "Repair"
-ABOUT = """
-Wall time of the whole playbook on the only manager of a swarm, which runs a service with a secret and a local volume. Both
-start with a stopped engine. The repair finds a torn log, and includes its test boot and the closing backup. The restore
-finds no state, and an archive on the controller. Memory is the peak of the largest process of `swarm_repair`, without the
-engines that it starts.
-"""
 
 
 def tear(host: Host) -> None:

@@ -2,7 +2,14 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether cold backups survive a busy machine and downtimes around the heartbeat timeout."""
+"""Whether cold backups survive a busy machine and downtimes around the heartbeat timeout.
+
+The `backup` playbook with `backup_method=cold` on a follower of an autolocked swarm of three managers. Busy loops take
+the processors that other work leaves idle. A delay before the engine's start sweeps the downtime across the heartbeat
+timeout, which expires 8.5 to 16.5 s after the stop. A round fails if the playbook fails, or if any node is not ready
+and reachable when it ends. *Marked down* comes from the leader's events. *Healed* means that the node stayed down and
+the backup restarted its engine again.
+"""
 
 from __future__ import annotations
 
@@ -18,13 +25,6 @@ from helpers.backup import fill, is_healthy, leader, node_id, wait_until_healthy
 
 from quorate_lab import Host, Lab
 
-TITLE = "Cold backups under load"
-ABOUT = """
-The `backup` playbook with `backup_method=cold` on a follower of an autolocked swarm of three managers. Busy loops take the
-processors that other work leaves idle. A delay before the engine's start sweeps the downtime across the heartbeat timeout,
-which expires 8.5 to 16.5 s after the stop. A round fails if the playbook fails, or if any node is not ready and reachable when it ends.
-*Marked down* comes from the leader's events. *Healed* means that the node stayed down and the backup restarted its engine again.
-"""
 DEFAULT_ROUNDS = 30
 #: Seconds of downtime that the first and the last round aim at.
 SHORTEST, LONGEST = 6.0, 18.0

@@ -2,7 +2,14 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether restores succeed every time, and take about the same time."""
+"""Whether restores succeed every time, and take about the same time.
+
+The `restore` playbook, on a new lab each time: all three managers of an autolocked swarm are lost, a worker survives,
+and three managers and a second worker are fresh hosts. In every third round the surviving worker cannot reach a manager
+until the restore has begun to wait for it. A round fails unless the playbook succeeds, all five nodes are ready, the
+worker has kept its node ID, and the objects, root CA and join tokens are the same as before. It also fails if the wait
+for nodes runs into its limit.
+"""
 
 from __future__ import annotations
 
@@ -20,14 +27,6 @@ from helpers.restore import identity, managers
 
 from quorate_lab import Lab
 
-TITLE = "Repeated restores"
-ABOUT = """
-The `restore` playbook, on a new lab each time: all three managers of an autolocked swarm are lost, a
-worker survives, and three managers and a second worker are fresh hosts. In every third round the surviving worker cannot
-reach a manager until the restore has begun to wait for it. A round fails unless the playbook succeeds, all five nodes are ready,
-the worker has kept its node ID, and the objects, root CA and join tokens are the same as before. It also fails if the wait for
-nodes runs into its limit.
-"""
 DEFAULT_ROUNDS = 10
 LOST, FRESH = ("m1", "m2", "m3"), ("m4", "m5", "m6")
 BLOCK = "OUTPUT -p tcp --dport 2377 -j REJECT"

@@ -1,7 +1,12 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a restore at a new address costs, beside one at the archived address."""
+"""What a restore at a new address costs, beside one at the archived address.
+
+Wall time of the playbook `restore` on a fresh host, until the manager and a surviving worker are ready. At a new
+address the run also probes the old address, rewrites the raft store and restarts the worker's engine. The second series
+has the peak memory of `swarm_restore` when it changes the address, as reported by the kernel.
+"""
 
 from __future__ import annotations
 
@@ -26,12 +31,6 @@ from common import (
 )
 from helpers.backup import ask, fill, node_id, wait_until_healthy
 
-TITLE = "Restore at a new address"
-ABOUT = """
-Wall time of the playbook `restore` on a fresh host, until the manager and a surviving worker are ready. At a new address the run
-also probes the old address, rewrites the raft store and restarts the worker's engine. The second chart has the peak memory of
-`swarm_restore` when it changes the address, as reported by the kernel.
-"""
 DEFAULT_ROUNDS = 3
 SAME, NEW = "same address", "new address"
 

@@ -2,7 +2,12 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What swarm_info costs on a swarm with many services, beside what an administrator types."""
+"""What swarm_info costs on a swarm with many services, beside what an administrator types.
+
+Wall time of the module as Ansible packs it, without a connection, compared with the command BY_HAND. The module also reads
+networks, secrets, configs and the state directory; each case shows its number of requests. In a small swarm, starting
+Python and unpacking the module dominate. The swarm with 2,000 services has 5,000 tasks.
+"""
 
 from __future__ import annotations
 
@@ -14,13 +19,7 @@ from concurrent.futures import ThreadPoolExecutor
 from common import MEGABYTE, Bench, Host, Series, measured, of_swarm, sent_module
 from helpers.backup import ask
 
-TITLE = "swarm_info on a large swarm"
 BY_HAND = "docker node ls && docker service ls"
-ABOUT = f"""
-Wall time of the module as Ansible packs it, without a connection, compared with `{BY_HAND}`. The module also reads networks,
-secrets, configs and the state directory; each case shows its number of requests. In a small swarm, starting Python and
-unpacking the module dominate. The swarm with 2,000 services has 5,000 tasks.
-"""
 
 SERVICES = (10, 500, 2000)
 TASKS = 5000

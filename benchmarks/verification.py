@@ -2,23 +2,17 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How long it takes to verify an archive, beside gzip -t."""
+"""How long it takes to verify an archive, beside gzip -t.
+
+CPU time of `swarm_backup_info`, including Python's startup. `gzip -t` detects only truncation and flipped bits. Level
+`files` also checks every file against the manifest, and level `raft` decrypts every record of the raft store.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Callable
 
 from common import Bench, Host, Series, measured, of_two_sizes, sent_module
-
-TITLE = "Verifying an archive"
-ABOUT = """
-CPU time of `swarm_backup_info`, including Python's startup. `gzip -t` detects only truncation and flipped bits. Level `files`
-also checks every file against the manifest, and level `raft` decrypts every record of the raft store.
-"""
-REMAINS = """
-For a small archive, Python's startup dominates. For a large one at level `raft`, the raft checksums are a large share, because
-the lab hosts lack the package `crc32c`. The raft store benchmark shows what it saves.
-"""
 
 
 def seconds_of(host: Host, command: str) -> Callable[[], float]:

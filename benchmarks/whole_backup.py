@@ -2,7 +2,14 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How long the backup of a swarm takes, beside a shell script over ssh."""
+"""How long the backup of a swarm takes, beside a shell script over ssh.
+
+Wall time of a cold backup of a nearly empty swarm with three managers. The script follows the playbook as far as a
+shell can: it queries the managers in parallel, chooses a follower, arms a watchdog timer, stops the engine, copies the
+state, starts the engine, waits until the manager is ready and reachable, compresses the copy, writes a checksum and
+reads the archive once. A play with only the two essential module calls shows Ansible's own share. Ansible's ssh
+connections are closed before each run.
+"""
 
 from __future__ import annotations
 
@@ -15,20 +22,6 @@ from common import Bench, Host, Lab, Series, execute, forget_connections, median
 from helpers.backup import wait_until_healthy
 
 from quorate_lab.inventory import SSH_OPTIONS
-
-TITLE = "The whole backup of a swarm"
-ABOUT = """
-Wall time of a cold backup of a nearly empty swarm with three managers. The script follows the playbook as far as a shell can:
-it queries the managers in parallel, chooses a follower, arms a watchdog timer, stops the engine, copies the state, starts the
-engine, waits until the manager is ready and reachable, compresses the copy, writes a checksum and reads the archive once. A
-play with only the two essential module calls shows Ansible's own share. Ansible's ssh connections are closed before each run.
-"""
-REMAINS = """
-Each module call starts Python with the Docker SDK, where the script calls `docker`. The backup also checks that the engine can
-start again, decrypts every record of the copy, compares each object with the API and checks each archived file against the
-manifest. The rest is Ansible's startup and the planning. The figures scatter because the engine takes either one or three
-seconds to return.
-"""
 
 #: Arguments: the ssh command without the host, and the addresses of the managers of a swarm.
 SCRIPT = r"""

@@ -1,0 +1,130 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Which results the benchmark page and the README show, and the text around them. page.py fills in the numbers."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+
+@dataclass(frozen=True)
+class Claim:
+    """One row of the table.
+
+    It shows *subject* of the one series of *benchmark* whose case matches the regular expression *case*. *cause* is
+    printed if the goal is missed. A row with a *headline*, which describes its baseline, is also in the README.
+    """
+
+    label: str
+    benchmark: str
+    subject: str
+    case: str = ""
+    cause: str = ""
+    headline: str = ""
+
+
+SCRIPT = "a script without checks"
+SCALE_DOWN = "scale to 0, `tar czf`, scale up"
+CLAIMS = (
+    Claim("Manager downtime in a cold backup, 64 MB", "downtime", "swarm_backup", "^64 MB"),
+    Claim(
+        "Manager downtime in a cold backup, 500 MB", "downtime", "swarm_backup", "^500 MB", headline="an engine restart"
+    ),
+    Claim("API gap, leader backed up", "api_gap", "backup", "leader"),
+    Claim(
+        "`backup`, cold",
+        "whole_backup",
+        "playbook",
+        cause="it also decrypts and verifies the copy, and each module call starts Python",
+    ),
+    Claim("`backup`, six swarms", "fleet", "6 swarms", "playbook", cause="six engines restart on two CPUs"),
+    Claim("`backup`, 300 swarms", "many_swarms", "playbook", "^300 "),
+    Claim("`backup`, memory, 500 MB", "memory", "500 MB"),
+    Claim("Archive verification, 500 MB", "verification", "level raft", "^500 MB"),
+    Claim("Raft store with `crc32c`", "raft_store", "every record, with crc32c", "^300 .* snapshot"),
+    Claim("Raft store without `crc32c`", "raft_store", "every record, without crc32c", "^300 .* snapshot"),
+    Claim(
+        "`restore`, three managers lost",
+        "recovery",
+        "restore",
+        "total loss",
+        cause="verification, fencing and the application check take module calls that the script omits",
+        headline=SCRIPT,
+    ),
+    Claim(
+        "`restore`, until applications answer",
+        "applications_answer",
+        "restore",
+        cause="the playbook's checks take longer than the script, whose time depends on when the workers retry",
+        headline=SCRIPT,
+    ),
+    Claim("`restore`, new address", "restore_anywhere", "new address", "^restore"),
+    Claim(
+        "`recover_quorum`, 320 kB of log",
+        "recovery",
+        "recover_quorum",
+        "320 kB",
+        cause="it stops the engine to copy and verify the state, and checks the result",
+        headline=SCRIPT,
+    ),
+    Claim(
+        "`recover_quorum`, empty log",
+        "recovery",
+        "recover_quorum",
+        "^quorum lost$",
+        cause="the four essential module calls alone take longer than the goal allows",
+    ),
+    Claim("`repair`", "repair", "repair", "^time"),
+    Claim("Application stall, 1 GB on XFS", "data_stall", "backup_data", "^1000 MB on xfs", headline=SCALE_DOWN),
+    Claim("Application stall, 1 GB on ext4", "data_stall", "backup_data", "^1000 MB on ext4", headline=SCALE_DOWN),
+    Claim("`backup_data`, 1 GB", "data_time", "backup_data", "^backup of 1000 MB", headline=SCRIPT),
+    Claim(
+        "`restore_data`, 1 GB",
+        "data_time",
+        "restore_data",
+        "^restore of 1000 MB",
+        cause="checking, downloading, stopping and swapping are separate calls, a cost that does not grow with the data",
+        headline=SCRIPT,
+    ),
+    Claim("Second data backup, size", "data_increment", "the second backup"),
+    Claim("`restore_data`, 100,000 files", "data_growth", "the whole", "^restore_data, .* files"),
+    Claim("`backup_data`, memory", "data_memory", "the whole", "^backup_data, .* files"),
+    Claim("Data restore plan, 300 services", "data_planning", "300 services", "restore"),
+    Claim("Retention, 50,000 snapshots", "data_retention", "50,000 snapshots"),
+    Claim("Application check", "final_check", "added", "four nodes", cause="it runs one more module on every host"),
+    Claim("`maintain`, nine nodes", "maintenance", "maintain", headline="an SSH loop"),
+    Claim("`swarm_info`, 2,000 services", "swarm_info", "swarm_info", "^2,000 "),
+)
+
+#: What each benchmark measures, and against what. The docstring of its file has the details.
+METHODS = {
+    "downtime": "Time without API answers from a single manager. Baseline: an engine restart.",
+    "api_gap": "Longest wait for `GET /nodes` on the other two managers. Baseline: restarting the leader.",
+    "whole_backup": "Three managers, nearly empty. Baseline: a script with the same stop, copy and start.",
+    "fleet": "One manager per swarm. Baseline: one swarm.",
+    "many_swarms": "Controller CPU time with simulated hosts. Baseline: a play with the two essential calls.",
+    "memory": "Peak of the module. Baseline: 64 MB of state.",
+    "verification": "CPU time at level `raft`, without `crc32c`. Baseline: `gzip -t`.",
+    "raft_store": "CPU time to decrypt a snapshot of 120 MB. Baseline: `gzip -t`.",
+    "recovery": "Until three managers are reachable, without autolock. Baseline: Docker's documented procedure as a "
+    "script. The log is what was written since the last raft snapshot.",
+    "applications_answer": "The only manager is lost; ends when tasks on all three nodes reach each other. Baseline: the "
+    "same procedure.",
+    "restore_anywhere": "One manager and a surviving worker. Baseline: a restore at the archived address.",
+    "repair": "A torn log on the only manager. Baseline: a restore.",
+    "data_stall": "Longest gap between SQLite commits with the method `pause`; XFS has reflinks. Baseline: scale to 0, "
+    "`tar czf`, scale up.",
+    "data_time": "An idle database on one node, with a new repository on the controller. Baseline: restic scripts.",
+    "data_increment": "The database has grown by 1 %. Baseline: the first backup.",
+    "data_growth": "Files of 1 kB. Baseline: a tenth of them.",
+    "data_memory": "Peak of the module with 100,000 files, without restic. Baseline: a tenth of them.",
+    "data_planning": "Controller CPU time. Baseline: 30 services.",
+    "data_retention": "Storing a point that expires all others but one. Baseline: 5,000 snapshots.",
+    "final_check": "Time added to an operation on four nodes. Baseline: the operation without it.",
+    "maintenance": "Upgrade from Engine 26.1 to 28.5. Baseline: an SSH loop that drains, upgrades and waits.",
+    "swarm_info": "5,000 tasks. Baseline: `docker node ls && docker service ls`.",
+    "repeated_backups": "Cold backups on saturated CPUs, with downtimes on both sides of the heartbeat timeout.",
+    "repeated_restores": "Three lost managers with autolock, and a surviving worker that may reconnect late.",
+}

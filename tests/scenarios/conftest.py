@@ -27,6 +27,10 @@ from quorate_lab.slots import borrowed_lab
 LONGEST = ("test_time_machine", "test_recover", "test_move", "test_maintain_fleet", "test_maintain")
 
 
+def pytest_configure(config: pytest.Config) -> None:
+    config.addinivalue_line("markers", "sequence: builds on the earlier tests of its file that have this marker")
+
+
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     items.sort(key=lambda item: item.path.stem not in LONGEST)
 

@@ -21,6 +21,8 @@ from helpers.runner import STATS
 from quorate_lab.databases import DATABASES
 from quorate_lab.process import wait_until
 
+pytestmark = pytest.mark.sequence
+
 DASHBOARD = Path(__file__).resolve().parents[2] / "docs/metrics/dashboard.json"
 IMAGE = DATABASES["postgresql"].image
 #: Passes only with both volumes of the task, and without a network.

@@ -293,11 +293,18 @@ def _execute(
         try:
             stdout, stderr = process.communicate(timeout=timeout)
         except subprocess.TimeoutExpired:
-            # Since ansible-core 2.19, each worker has a session of its own.
-            workers = Path(f"/proc/{process.pid}/task/{process.pid}/children").read_text().split()
-            for leader in (process.pid, *map(int, workers)):
-                with suppress(ProcessLookupError):
-                    os.killpg(leader, signal.SIGKILL)
+            _kill_with_workers(process.pid)
             stdout, stderr = process.communicate()
             stderr += f"\nended by the test: still running after {timeout:g} s\n"
+        except BaseException:  # such as the time limit of the test; leaving the block would wait for the run
+            _kill_with_workers(process.pid)
+            raise
     return AnsibleRun(process.returncode, stdout, stderr), shown
+
+
+def _kill_with_workers(pid: int) -> None:
+    """Kill a run of Ansible. Since ansible-core 2.19, each of its workers has a session of its own."""
+    workers = Path(f"/proc/{pid}/task/{pid}/children").read_text().split()
+    for leader in (pid, *map(int, workers)):
+        with suppress(ProcessLookupError):
+            os.killpg(leader, signal.SIGKILL)

@@ -20,11 +20,11 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFa
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_copy import ArchiveCopyResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import allows_become, entry_at, place_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import guarded
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ansible_internals import keep_remote_tmp
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.become import stay_user
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import stage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import module_options
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 Json = t.Dict[str, t.Any]
 
@@ -35,7 +35,7 @@ class ActionModule(ActionBase):
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:
         result: Json = super().run(tmp, task_vars)
         stay_user(self, task_vars)
-        settings = Settings.of(self, task_vars)
+        settings = CompatSettings.of(self, task_vars)
         options = module_options("archive_copy", self._task.args, settings)
         archive, identity = options.pop("archive"), options.pop("age_identity", "")
         is_there = boolean(options.pop("remote_src", False))
@@ -61,7 +61,7 @@ class ActionModule(ActionBase):
             execute = functools.partial(
                 self._execute_module, module_args={**options, "archive": archive}, task_vars=task_vars
             )
-            answer: Json = guarded(self, task_vars, execute) if kept else execute()
+            answer: Json = guarded(self._task, settings, execute) if kept else execute()
             answer.pop("invocation", None)  # since ansible-core 2.22 it has the passwords
             result.update(answer)
         if kept or result.get("failed"):

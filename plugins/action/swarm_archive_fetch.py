@@ -26,12 +26,12 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import unquoted
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import FetchedArchive
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import entry_at, source_options
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ansible_internals import keep_remote_tmp
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.become import stay_user
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import stage
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 Json = t.Dict[str, t.Any]
 
@@ -87,7 +87,7 @@ class ActionModule(ActionBase):
 
     def _with_place(self, options: Json, archive: str, task_vars: t.Any) -> Json:
         """Add where the archives are: in an entry of swarm_copies, or else in the site's repository or directory."""
-        settings, options = Settings.of(self, task_vars), dict(options)
+        settings, options = CompatSettings.of(self, task_vars), dict(options)
         if "place" in options:
             options.update(source_options(entry_at(settings.get("swarm_copies"), options.pop("place"))))
         if is_path(archive) or names_place(options):

@@ -9,13 +9,13 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.quorate.swarm.plugins.module_utils.argspec import register_secret
-from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.module_action import Json, ModuleAction
+from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.module_action import Json
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.module_action import CompatModuleAction
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import tunnel
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import VOLUMES, Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 
-class ActionModule(ModuleAction):
+class ActionModule(CompatModuleAction):
     """Gives the module access to the volumes of swarm_data_repository, unless the task names a repository."""
 
     _supports_async = False
@@ -24,7 +24,7 @@ class ActionModule(ModuleAction):
         if options.keys() & {"repository", "environment"} or self._needs_no_repository(options):
             result = super()._execute(options, task_vars)
         else:
-            repository = Repository.parse(Settings.of(self, task_vars).get("swarm_data_repository"))
+            repository = Repository.parse(self._settings(task_vars).get("swarm_data_repository"))
             register_secret(repository.node_password)
             result = self._execute_with(repository, options, task_vars)
         result.pop("invocation", None)  # since ansible-core 2.22 it has the passwords

@@ -17,8 +17,11 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.keys import 
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow import EscrowResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import guarded
-from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import Escrow, escrow_of_task
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.escrow_choice import escrow_of_task
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import Escrow
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow_entries import merge_entries
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 ARGUMENTS: dict[str, t.Any] = {
     "cluster_id": {"type": "str"},
@@ -36,9 +39,10 @@ class ActionModule(ActionBase):
 
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> dict[str, t.Any]:
         result: dict[str, t.Any] = super().run(tmp, task_vars)
-        return {**result, **guarded(self, task_vars, lambda: self._use_escrow(task_vars))}
+        settings = CompatSettings.of(self, task_vars)
+        return {**result, **guarded(self._task, settings, lambda: self._use_escrow(settings))}
 
-    def _use_escrow(self, task_vars: t.Any) -> dict[str, t.Any]:
+    def _use_escrow(self, settings: Settings) -> dict[str, t.Any]:
         dummy, args = self.validate_argument_spec(argument_spec=ARGUMENTS)
         if args["return_keys"] and not self._task.no_log:
             raise AnsibleActionFail("return_keys returns unlock keys: set no_log to true for this task")
@@ -46,7 +50,7 @@ class ActionModule(ActionBase):
             raise AnsibleActionFail("keys belong to a swarm: set cluster_id, as swarm_info returns it")
         try:
             args["keys"] = parse_unlock_keys(self._task.args.get("keys") or [])  # as typed: Ansible has split at commas
-            escrow = escrow_of_task(self, task_vars)
+            escrow = escrow_of_task(self, settings)
             changed = self._change(escrow, args)
             entries = escrow.entries(args["cluster_id"] or "") if escrow else None
         except SwarmError as error:

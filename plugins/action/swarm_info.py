@@ -8,10 +8,11 @@ from __future__ import annotations
 import time
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.module_action import Json, ModuleAction
+from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.module_action import Json
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.module_action import CompatModuleAction
 
 
-class ActionModule(ModuleAction):
+class ActionModule(CompatModuleAction):
     """Runs a module of this collection."""
 
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:

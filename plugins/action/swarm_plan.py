@@ -19,6 +19,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmE
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import phases as applications
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat import delegation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import present
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import NO_ANSWER, Json, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
@@ -47,7 +48,7 @@ class ActionModule(ActionBase):
         dummy, args = self.validate_argument_spec(argument_spec=ARGUMENTS)
         operation = args["operation"]
         plans = importlib.import_module(f"{PLANS}.{operation}")
-        settings = Settings.of(self, task_vars)
+        settings = CompatSettings.of(self, task_vars)
         try:
             check_extra_vars(settings)
         except AnsibleLookupError as error:

@@ -14,6 +14,7 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import guarded
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import evidence, history, points, pruning, storing
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import Catalog
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
@@ -51,7 +52,8 @@ class ActionModule(ActionBase):
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:
         result: Json = super().run(tmp, task_vars)
         dummy, args = self.validate_argument_spec(ARGUMENTS, required_if=[("step", "store", ["manifest"])])
-        return {**result, **guarded(self, task_vars, lambda: self._result_of(args, Settings.of(self, task_vars)))}
+        settings = CompatSettings.of(self, task_vars)
+        return {**result, **guarded(self._task, settings, lambda: self._result_of(args, settings))}
 
     def _result_of(self, args: Json, settings: Settings) -> Json:
         try:

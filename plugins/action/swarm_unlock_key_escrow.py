@@ -18,6 +18,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmE
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock_key_escrow import UnlockKeyEscrowResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import guarded
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import Entry, dump, load
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow_entries import merge_entries, stored_entries
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.vault_file import VaultFile
@@ -42,7 +43,8 @@ class ActionModule(ActionBase):
 
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> dict[str, t.Any]:
         result: dict[str, t.Any] = super().run(tmp, task_vars)
-        return {**result, **guarded(self, task_vars, lambda: self._use_escrow(task_vars))}
+        settings = CompatSettings.of(self, task_vars)
+        return {**result, **guarded(self._task, settings, lambda: self._use_escrow(task_vars))}
 
     def _use_escrow(self, task_vars: t.Any) -> dict[str, t.Any]:
         stores = [["path", "held"]]

@@ -55,8 +55,8 @@ from ansible import context
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.play_hosts import HostChoice
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.spelling import check_extra_vars
 
 #: Options of ansible-playbook that run nothing, and are often used without an inventory.
@@ -68,7 +68,7 @@ class LookupModule(LookupBase):
 
     def run(self, terms: list[str], variables: t.Any = None, **options: t.Any) -> list[str]:
         self.set_options(direct=options)
-        settings = Settings.of(self, variables, role=terms[0])
+        settings = CompatSettings.of(self, variables, role=terms[0])
         try:
             check_extra_vars(settings)
             choice = HostChoice(settings, self._loader)

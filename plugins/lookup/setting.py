@@ -41,12 +41,12 @@ import typing as t
 
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 
 
 class LookupModule(LookupBase):
     """Gives role YAML the same values that planners and modules get."""
 
     def run(self, terms: list[str], variables: t.Any = None, **options: t.Any) -> list[t.Any]:
-        settings = Settings.of(self, variables)
+        settings = CompatSettings.of(self, variables)
         return [settings.get(name, options.get("default")) for name in terms]

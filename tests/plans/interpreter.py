@@ -41,6 +41,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import enco
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import FetchedArchive
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import guarded
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import VOLUMES, Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import Escrow
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrowed_call import EscrowedCall
@@ -90,7 +91,7 @@ def action_of(task: SimpleNamespace | None) -> SimpleNamespace:
 
 def settings_of(variables: Json) -> Settings:
     """The real resolver."""
-    return Settings.of(action_of(None), variables)
+    return CompatSettings.of(action_of(None), variables)
 
 
 @pass_context
@@ -404,7 +405,9 @@ class Run:
             return self._execute(task, name, options, variables, host, check)
         plugin = action_of(SimpleNamespace(name=task["name"], action=name, check_mode=check))
         return guarded(
-            plugin, variables, lambda: self._execute(task, name, options, variables, host, plugin._task.check_mode)
+            plugin._task,
+            settings_of(variables),
+            lambda: self._execute(task, name, options, variables, host, plugin._task.check_mode),
         )
 
     def _execute(self, task: Json, name: str, options: Json, variables: Json, host: str, check: bool) -> Json:

@@ -34,12 +34,11 @@ def missing_confirmation(settings: Settings) -> str:
     return ""
 
 
-def guarded(plugin: t.Any, task_vars: t.Mapping[str, t.Any], run: t.Callable[[], Json]) -> Json:
+def guarded(task: t.Any, settings: Settings, run: t.Callable[[], Json]) -> Json:
     """Run the work of an action plugin. Without confirmation it runs in check mode, and fails if it predicts a change."""
-    task = plugin._task
     if task.check_mode or str(task.action).rpartition(".")[2] in UNGUARDED:
         return run()
-    variable = missing_confirmation(Settings.of(plugin, task_vars))
+    variable = missing_confirmation(settings)
     if not variable:
         return run()
     task.check_mode = True

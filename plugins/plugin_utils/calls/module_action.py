@@ -1,10 +1,11 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The action that runs this collection's modules, with the site's settings and the keys of the escrow."""
+"""The action that runs this collection's modules, with the shared settings and the keys of the escrow."""
 
 from __future__ import annotations
 
+import abc
 import contextlib
 import functools
 import re
@@ -17,7 +18,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmE
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.archive_sources import with_archive_sources
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import guarded
-from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import escrow_of_task
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import Escrow
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrowed_call import EscrowedCall
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.become import stay_user
@@ -44,7 +45,8 @@ class ModuleAction(ansible_internals.QuickPackingAction):
         common: Json = super().run(tmp, task_vars)
         stay_user(self, task_vars)
         try:
-            result = guarded(self, task_vars, functools.partial(self._run_with_settings, task_vars))
+            settings = self._settings(task_vars)
+            result = guarded(self._task, settings, functools.partial(self._run_with_settings, settings, task_vars))
         except SwarmError as error:
             result = failure(error)
         result = with_archive_sources(result, self._task, task_vars)
@@ -52,12 +54,20 @@ class ModuleAction(ansible_internals.QuickPackingAction):
             result["msg"] = self._with_variable_names(result["msg"], task_vars)
         return t.cast(Json, merge_hash(common, result))
 
+    @abc.abstractmethod
+    def _settings(self, task_vars: t.Any) -> Settings:
+        """Return the variables of the task."""
+
+    @abc.abstractmethod
+    def _escrow(self, settings: Settings) -> Escrow | None:
+        """Return the configured escrow, or None. Raises BadEscrow."""
+
     @property
     def _module(self) -> str:
         return str(self._task.action).rpartition(".")[2].removeprefix("swarm_")
 
-    def _run_with_settings(self, task_vars: t.Any) -> Json:
-        options = module_options(self._module, self._task.args, Settings.of(self, task_vars))
+    def _run_with_settings(self, settings: Settings, task_vars: t.Any) -> Json:
+        options = module_options(self._module, self._task.args, settings)
         if self._task.delegate_to == "localhost" and options.get("directory"):
             options["directory"] = parse_path(options["directory"])
         cluster_id = options.pop("escrow_cluster_id", "")
@@ -65,7 +75,7 @@ class ModuleAction(ansible_internals.QuickPackingAction):
             call = EscrowedCall(
                 self._module,
                 functools.partial(self._execute, task_vars=task_vars),
-                escrow_of_task(self, task_vars),
+                self._escrow(settings),
                 cluster_id,
                 check=self._task.check_mode,
                 is_async=bool(self._task.async_val),

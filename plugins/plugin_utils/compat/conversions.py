@@ -68,7 +68,7 @@ def collected_retention(given: Given) -> list[t.Any]:
 
 
 def more_copies(given: Given) -> list[t.Any]:
-    """Add copies that name their kind in C(to)."""
+    """Add copies that name their kind in to."""
     copies = list(given.current)
     for entry in parse_list(given.value):
         copy = dict(check_type_dict(entry))

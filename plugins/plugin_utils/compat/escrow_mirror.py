@@ -12,19 +12,21 @@ from __future__ import annotations
 import hashlib
 import multiprocessing
 import os
+import typing as t
 from pathlib import Path
 
 from ansible import constants
 from ansible.parsing.vault import VaultSecret
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadEscrow
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import Entry, Escrow
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.vault_file import VaultFile
 
 
 class Mirror:
     """An encrypted file in the temporary directory of this run, and marker files for each swarm.
 
-    The markers C(load) and C(save) contain the error of that step, or nothing. An empty cluster ID stands for all swarms.
+    The markers load and save contain the error of that step, or nothing. An empty cluster ID stands for all swarms.
     """
 
     def __init__(self, tasks_file: str) -> None:
@@ -37,7 +39,7 @@ class Mirror:
         self.file = VaultFile(self._directory / "keys", [("default", VaultSecret(password.encode()))])
 
     def record(self, step: str, cluster_id: str, problem: str = "") -> None:
-        """Record how the step C(load) or C(save) has ended."""
+        """Record how the step load or save has ended."""
         self._marker(step, cluster_id).write_text(problem, encoding="utf-8")
 
     def mark_unsaved(self, cluster_id: str) -> None:
@@ -72,6 +74,28 @@ class Mirror:
 
     def _marker(self, kind: str, cluster_id: str) -> Path:
         return self._directory / f"{kind}-{_digest(cluster_id.encode())}"
+
+
+class MirroredEscrow(Escrow):
+    """The escrow of unlock_key_escrow_tasks. Changes reach the store when the calling role saves the mirror."""
+
+    def __init__(self, mirror: Mirror) -> None:
+        super().__init__(mirror.file)
+        self._mirror = mirror
+
+    def entries(self, cluster_id: str = "") -> list[Entry]:
+        self._mirror.require_usable(cluster_id)
+        return super().entries(cluster_id)
+
+    def add(self, cluster_id: str, keys: t.Sequence[str], *, in_use: bool = False, check: bool = False) -> bool:
+        if not check:
+            self._mirror.mark_unsaved(cluster_id)
+        return super().add(cluster_id, keys, in_use=in_use, check=check)
+
+    def retire(self, cluster_id: str, fingerprints: t.Sequence[str], *, check: bool = False) -> bool:
+        if not check:
+            self._mirror.mark_unsaved(cluster_id)
+        return super().retire(cluster_id, fingerprints, check=check)
 
 
 def _digest(data: bytes) -> str:

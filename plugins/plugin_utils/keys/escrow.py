@@ -15,7 +15,6 @@ import typing as t
 from pathlib import Path
 
 from ansible import constants
-from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadEscrow, WrongKey
@@ -23,17 +22,16 @@ from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow import EscrowEntry
 from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.escrow_mirror import Mirror
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.vault_file import VaultFile
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 SCHEMA = 1
 #: Seconds to wait for another run that changes the escrow, and for the program.
 TIMEOUT = 30
+#: The variables that select where the keys are stored.
+STORES = ("swarm_escrow_file", "swarm_escrow_program")
 
-_STORES = ("swarm_escrow_file", "swarm_escrow_program", "unlock_key_escrow_tasks")
-_ROLES = Path(__file__).resolve().parents[3] / "roles"
+_VAULT_ID = "unlock_key_escrow_vault_id"
 _KEY = re.compile(r"SWMKEY-1-[\w+/]*")
 _CLUSTER_ID = re.compile(r"[a-z0-9]{25}")
 _TIME = re.compile(r"\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}Z")
@@ -46,7 +44,7 @@ def without_keys(text: str) -> str:
 
 @dataclasses.dataclass(frozen=True)
 class Entry:
-    """One unlock key of one swarm. Times are in UTC, as C(YYYY-MM-DDTHH:MM:SSZ)."""
+    """One unlock key of one swarm. Times are in UTC, as YYYY-MM-DDTHH:MM:SSZ."""
 
     cluster_id: str
     fingerprint: str
@@ -123,7 +121,7 @@ def with_unknown(held: t.Sequence[Entry], others: t.Iterable[Entry]) -> list[Ent
 
 
 def _in_current_layout(content: t.Any) -> t.Any:
-    """Convert what the task files for AWX (a list) and HashiCorp Vault (C(entries)) have stored."""
+    """Convert what the task files for AWX (a list) and HashiCorp Vault (entries) have stored."""
     if isinstance(content, list):
         return {"schema": SCHEMA, "unlock_keys": content}
     if isinstance(content, dict) and "entries" in content:
@@ -132,7 +130,7 @@ def _in_current_layout(content: t.Any) -> t.Any:
 
 
 def dump(entries: t.Iterable[Entry], *, over: str | None = None) -> str:
-    """Serialize an escrow. The old content's C(version) is kept for stores with compare-and-swap."""
+    """Serialize an escrow. The old content's version is kept for stores with compare-and-swap."""
     content: dict[str, t.Any] = {"schema": SCHEMA, "unlock_keys": [dataclasses.asdict(entry) for entry in entries]}
     version = _in_current_layout(json.loads(over)).get("version") if over else None
     return json.dumps({**content, **({} if version is None else {"version": version})}, indent=2) + "\n"
@@ -152,7 +150,7 @@ class Store(t.Protocol):
 
 
 class Program:
-    """A program that keeps the text: C(PROGRAM read) prints it, and nothing when there is none; C(PROGRAM write) reads it."""
+    """A program that keeps the text: PROGRAM read prints it, and nothing when there is none; PROGRAM write reads it."""
 
     def __init__(self, path: Path) -> None:
         self._path = path
@@ -189,7 +187,7 @@ class Program:
 
 
 class Escrow:
-    """The unlock keys that a site keeps. No key is ever removed."""
+    """The stored unlock keys of all swarms. No key is ever removed."""
 
     def __init__(self, store: Store) -> None:
         self._store = store
@@ -201,7 +199,7 @@ class Escrow:
     def add(self, cluster_id: str, keys: t.Sequence[str], *, in_use: bool = False, check: bool = False) -> bool:
         """Add keys of a swarm, newest first. Existing entries are unchanged.
 
-        With C(in_use), retired keys become active again, because a restored swarm has an old key.
+        With in_use, retired keys become active again, because a restored swarm has an old key.
 
         Returns: whether anything was changed, or would be.
 
@@ -255,64 +253,31 @@ def _marked(held: t.Iterable[Entry], some: t.Container[Entry], retired: str | No
     return [dataclasses.replace(entry, retired=retired) if entry in some else entry for entry in held]
 
 
-class MirroredEscrow(Escrow):
-    """The escrow of unlock_key_escrow_tasks. Changes reach the store when the calling role saves the mirror."""
-
-    def __init__(self, mirror: Mirror) -> None:
-        super().__init__(mirror.file)
-        self._mirror = mirror
-
-    def entries(self, cluster_id: str = "") -> list[Entry]:
-        self._mirror.require_usable(cluster_id)
-        return super().entries(cluster_id)
-
-    def add(self, cluster_id: str, keys: t.Sequence[str], *, in_use: bool = False, check: bool = False) -> bool:
-        if not check:
-            self._mirror.mark_unsaved(cluster_id)
-        return super().add(cluster_id, keys, in_use=in_use, check=check)
-
-    def retire(self, cluster_id: str, fingerprints: t.Sequence[str], *, check: bool = False) -> bool:
-        if not check:
-            self._mirror.mark_unsaved(cluster_id)
-        return super().retire(cluster_id, fingerprints, check=check)
-
-
-def escrow_of(settings: t.Mapping[str, t.Any], vault_secrets: t.Sequence[tuple[str, t.Any]]) -> Escrow | None:
-    """Return the escrow of a site by its variables, None where it has none. Raises BadEscrow when two are set.
+def escrow_of(stores: t.Mapping[str, t.Any], vault_secrets: t.Sequence[tuple[str, t.Any]]) -> Escrow | None:
+    """Return the escrow that these variables configure, or None. Raises BadEscrow if they configure two.
 
     The vault secrets of the run are pairs of vault ID and secret.
     """
-    given = [name for name in _STORES if settings.get(name)]
-    if not given:
+    store = only_store(stores, STORES)
+    if not store:
         return None
-    if len(given) > 1:
-        raise BadEscrow("find the escrow", f"both {given[0]} and {given[1]} are set", "Set one of them")
-    path = Path(parse_path(settings[given[0]]))
-    if given[0] == "unlock_key_escrow_tasks":
-        return MirroredEscrow(Mirror(str(path)))
-    if given[0] == "swarm_escrow_program":
+    path = Path(parse_path(stores[store]))
+    if store == "swarm_escrow_program":
         return Escrow(Program(path))
-    file = VaultFile(path, vault_secrets, str(settings.get("unlock_key_escrow_vault_id") or ""))
+    file = VaultFile(path, vault_secrets, str(stores.get(_VAULT_ID) or ""))
     file.warn_if_missing()
     return Escrow(file)
 
 
-def escrow_of_task(action: ActionBase, task_vars: t.Mapping[str, t.Any]) -> Escrow | None:
-    """Return the escrow of the site for an action plugin, None where there is none. Raises BadEscrow as escrow_of() does."""
-    names = ("swarm_escrow_program", "unlock_key_escrow_tasks", "unlock_key_escrow_vault_id")
-    settings = {name: action._templar.template(task_vars[name]) for name in names if name in task_vars}
-    settings["swarm_escrow_file"] = Settings.of(action, task_vars).get("swarm_escrow_file")
-    escrow = escrow_of(settings, ansible_internals.vault_secrets(action))
-    if isinstance(escrow, MirroredEscrow):
-        _refuse_unsaved_write(action._task)
-    return escrow
+def only_store(variables: t.Mapping[str, t.Any], names: t.Iterable[str]) -> str:
+    """Return which of these variables is set, or an empty string. Raises BadEscrow if several are."""
+    given = [name for name in names if variables.get(name)]
+    if len(given) > 1:
+        raise BadEscrow("find the escrow", f"both {given[0]} and {given[1]} are set", "Set one of them")
+    return given[0] if given else ""
 
 
-def _refuse_unsaved_write(task: t.Any) -> None:
-    """Only the roles of this collection save the mirror. A key that any other task put there would be lost."""
-    writes = task.action.endswith("swarm_unlock_key") or any(map(task.args.get, ("keys", "entries", "retire")))
-    if writes and not Path(task.get_path()).resolve().is_relative_to(_ROLES):
-        remedy = (
-            "Use the role quorate.swarm.rotate_unlock_key or quorate.swarm.unlock_key_escrow, or swarm_escrow_program"
-        )
-        raise BadEscrow("write the escrow", "a module cannot run unlock_key_escrow_tasks", remedy)
+def escrow_variables(settings: Settings) -> dict[str, t.Any]:
+    """Return the variables of a task that escrow_of() needs."""
+    variables = {name: settings.template(settings.variables.get(name)) for name in ("swarm_escrow_program", _VAULT_ID)}
+    return {**variables, "swarm_escrow_file": settings.get("swarm_escrow_file")}

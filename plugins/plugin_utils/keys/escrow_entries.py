@@ -25,7 +25,7 @@ def stored_entries(given: t.Sequence[t.Mapping[str, t.Any]]) -> list[Entry]:
 
 
 def merge_entries(held: t.Iterable[Entry], additions: t.Sequence[t.Mapping[str, t.Any]]) -> list[Entry]:
-    """Add entries, newest first. A known key keeps its earliest C(created), and its C(retired) unless that is given."""
+    """Add entries, newest first. A known key keeps its earliest created, and its retired unless that is given."""
     merged = {(entry.cluster_id, entry.key): entry for entry in held}
     for place, raw in reversed(list(enumerate(additions, 1))):
         new = _parse(raw, f"read the escrow, entry {place} of {len(additions)}")

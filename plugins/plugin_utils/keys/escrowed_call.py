@@ -26,7 +26,7 @@ ANY_SWARM = "any"
 class EscrowedCall:
     """One task with the option escrow_cluster_id."""
 
-    module: str  #: its name without C(swarm_)
+    module: str  #: its name without swarm_
     execute: t.Callable[[Json], Json]  #: runs the module with these options
     escrow: Escrow | None
     cluster_id: str

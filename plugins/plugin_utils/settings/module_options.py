@@ -79,7 +79,7 @@ def module_options(module: str, arguments: t.Mapping[str, t.Any], settings: Sett
 
 
 def as_typed(text: str, role: str) -> str:
-    """Name options in what a module says as variables of its role: C(replace_state) is C(restore_replace_state)."""
+    """Name options in what a module says as variables of its role: replace_state is restore_replace_state."""
     names = {option: variable for option, (variable, dummy) in SITE_OPTIONS.items()}
     names.update({name[len(role) + 1 :]: name for name in options_of(role)} if role != SITE else {})
     # One word alone, such as archive, is mostly no option.

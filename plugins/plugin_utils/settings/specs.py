@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The documented variables: those of each role, and those of the site, which all operations share."""
+"""The documented variables: those of each role, and those that all operations share."""
 
 from __future__ import annotations
 
@@ -11,10 +11,8 @@ from pathlib import Path
 
 from ansible.module_utils.common.yaml import yaml_load
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.old_variables import OLD_NAMES
-
 ROLES = Path(__file__).parents[3] / "roles"
-#: The role with the settings of a site.
+#: The role with the settings that all operations share.
 SITE = "swarm"
 #: Variables of a host that say how its swarm knows it, or what it should be there.
 HOST_VARIABLES = frozenset(
@@ -30,21 +28,41 @@ def _entry_points(role: str) -> dict[str, t.Any]:
 
 
 @functools.cache
-def options_of(role: str, *entry_points: str) -> dict[str, t.Any]:
-    """Return the specification of a role's variables, without their old names; by default of all entry points."""
-    old = {row.name for row in OLD_NAMES}
+def _documented(role: str, *entry_points: str) -> dict[str, t.Any]:
     return {
         name: option
         for entry_point in entry_points or _entry_points(role)
         for name, option in _entry_points(role)[entry_point].get("options", {}).items()
-        if name not in old
     }
+
+
+def _is_deprecated(option: t.Mapping[str, t.Any]) -> bool:
+    """The argument specification of a role has no field for this, so the description starts with the word."""
+    description = option["description"]
+    first_paragraph = description if isinstance(description, str) else description[0]
+    return bool(first_paragraph.startswith("Deprecated"))
+
+
+def _roles_for(name: str) -> list[str]:
+    """The roles that may document a variable: its name starts with theirs."""
+    return [role.name for role in ROLES.iterdir() if f"{name}_".startswith(f"{role.name}_")]
+
+
+@functools.cache
+def options_of(role: str, *entry_points: str) -> dict[str, t.Any]:
+    """Return the specification of a role's variables, without the deprecated ones; by default of all entry points."""
+    return {name: option for name, option in _documented(role, *entry_points).items() if not _is_deprecated(option)}
 
 
 @functools.cache
 def spec_of(name: str) -> dict[str, t.Any]:
-    """Return the specification of a variable, which is empty if no role documents it."""
-    for role in ROLES.iterdir():
-        if f"{name}_".startswith(f"{role.name}_") and name in options_of(role.name):
-            return dict(options_of(role.name)[name])
+    """Return the specification of a variable, which is empty if it is deprecated or no role documents it."""
+    for role in _roles_for(name):
+        if name in options_of(role):
+            return dict(options_of(role)[name])
     return {}
+
+
+def is_documented(name: str) -> bool:
+    """Whether a role documents the variable, even as deprecated."""
+    return any(name in _documented(role) for role in _roles_for(name))

@@ -5,21 +5,19 @@
 
 from __future__ import annotations
 
-import functools
 import re
 import typing as t
 
 from ansible.errors import AnsibleLookupError
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.old_variables import OLD_NAMES
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.near_miss import is_near_miss
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import (
     HOST_VARIABLES,
     ROLES,
     SITE,
+    is_documented,
     options_of,
-    spec_of,
 )
 
 #: Roles whose playbook, not the role itself, reads ROLE_host.
@@ -46,9 +44,10 @@ def warn_of_misspellings(settings: Settings, names: t.Iterable[str]) -> None:
 
 
 def _misspellings(settings: Settings, names: t.Iterable[str]) -> list[str]:
+    known = accepted_names(settings)
     problems = []
     for name in sorted(map(str, names)):
-        meant = suggestion(name, settings.roles)
+        meant = suggestion(name, known)
         if meant and not _is_intended(settings, name):
             problems.append(
                 f"{name} is not a variable of quorate.swarm. Did you mean {meant}? "
@@ -62,35 +61,32 @@ def _is_intended(settings: Settings, name: str) -> bool:
     if name in settings.get("swarm_unrelated_variables"):
         return True
     reference = re.compile(rf"\{{[{{%][^}}]*\b{re.escape(name)}\b")
-    values = (settings.variables.get(known) for known in _variables_of(settings.roles))
+    values = (settings.variables.get(known) for known in accepted_names(settings))
     return any(reference.search(str(value)) for value in values if isinstance(value, (str, list, dict)))
 
 
-@functools.cache
-def suggestion(name: str, roles: tuple[str, ...]) -> str:
-    """Return the variable of these roles or of the site that was probably meant; empty if the name is right or unrelated."""
-    known = _variables_of(roles)
+def suggestion(name: str, known: t.Mapping[str, str]) -> str:
+    """Return the variable that was probably meant; empty if the name is right or unrelated. See accepted_names()."""
     if name in known or name.startswith(("_", "ansible_")):
         return ""
-    # Short old names are too generic to compare with: backup_directories belongs to other roles.
+    # Short aliases are too generic to compare with: backup_directories belongs to other roles.
     candidates = (each for each, new in known.items() if each == new or each.count("_") > 1)
     meant = next((known[each] for each in candidates if is_near_miss(name, each)), "")
     return meant if meant and not _is_ours(name) else ""
 
 
-@functools.cache
-def _variables_of(roles: tuple[str, ...]) -> dict[str, str]:
-    """Each name that the roles accept, with the name to recommend for it."""
+def accepted_names(settings: Settings) -> dict[str, str]:
+    """Return each name that the running roles accept, with the name to recommend for it."""
+    roles = settings.roles
     names = [name for role in (*roles, SITE) for name in options_of(role)]
     names += [name for name in sorted(HOST_VARIABLES) if name.startswith("swarm_")]
     names += [f"{role}_host" for role in roles if role in _HOST_OF_PLAYBOOK]
-    old = {row.name: row.new for row in OLD_NAMES if row.everywhere or row.role in roles}
-    return {name: name for name in names} | old
+    return {**{name: name for name in names}, **settings.aliases}
 
 
 def _is_ours(name: str) -> bool:
     """Whether another role documents the variable, or roles pass it to each other, such as swarm_copied."""
-    if spec_of(name) or any(row.name == name for row in OLD_NAMES):
+    if is_documented(name):
         return True
     definition = re.compile(rf"^ +({re.escape(name)}:|(register|loop_var): {re.escape(name)}$)", re.MULTILINE)
     return any(definition.search(path.read_text(encoding="utf-8")) for path in ROLES.glob("*/tasks/*.yml"))

@@ -16,6 +16,7 @@ argument_specs:
     options:
       unlock_key_escrow_file: &file
         description:
+          - Deprecated. Use C(swarm_escrow_file) instead.
           - File on the controller that holds the keys, encrypted with Ansible Vault by a vault secret of the run.
           - Set this or O(unlock_key_escrow_tasks).
         type: path
@@ -28,6 +29,7 @@ argument_specs:
         default: ""
       unlock_key_escrow_tasks: &tasks
         description:
+          - Deprecated. Use C(swarm_escrow_program) instead.
           - Task file on the controller that reads and writes another store. The role's README lists its input and
             output variables.
         type: path

@@ -11,8 +11,8 @@ from ansible.errors import AnsibleLookupError
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.play_hosts import HostChoice
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import ROLES
 
 USUAL = "[swarm_managers]\nm1\nm2\n[swarm_workers]\nw1\n[staging]\n[web]\nx1\n"
@@ -26,7 +26,7 @@ def choice(tmp_path):
         sources = [inventory if "," in inventory else str(tmp_path / "hosts")]
         groups = InventoryManager(DataLoader(), sources).get_groups_dict()
         known = {"groups": groups, "ansible_inventory_sources": sources, **variables}
-        return HostChoice(Settings(known, lambda value: value, ("restore",)), DataLoader())
+        return HostChoice(CompatSettings(known, lambda value: value, ("restore",)), DataLoader())
 
     return make
 

@@ -13,8 +13,8 @@ import pytest
 from ansible.errors import AnsibleActionFail
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.old_variables import OLD_NAMES
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import ROLES, spec_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import ROLES, is_documented, spec_of
 
 RESTIC = {"repository": "/srv/restic", "password_file": "/etc/password"}
 
@@ -23,7 +23,9 @@ def resolve(roles, variables, name, extra=()):
     """Return the value and the warnings. The running role comes first, then those that include it."""
     running, *parents = (role if "." in role else f"quorate.swarm.{role}" for role in roles.split())
     plugin = SimpleNamespace(_templar=SimpleNamespace(template=lambda value: value), _loader=None)
-    settings = Settings.of(plugin, {"ansible_role_name": running, "ansible_parent_role_names": parents, **variables})
+    settings = CompatSettings.of(
+        plugin, {"ansible_role_name": running, "ansible_parent_role_names": parents, **variables}
+    )
     warnings = []
     settings.warn, settings.extra_vars = warnings.append, dict.fromkeys(extra)
     return settings.get(name), warnings
@@ -157,6 +159,15 @@ def test_the_old_archive_variable_finds_a_file_in_the_working_directory(tmp_path
 
 def test_every_replacement_is_documented():
     assert [row.new for row in OLD_NAMES if not spec_of(row.new)] == []
+
+
+def test_every_old_name_is_documented_as_deprecated():
+    assert [row.name for row in OLD_NAMES if spec_of(row.name) or not is_documented(row.name)] == []
+
+
+def test_no_plugin_creates_settings_that_ignore_old_names():
+    sources = ROLES.parent.glob("plugins/**/*.py")
+    assert [path.name for path in sources if re.search(r"\bSettings(\.of)?\(", path.read_text())] == []
 
 
 def test_no_role_reads_a_renamed_variable_past_the_resolver():

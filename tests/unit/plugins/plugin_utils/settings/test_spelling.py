@@ -8,11 +8,15 @@ from __future__ import annotations
 import pytest
 from ansible.errors import AnsibleLookupError
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import ROLES
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.spelling import check_extra_vars, suggestion
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.spelling import (
+    accepted_names,
+    check_extra_vars,
+    suggestion,
+)
 
-ALL_ROLES = tuple(sorted(path.name for path in ROLES.iterdir()))
+ALL_NAMES = accepted_names(CompatSettings({}, str, tuple(sorted(path.name for path in ROLES.iterdir()))))
 
 
 @pytest.mark.parametrize(
@@ -37,7 +41,7 @@ ALL_ROLES = tuple(sorted(path.name for path in ROLES.iterdir()))
     ],
 )
 def test_a_near_miss_gets_a_suggestion(typed, meant):
-    assert suggestion(typed, ALL_ROLES) == meant
+    assert suggestion(typed, ALL_NAMES) == meant
 
 
 @pytest.mark.parametrize(
@@ -47,7 +51,7 @@ def test_a_near_miss_gets_a_suggestion(typed, meant):
     awx_job_id tower_user_name quorate_backup backup_collect_to swarm_copies""".split(),
 )
 def test_other_variables_get_none(name):
-    assert suggestion(name, ALL_ROLES) == ""
+    assert suggestion(name, ALL_NAMES) == ""
 
 
 @pytest.mark.parametrize(
@@ -57,5 +61,5 @@ def test_other_variables_get_none(name):
 def test_an_extra_variable_is_an_error_unless_it_is_intended(inventory):
     extra = {"swarm_unlock_key": "secret"}
     with pytest.raises(AnsibleLookupError, match="Did you mean swarm_unlock_keys"):
-        check_extra_vars(Settings(extra, str, ("restore",), extra))
-    check_extra_vars(Settings({**inventory, **extra}, str, ("restore",), extra))
+        check_extra_vars(CompatSettings(extra, str, ("restore",), extra))
+    check_extra_vars(CompatSettings({**inventory, **extra}, str, ("restore",), extra))

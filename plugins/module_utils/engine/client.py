@@ -419,18 +419,20 @@ class Engine:
         )
         return str(made.get("ID") or made["Id"])
 
-    def _update(self, path: str, change: Change, *, attempted: str, **params: str) -> Json:
+    def _update(self, path: str, change: Change, *, attempted: str, registry_login: str = "", **params: str) -> Json:
         """Read, change and write the spec of an object. Retries after a concurrent update.
 
         Returns: the object as it was before.
         """
+        headers = {"X-Registry-Auth": registry_login} if registry_login else None
         left = 5
         while True:
             left -= 1
             found: Json = self.call("GET", path, attempted=attempted)
             query = {"version": int(found["Version"]["Index"]), **params}
             try:
-                self.call("POST", f"{path}/update", attempted=attempted, params=query, body=change(dict(found["Spec"])))
+                spec = change(dict(found["Spec"]))
+                self.call("POST", f"{path}/update", attempted=attempted, params=query, body=spec, headers=headers)
                 return found
             except OutOfSequence:
                 if not left:
@@ -456,9 +458,9 @@ class Engine:
         self.update_node(node_id, lambda spec: spec, attempted="write a settling entry to the raft store")
         return int(self._read(f"/nodes/{node_id}", "the settling entry back")["Version"]["Index"])
 
-    def update_service(self, service_id: str, change: Change, *, attempted: str) -> Json:
-        """Change the spec of a service, whose registry credentials stay. Returns: the service as it was before."""
-        return self._update(f"/services/{service_id}", change, attempted=attempted)
+    def update_service(self, service_id: str, change: Change, *, attempted: str, registry_login: str = "") -> Json:
+        """Change the spec of a service, and return the service as it was. Without a new registry login, it keeps its own."""
+        return self._update(f"/services/{service_id}", change, attempted=attempted, registry_login=registry_login)
 
     def roll_back_service(self, service_id: str, *, attempted: str) -> None:
         """Swap the spec of a service with its previous one, exactly as the raft store has it."""

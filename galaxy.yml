@@ -22,10 +22,8 @@ tags:
   - backup
   - restore
 dependencies: {}
-repository: https://github.com/quorate/quorate.swarm
-documentation: https://github.com/quorate/quorate.swarm/tree/main/docs
-homepage: https://github.com/quorate/quorate.swarm
-issues: https://github.com/quorate/quorate.swarm/issues
+# The collection is installed from a checkout or a tarball. To publish it on Galaxy, add the key repository.
+
 # Everything that only serves the development of the collection. The build takes untracked files too, so what tools
 # leave behind is named as well. tests/config.yml, tests/unit and tests/sanity stay in: ansible-test reads them when it
 # is run on an installed copy.
@@ -42,12 +40,16 @@ build_ignore:
   - .venv
   - .yamllint
   - Makefile
-  - benchmarks
+  - benchmarks/*.cfg
+  - benchmarks/*.py
+  - benchmarks/results
   - build
   - changelogs/.plugin-cache.yaml
   - changelogs/fragments
+  - collections
   - docs/site
   - extensions
+  - inventory
   - pyproject.toml
   - tests/faults
   - tests/interface

@@ -27,7 +27,6 @@ from dataclasses import dataclass
 from pathlib import Path
 from subprocess import CalledProcessError
 from typing import Any
-from xml.etree import ElementTree
 
 from checks.distribution import build
 from checks.linters import sanity
@@ -54,6 +53,24 @@ DEMONSTRATION = "backup, loss of all managers, restore"
 SCENARIOS = [f"tests/scenarios/test_{name}.py" for name in ("info_and_quorum", "member_and_node", "backup")]
 #: Docker SDK for Python, and the ansible-core in whose environment it is.
 SDKS = {"5.0.3": "2.16", "6.1.3": "2.17", "7.0.0": "2.18", "7.1.0": "2.19", "newest": "2.22"}
+
+TITLES = {
+    "core": "ansible-core",
+    "python": "Python",
+    "galaxy": "Galaxy",
+    "sdk": "Docker SDK",
+    "engine": "Docker Engine",
+}
+INTRODUCTION = """\
+# Tested versions
+
+`make matrix` writes this page; `tests/results/tested_versions.json` has the exact versions and counts. A result says nothing about code
+that changed after its date.
+"""
+NOT_COVERED = """\
+Engine 20.10 runs on Debian 12, and the others on Debian 13. Not covered: [other distributions](requirements.md#distributions), Engine 29,
+and combinations of versions. The other scenarios run on Engine 26.1 by default.
+"""
 
 
 #: The last result of a cell.
@@ -169,7 +186,12 @@ def sdk_cells() -> Iterator[Cell]:
 def galaxy_cells() -> Iterator[Cell]:
     def check() -> tuple[Outcome, str]:
         galaxy = environment("galaxy")
-        tarball = build(MATRIX)
+        source = MATRIX / "galaxy-source"
+        shutil.rmtree(source, ignore_errors=True)
+        shutil.copytree(COPY, source, ignore=shutil.ignore_patterns("output", ".ansible"))
+        with (source / "galaxy.yml").open("a") as metadata:  # the importer requires this key
+            metadata.write("repository: https://git.example.com/quorate.swarm\n")
+        tarball = build(MATRIX, source)
         path = f"{galaxy / 'bin'}{os.pathsep}{tool_environment()['PATH']}"
         command = (galaxy / "bin/python", "-m", "galaxy_importer.main", tarball)
         output = run(*command, cwd=MATRIX, environment={"PATH": path})
@@ -205,49 +227,21 @@ def run_cell(cell: Cell) -> Row:
     print(line.rstrip(), flush=True)
     if outcome.failed:
         print(outcome.output.rstrip("\n"), flush=True)
-    row: Row = {"version": version, "verdict": verdict, "tests": tests, "date": time.strftime("%Y-%m-%d")}
-    if cell.what == PLAYBOOKS:
-        row["playbooks"] = by_playbook(cell.version)
-    return row
-
-
-def by_playbook(core: str) -> dict[str, str]:
-    """How many tests of each playbook have passed in the last run with an ansible-core."""
-    report = BUILD / f"playbooks-{core}.xml"
-    cases = [*ElementTree.parse(report).iter("testcase")] if report.exists() else []
-    results = {}
-    for name in sorted(path.stem for path in (ROOT / "playbooks").glob("*.yml")):
-        own = [case for case in cases if re.search(rf"\[{name}[]-]", case.get("name", ""))]
-        failed = sum(child.tag in ("failure", "error") for case in own for child in case)
-        results[name] = f"{failed} of {len(own)} FAILED" if failed or not own else f"{len(own)} passed"
-    return results
+    return {"version": version, "verdict": verdict, "tests": tests, "date": time.strftime("%Y-%m-%d")}
 
 
 def table(cells: list[Cell], results: dict[str, Row]) -> str:
-    """The page of the documentation."""
-    lines = ["# Tested versions", "", "Written by `make matrix`: the last result of each test with each version.", ""]
-    titles = {
-        "core": "ansible-core",
-        "python": "Python on nodes",
-        "galaxy": "Galaxy",
-        "sdk": "Docker SDK for Python",
-        "engine": "Docker Engine",
-    }
-    for group, title in titles.items():
-        rows = {cell: results[key(cell)] for cell in cells if cell.group == group and key(cell) in results}
-        if rows:
-            lines += [f"## {title}", "", "| version | what | result | on |", "| --- | --- | --- | --- |"]
-            for cell, row in rows.items():
-                said = ", ".join(filter(None, (row["verdict"], row["tests"])))
-                lines.append(f"| {row['version']} | {cell.what} | {said} | {row['date']} |")
-            lines.append("")
-        runs = {cell.version: row["playbooks"] for cell, row in rows.items() if "playbooks" in row}
-        if runs:
-            lines += [f"| playbook | {' | '.join(runs)} |", "| --- |" + " --- |" * len(runs)]
-            for name in sorted(set().union(*runs.values())):
-                lines.append(f"| {name} | {' | '.join(run.get(name, 'did not exist') for run in runs.values())} |")
-            lines.append("")
-    return "\n".join(lines)
+    """The page of the documentation. Versions that have the same result of a test share a row."""
+    lines = [INTRODUCTION, "| component | versions | test | result | oldest run |", "| --- | --- | --- | --- | --- |"]
+    rows: dict[tuple[str, str, str], list[Cell]] = {}
+    for cell in cells:
+        verdict = results[key(cell)]["verdict"] if key(cell) in results else "not run"
+        rows.setdefault((cell.group, cell.what, verdict), []).append(cell)
+    for (group, what, verdict), alike in rows.items():
+        versions = ", ".join(cell.version for cell in alike)
+        oldest = min((results[key(cell)]["date"] for cell in alike if key(cell) in results), default="")
+        lines.append(f"| {TITLES[group]} | {versions} | {what} | {verdict} | {oldest} |")
+    return "\n".join([*lines, "", NOT_COVERED])
 
 
 def key(cell: Cell) -> str:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Sphinx configuration. The step "docs" of tools/run_checks.py assembles the pages."""
+"""Sphinx configuration. tools/checks/distribution.py assembles the pages."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ highlight_language = "YAML+Jinja"
 pygments_style = "ansible"
 
 html_theme = "sphinx_ansible_theme"
-html_theme_options = {"documentation_home_url": GALAXY["homepage"], "vcs_pageview_mode": "blob"}
+html_theme_options = {"documentation_home_url": "https://docs.ansible.com/"}
 html_show_sphinx = False
 html_use_index = False
 html_copy_source = False

@@ -9,7 +9,6 @@ from __future__ import annotations
 from collections import Counter
 
 from faults.case import ALONE, FAILED, RERUN
-from faults.injections import FAULTS
 from faults.operations import OPERATIONS
 from faults.points import ROOT
 from faults.results import Results
@@ -21,36 +20,26 @@ OUTCOMES = (ALONE, RERUN, FAILED, NOT_RUN)
 TEMPLATE = """\
 # Fault injection
 
-Each case interrupts one operation with one fault at one step, on three real autolocked managers that receive writes.
-`make faults` runs the cases and writes this page.
+Each case interrupts one operation with one fault at one step, on three real autolocked managers that receive writes. `make faults` runs
+the cases and writes this page; `tests/results/faults.json` has each result and its commit.
 
-## Results
+Measured on {dates} with Docker Engine {engines} and seed {seeds}. Later changes are not covered.
 
 | Operation | Survived alone | Survived after a rerun | Failed | Not run |
 | --- | --- | --- | --- | --- |
 {rows}
-
-Docker Engine {engines}, seed {seeds}, commit {commits}.
-`tests/results/faults.json` has each result with its commit, its recovery time and what the rerun had to repair.
 {failures}
-## Method
+A case *survived alone* if the operation is complete, the swarm is healthy, every acknowledged write is present, every archive verifies, the
+escrowed keys unlock every manager, and no temporary state remains. A *rerun* is the same playbook once more, after `unlock` if necessary.
 
-A case *survived alone* if, without intervention:
+The faults are killed modules, engines and controllers, power cuts with and without unsynced data, dropped connections, partitions, full
+disks, clock jumps, a concurrent backup, a wrong key and a truncated archive. `tests/faults/injections.py` defines them.
 
-- the engines run, the swarm is healthy and the operation is complete;
-- every acknowledged write is present, and every archive verifies;
-- the escrowed keys unlock every manager;
-- no temporary state of the operation remains.
+## Not covered
 
-It *survived after a rerun* if the same holds after running the same playbook once more. A manager that the fault has locked is
-first unlocked with the playbook `unlock`.
-
-The swarm has no workers and no services with local data, so no fault hits [parking](parked_services.md).
-`make faults ARGS=--left-out` lists the omitted combinations with their reasons.
-
-| Fault | What happens |
-| --- | --- |
-{faults}
+- These playbooks have no case: {uncovered}.
+- The swarm has no workers and no local data, so no fault hits [parking](parked_services.md).
+- `make faults ARGS=--left-out` lists the omitted combinations of step and fault.
 """
 
 
@@ -67,13 +56,15 @@ def write_page(cases: list[Case], results: Results) -> None:
 
     rows = [row(f"`{name}`", [case for case in cases if case.operation == name]) for name in OPERATIONS]
     failed = "".join(f"- `{case}`\n" for case, result in ran.items() if result.outcome == FAILED)
+    days = sorted(result.date[:10] for result in ran.values())
+    playbooks = sorted(path.stem for path in ROOT.glob("playbooks/*.yml"))
     PAGE.write_text(
         TEMPLATE.format(
             rows="\n".join([*rows, row(f"all {len(cases)} cases", cases)]),
             engines=values("engine"),
             seeds=values("seed"),
-            commits=values("commit"),
+            dates=" to ".join(dict.fromkeys(days[:1] + days[-1:])) or "no date",
             failures=f"\nFailed cases:\n\n{failed}" if failed else "",
-            faults="\n".join(f"| `{name}` | {fault.text} |" for name, fault in FAULTS.items()),
+            uncovered=", ".join(f"`{name}`" for name in playbooks if name not in OPERATIONS),
         )
     )

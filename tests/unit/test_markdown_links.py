@@ -1,11 +1,12 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The links in the Markdown files work in a clone, and the architecture page names files that exist."""
+"""The links in the Markdown files work in a clone and in an installed copy, and the architecture page names files that exist."""
 
 from __future__ import annotations
 
 import collections
+import fnmatch
 import re
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
@@ -14,7 +15,8 @@ import pytest
 import yaml
 
 COLLECTION = Path(__file__).resolve().parents[2]
-REPOSITORY = yaml.safe_load((COLLECTION / "galaxy.yml").read_text(encoding="utf-8"))["repository"]
+#: ansible-galaxy replaces galaxy.yml with a manifest.
+NOT_INSTALLED = ["galaxy.yml", *yaml.safe_load((COLLECTION / "galaxy.yml").read_text(encoding="utf-8"))["build_ignore"]]
 PATTERNS = ("*.md", "benchmarks/*.md", "docs/**/*.md", "roles/**/*.md", "tests/*/*.md", "tools/**/*.md")
 PAGES = sorted(page.relative_to(COLLECTION).as_posix() for pattern in PATTERNS for page in COLLECTION.glob(pattern))
 #: The site's build moves these pages to another directory.
@@ -37,17 +39,25 @@ def anchors(page: Path) -> set[str]:
 def works_in_a_clone(link: str, page: Path, directory: Path) -> bool:
     url = urlsplit(link)
     if url.scheme:
-        return not link.startswith(tuple(f"{REPOSITORY}/{view}/" for view in ("blob", "tree", "raw")))
+        return "quorate" not in link  # the project has no hosted pages
     target = directory / unquote(url.path) if url.path else page
     if url.path.startswith("/") or not target.exists():
         return False
     return not url.fragment or url.fragment in anchors(target)
 
 
-def broken_links(page: Path, directory: Path) -> list[str]:
+def is_installed(path: Path) -> bool:
+    relative = path.resolve().relative_to(COLLECTION)
+    return not any(fnmatch.filter(map(str, (relative, *relative.parents)), pattern) for pattern in NOT_INSTALLED)
+
+
+def links_of(page: Path) -> list[str]:
     text = re.sub(r"`[^`\n]*`", "", prose(page))
-    links = re.findall(r'(?m)(?:\]\(|^\[[^]]+\]: +|href=")([^)"\s]+)', text)
-    return [link for link in links if not works_in_a_clone(link, page, directory)]
+    return re.findall(r'(?m)(?:\]\(|^\[[^]]+\]: +|href=")([^)"\s]+)', text)
+
+
+def broken_links(page: Path, directory: Path) -> list[str]:
+    return [link for link in links_of(page) if not works_in_a_clone(link, page, directory)]
 
 
 @pytest.mark.parametrize("name", PAGES)
@@ -56,9 +66,26 @@ def test_links_work_in_a_clone(name: str) -> None:
     assert broken_links(page, MOVED_TO.get(name, page.parent)) == []
 
 
+def test_installed_pages_link_only_to_installed_files() -> None:
+    pages = [COLLECTION / name for name in PAGES if is_installed(COLLECTION / name)]
+    assert COLLECTION / "README.md" in pages
+    links = [(page, urlsplit(link)) for page in pages for link in links_of(page)]
+    targets = [(page, page.parent / unquote(url.path)) for page, url in links if url.path and not url.scheme]
+    assert [(page.name, target.name) for page, target in targets if not is_installed(target)] == []
+
+
+def test_readme_starts_with_commands_of_the_quick_start() -> None:
+    """A scenario runs those of the quick start."""
+    start = (COLLECTION / "README.md").read_text(encoding="utf-8").partition("\n## Playbooks")[0]
+    blocks = "".join(re.findall(r"(?ms)^```\w+\n(.*?)^```", start))
+    tested = (COLLECTION / "docs/quick_start.md").read_text(encoding="utf-8").splitlines()
+    assert "ansible-galaxy" in blocks
+    assert [line for line in blocks.splitlines() if line not in tested and not line.startswith("make ")] == []
+
+
 def test_broken_links_are_detected(tmp_path: Path) -> None:
-    good = ["page.md", "#cold-or-hot", "page.md#cold-or-hot", f"{REPOSITORY}/issues"]
-    bad = ["missing.md", "#comment", "page.md#warm", "/etc", f"{REPOSITORY}/blob/main/README.md"]
+    good = ["page.md", "#cold-or-hot", "page.md#cold-or-hot", "https://semver.org/"]
+    bad = ["missing.md", "#comment", "page.md#warm", "/etc", "https://github.com/quorate/quorate.swarm/issues"]
     page = tmp_path / "page.md"
     page.write_text("## Cold, or `hot`?\n```\n# comment\n```\n" + " ".join(f"[`x`]({link})" for link in good + bad))
     assert broken_links(page, tmp_path) == bad

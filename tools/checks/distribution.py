@@ -8,11 +8,9 @@ from __future__ import annotations
 import json
 import re
 import shutil
-import tempfile
 from pathlib import Path
 
 import yaml
-from links import make_links_absolute
 from stage import COPY, ROOT
 
 from checks.running import BUILD, Outcome, StepFailed, run
@@ -31,8 +29,6 @@ def package() -> Outcome:
     install = ("ansible-galaxy", "collection", "install", "--offline", "-p", target / "installed")
     run(*install, tarball, environment=environment)
     name = Path("ansible_collections/quorate/swarm")
-    if "/blob/main/docs/symptoms.md" not in (target / "installed" / name / "README.md").read_text():
-        raise StepFailed("The packaged README has no absolute link to docs/symptoms.md, so Galaxy cannot follow it.\n")
     for directory in RUNTIME_DIRECTORIES:
         if (target / "installed" / name / directory).is_dir():
             shutil.copytree(target / "installed" / name / directory, target / "bare" / name / directory)
@@ -66,21 +62,21 @@ def execution_environment(target: Path) -> None:
         found = [re.sub(r"\s+#.*", "", line) for line in told[kind]]
         if sorted(found) != sorted(wanted):
             raise StepFailed(f"ansible-builder introspect: {kind} is {found}, but meta/{name} has {wanted}.\n")
-    context = target / "context"
-    example = COPY / "docs/examples/awx"
-    run("ansible-builder", "create", "--file", "execution-environment.yml", "--context", context, cwd=example)
-    if "quorate.swarm" not in (context / "_build/requirements.yml").read_text():
+    project, context = target / "awx", target / "context"
+    shutil.copytree(COPY / "docs/examples/awx", project)
+    shutil.copytree(target / "installed", project / "collections")
+    run("ansible-builder", "create", "--file", "execution-environment.yml", "--context", context, cwd=project)
+    # What the first stage of the image does.
+    install = ("ansible-galaxy", "collection", "install", "--offline", "-r", "requirements.yml")
+    run(*install, cwd=context / "_build", environment={"ANSIBLE_COLLECTIONS_PATH": str(target / "image")})
+    if not (target / "image/ansible_collections/quorate/swarm/playbooks/backup.yml").is_file():
         raise StepFailed(f"ansible-builder create: {context} does not install the collection.\n")
 
 
-def build(directory: Path) -> Path:
-    """Build the collection from the copy into the directory and return the tarball."""
-    galaxy = yaml.safe_load((COPY / "galaxy.yml").read_text())
-    with tempfile.TemporaryDirectory() as temporary:
-        source = Path(temporary, "swarm")
-        shutil.copytree(COPY, source, ignore=shutil.ignore_patterns("__pycache__", ".ansible", "output"))
-        make_links_absolute(source, galaxy["repository"])
-        run("ansible-galaxy", "collection", "build", "--force", "--output-path", directory, source)
+def build(directory: Path, source: Path = COPY) -> Path:
+    """Build the collection into the directory and return the tarball."""
+    galaxy = yaml.safe_load((source / "galaxy.yml").read_text())
+    run("ansible-galaxy", "collection", "build", "--force", "--output-path", directory, source)
     return directory / f"quorate-swarm-{galaxy['version']}.tar.gz"
 
 

@@ -9,12 +9,18 @@ dependencies:
     package_pip: ansible-core>=2.16
   ansible_runner:
     package_pip: ansible-runner
-  galaxy: collections/requirements.yml
+  galaxy:
+    collections:
+      - source: ./quorate.swarm
+        type: dir
   system:
     - restic # for data backups
   python_interpreter:
     package_system: python3.11
     python_path: /usr/bin/python3.11
+additional_build_files:
+  - src: collections/ansible_collections/quorate/swarm
+    dest: quorate.swarm
 additional_build_steps:
   append_base:
     - RUN dnf install -y epel-release # has restic

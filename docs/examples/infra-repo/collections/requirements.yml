@@ -1,4 +1,4 @@
 ---
 collections:
-  - name: quorate.swarm
-    version: ">=1.1.0"
+  - source: ../quorate.swarm # your checkout of the collection, relative to the working directory
+    type: dir

@@ -1,4 +1,0 @@
----
-collections:
-  - name: quorate.swarm
-    version: ">=1.1.0"

@@ -1,0 +1,72 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The commands of docs/quick_start.md run as written, in one shell, from a checkout and an empty home directory."""
+
+from __future__ import annotations
+
+import re
+import shutil
+import subprocess
+import sys
+import tarfile
+from pathlib import Path
+
+from conftest import LabFactory
+from helpers.runner import check_no_secret, collections_path
+
+from quorate_lab import Lab
+from quorate_lab.inventory import SSH_OPTIONS
+from quorate_lab.process import wait_until
+
+PAGE = Path(__file__).resolve().parents[2] / "docs/quick_start.md"
+#: The lab host behind each name on the page.
+HOSTS = {"manager1.example.com": "m1", "worker1.example.com": "w1"}
+
+
+def blocks(language: str) -> str:
+    return "".join(re.findall(rf"(?ms)^```{language}\n(.*?)^```", PAGE.read_text()))
+
+
+def environment(lab: Lab, home: Path) -> dict[str, str]:
+    """A user who has Ansible, and whose ssh configuration knows the hosts."""
+    configuration = home / "ssh_config"
+    entries = [f"Host {name}\n  HostName {lab.host(host).address}\n" for name, host in HOSTS.items()]
+    configuration.write_text("".join([*entries, f"Host *\n  IdentityFile {lab.files.key}\n"]))
+    return {
+        "HOME": str(home),
+        "PATH": f"{Path(sys.executable).parent}:/usr/local/bin:/usr/bin:/bin",
+        "LC_ALL": "C.UTF-8",
+        "ANSIBLE_REMOTE_USER": "root",
+        "ANSIBLE_SSH_COMMON_ARGS": " ".join(("-F", str(configuration), *SSH_OPTIONS)),
+    }
+
+
+def test_the_quick_start_ends_with_a_restorable_backup(lab_factory: LabFactory, tmp_path: Path) -> None:
+    lab = lab_factory(managers=1, workers=1)
+    lab.host("m1").docker(
+        "service", "create", "--detach", "--no-resolve-image", "--name", "notes", "--constraint", "node.role==worker",
+        "--mount", "source=notes,target=/data", "busybox:latest", "sh", "-c", "date >/data/note; sleep 1d",
+    )  # fmt: skip
+    written = "test -s /var/lib/docker/volumes/notes/_data/note"
+    wait_until(lambda: lab.host("w1").run(written, check=False).returncode == 0, timeout=60, what="the note")
+    home, checkout = tmp_path / "home", tmp_path / "checkout"
+    home.mkdir()
+    shutil.copytree(Path(collections_path(), "ansible_collections/quorate/swarm"), checkout, symlinks=True)
+    (checkout / "inventory").write_text(blocks("ini"))
+    assert set(re.findall(r"\w+\.example\.com", PAGE.read_text())) == set(HOSTS)
+
+    shell = ["setpriv", "--pdeathsig=KILL", "bash", "-exc", blocks("console")]
+    log = tmp_path / "output"
+    with log.open("w") as output:  # not a pipe, which ssh's control master would keep open
+        streams = {"stdin": subprocess.DEVNULL, "stdout": output, "stderr": subprocess.STDOUT}
+        done = subprocess.run(shell, cwd=checkout, env=environment(lab, home), check=False, **streams)
+    check_no_secret(log.read_text(), shell)
+    print(log.read_text())
+    assert done.returncode == 0
+
+    assert "volume notes of w1" in log.read_text().partition("quorate.swarm.verify_backup")[2]
+    assert (home / "swarm-data/password").is_file()
+    (archive,) = (home / "swarm-backups").rglob("*.tar.gz")
+    with tarfile.open(archive) as state:
+        assert "swarm/certificates/swarm-node.crt" in state.getnames()

@@ -52,8 +52,8 @@ plugin_routing:
     report_page:
       tombstone:
         removal_version: 1.0.0
-        warning_text: Use the role quorate.swarm.report, or build your own page from quorate.swarm.health_verdict.
-  # One action plugin gives these modules the settings of the site and the keys of the escrow.
+        warning_text: Use the role quorate.swarm.report.
+  # One action plugin gives these modules the shared settings and the keys of the escrow.
   modules:
     swarm_address:
       action_plugin: quorate.swarm.swarm_info

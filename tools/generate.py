@@ -5,7 +5,7 @@
 
 From roles/NAME/meta/argument_specs.yml, the defaults and typed options of each role, its description for Galaxy, and the table in its README.
 From plugins/module_utils/engine/releases.py, the table in docs/known_defects.md.
-From plugins/plugin_utils/compat/old_variables.py, the deprecated variables in the argument specs and in docs/variables.md.
+From plugins/plugin_utils/compat/old_variables.py, the deprecated variables in the argument specs and in docs/deprecated.md.
 
 Usage: .venv/bin/python tools/generate.py [--check]
 
@@ -113,7 +113,7 @@ def main() -> int:
             files[ROOT / f"plugins/plugin_utils/planning/options/{role.name}.py"] = options_source(role.name, current)
     page = ROOT / "docs/known_defects.md"
     files[page] = with_table(page, defects())
-    page = ROOT / "docs/variables.md"
+    page = ROOT / "docs/deprecated.md"
     files[page] = with_table(page, old_names_table(renamed))
     stale = [path for path, text in files.items() if not path.exists() or path.read_text() != text]
     for path in stale if not check else ():

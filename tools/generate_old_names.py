@@ -1,10 +1,11 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""For generate.py: documents the table of old variable names, in the roles' argument specs and in docs/variables.md."""
+"""For generate.py: documents the table of old variable names, in the roles' argument specs and in docs/deprecated.md."""
 
 from __future__ import annotations
 
+import collections
 import re
 import sys
 import textwrap
@@ -16,7 +17,7 @@ import yaml
 
 BEGIN = "      # Deprecated names, written from compat/old_variables.py by make generate\n"
 END = "      # End of the deprecated names\n"
-HEAD = "| deprecated name | replacement | if both are set |\n| --- | --- | --- |\n"
+HEAD = "| variables | replacement |\n| --- | --- |\n"
 #: The keys that the specification of copy_archive_copies was released with.
 COPY_KEYS = """to host become directory recipients repository repository_file password password_file environment initialize
 keep_last keep_hourly keep_daily keep_weekly keep_monthly""".split()
@@ -61,7 +62,12 @@ def option_of(row: Any) -> dict[str, Any]:
 
 
 def old_names_table(rows: list[Any]) -> str:
-    """The table in docs/variables.md."""
-    return HEAD + "".join(
-        f"| `{row.name}` | `{row.new}` | {'combined' if row.merges else 'one wins'} |\n" for row in rows
-    )
+    """The table in docs/deprecated.md, with one row for each replacement."""
+    old_names_by_new = collections.defaultdict(list)
+    for row in rows:
+        old_names_by_new[row.new, row.merges].append(f"`{row.name}`")
+    table = HEAD
+    for (new, merges), names in sorted(old_names_by_new.items()):
+        remark = " (combined)" if merges else ""
+        table += f"| {', '.join(names)} | `{new}`{remark} |\n"
+    return table

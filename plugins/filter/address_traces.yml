@@ -5,11 +5,13 @@
 
 DOCUMENTATION:
   name: address_traces
-  short_description: Find where a swarm still uses an address
+  short_description: Deprecated. Use the role move_manager
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
+    - Deprecated, but it will keep working. Use the role P(quorate.swarm.move_manager#role) instead.
+    - Finds where a swarm still uses an address.
     - Searches the hosts' interfaces, their own and their managers' recorded addresses, and the node list.
   positional: _input
   options:
@@ -23,9 +25,6 @@ DOCUMENTATION:
       description: The address.
       type: str
       required: true
-  notes:
-    - Deprecated, but it will keep working. Use the role P(quorate.swarm.move_manager#role)
-      instead.
 
 EXAMPLES: |
   - name: Fail when the old address is in use

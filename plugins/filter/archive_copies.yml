@@ -5,11 +5,13 @@
 
 DOCUMENTATION:
   name: archive_copies
-  short_description: Select the archives from a list of paths
+  short_description: Deprecated. Use the module swarm_backup_info
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
+    - Deprecated, but it will keep working. Use the module M(quorate.swarm.swarm_backup_info) instead.
+    - Selects the archives from a list of paths.
     - Selects by file name, including archives encrypted with age. No file is read.
   positional: _input
   options:

@@ -5,11 +5,12 @@
 
 DOCUMENTATION:
   name: backup_plan
-  short_description: Choose one manager of each swarm for a backup
+  short_description: Deprecated. Use the role backup
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
+    - Deprecated, but it will keep working. Use the role P(quorate.swarm.backup#role) instead.
     - Groups hosts by cluster ID and chooses one manager per swarm. Prefers followers to the leader, and drained
       managers to those with tasks.
   positional: _input
@@ -37,9 +38,6 @@ DOCUMENTATION:
       description: For each inventory host, the names and addresses by which a swarm
         may know it.
       type: dict
-  notes:
-    - Deprecated, but it will keep working. Use the role P(quorate.swarm.backup#role)
-      instead.
 
 EXAMPLES: |
   - name: Compute the plan

@@ -5,11 +5,12 @@
 
 DOCUMENTATION:
   name: backup_report
-  short_description: Format the backup report
+  short_description: Deprecated. Use the role backup
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
+    - Deprecated, but it will keep working. Use the role P(quorate.swarm.backup#role) instead.
     - Formats the plan of P(quorate.swarm.backup_plan#filter) and the hosts' outcomes as one line per swarm.
   positional: _input, outcomes
   options:
@@ -23,9 +24,6 @@ DOCUMENTATION:
           C(copy_archive_result) of P(quorate.swarm.copy_archive#role).
       type: dict
       required: true
-  notes:
-    - Deprecated, but it will keep working. Use the role P(quorate.swarm.backup#role)
-      instead.
 
 EXAMPLES: |
   - name: Report

@@ -5,11 +5,12 @@
 
 DOCUMENTATION:
   name: backup_result
-  short_description: Summarise the backups as structured data
+  short_description: Deprecated. Use the role backup
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
+    - Deprecated, but it will keep working. Use the role P(quorate.swarm.backup#role) instead.
     - Turns the plan of P(quorate.swarm.backup_plan#filter) and the outcomes on the
       hosts into one result.
   positional: _input, outcomes
@@ -24,9 +25,6 @@ DOCUMENTATION:
           C(copies).
       type: dict
       required: true
-  notes:
-    - Deprecated, but it will keep working. Use the role P(quorate.swarm.backup#role)
-      instead.
 
 EXAMPLES: |
   - name: Show which swarms have an archive

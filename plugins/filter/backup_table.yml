@@ -5,11 +5,12 @@
 
 DOCUMENTATION:
   name: backup_table
-  short_description: Show the backups of many swarms as a table
+  short_description: Deprecated. Use the role backup
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
+    - Deprecated, but it will keep working. Use the role P(quorate.swarm.backup#role) instead.
     - Formats a result of P(quorate.swarm.backup_result#filter) as a table, with failures last.
   positional: _input
   options:
@@ -17,9 +18,6 @@ DOCUMENTATION:
       description: The result.
       type: dict
       required: true
-  notes:
-    - Deprecated, but it will keep working. Use the role P(quorate.swarm.backup#role)
-      instead.
 
 EXAMPLES: |
   - name: Show what was backed up

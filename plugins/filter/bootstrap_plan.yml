@@ -5,11 +5,12 @@
 
 DOCUMENTATION:
   name: bootstrap_plan
-  short_description: Plan the creation of a swarm from an inventory
+  short_description: Deprecated. Use the role bootstrap
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
+    - Deprecated, but it will keep working. Use the role P(quorate.swarm.bootstrap#role) instead.
     - Decides which host creates the swarm, which hosts join in which role, and which workers are promoted to spread
       the managers over zones.
   positional: _input
@@ -52,8 +53,6 @@ DOCUMENTATION:
       type: bool
       required: true
   notes:
-    - Deprecated, but it will keep working. Use the role P(quorate.swarm.bootstrap#role)
-      instead.
     - When the plan is refused, only the reason is meaningful.
 
 EXAMPLES: |

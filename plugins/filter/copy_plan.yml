@@ -5,11 +5,13 @@
 
 DOCUMENTATION:
   name: copy_plan
-  short_description: Plan the copies of an archive
+  short_description: Deprecated. Use the role copy_archive
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
+    - Deprecated, but it will keep working. Use the role P(quorate.swarm.copy_archive#role) instead.
+    - Plans the copies of an archive.
     - Validates the destinations and returns a plan that contains no secrets.
   positional: _input
   options:
@@ -23,9 +25,6 @@ DOCUMENTATION:
       type: list
       elements: str
       required: true
-  notes:
-    - Deprecated, but it will keep working. Use the role P(quorate.swarm.copy_archive#role)
-      instead.
 
 EXAMPLES: |
   - name: Show where the copies go

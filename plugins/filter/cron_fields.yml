@@ -5,11 +5,13 @@
 
 DOCUMENTATION:
   name: cron_fields
-  short_description: Split a cron schedule into its five fields
+  short_description: Deprecated. Use the role schedule
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
+    - Deprecated, but it will keep working. Use the role P(quorate.swarm.schedule#role) instead.
+    - Splits a cron schedule into its five fields.
     - Returns the fields as M(ansible.builtin.cron) expects them.
   positional: _input
   options:

@@ -5,11 +5,13 @@
 
 DOCUMENTATION:
   name: drain_plan
-  short_description: Plan the draining of managers
+  short_description: Deprecated. Use the role drain_managers
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
+    - Deprecated, but it will keep working. Use the role P(quorate.swarm.drain_managers#role) instead.
+    - Plans the draining of managers.
     - Selects the named managers, or all managers of all swarms.
   positional: _input
   options:
@@ -26,8 +28,6 @@ DOCUMENTATION:
       elements: str
       required: true
   notes:
-    - Deprecated, but it will keep working. Use the role P(quorate.swarm.drain_managers#role)
-      instead.
     - When the plan is refused, only the reason is meaningful.
 
 EXAMPLES: |

@@ -5,11 +5,13 @@
 
 DOCUMENTATION:
   name: fence_plan
-  short_description: Check that the other managers of a swarm are fenced
+  short_description: Deprecated. Use the role restore
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
+    - Deprecated, but it will keep working. Use the role P(quorate.swarm.restore#role) instead.
+    - Checks that the other managers of a swarm are fenced.
     - Managers that keep running beside a forced new cluster form a second swarm with the same cluster ID. One swarm
       then takes over the other, and writes are lost.
   positional: _input
@@ -61,9 +63,6 @@ DOCUMENTATION:
       description: Name of the variable that holds O(lost), for use in messages.
       type: str
       default: restore_lost_managers
-  notes:
-    - Deprecated, but it will keep working. Use the role P(quorate.swarm.restore#role)
-      instead.
 
 EXAMPLES: |
   - name: Fail unless the restore may begin

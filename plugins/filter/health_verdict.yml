@@ -5,11 +5,12 @@
 
 DOCUMENTATION:
   name: health_verdict
-  short_description: Check the health of every swarm in an inventory
+  short_description: Deprecated. Use the role health
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
+    - Deprecated, but it will keep working. Use the role P(quorate.swarm.health#role) instead.
     - Evaluates the facts of all managers, and returns the findings of each swarm with severity and remedy.
   requirements:
     - jmespath, on the controller, for O(expect)
@@ -62,9 +63,6 @@ DOCUMENTATION:
     now:
       description: Unix time of the check. Defaults to now.
       type: float
-  notes:
-    - Deprecated, but it will keep working. Use the role P(quorate.swarm.health#role)
-      instead.
 
 EXAMPLES: |
   - name: Fail if no fault tolerance is left

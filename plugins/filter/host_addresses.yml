@@ -5,11 +5,13 @@
 
 DOCUMENTATION:
   name: host_addresses
-  short_description: List the names and addresses of an inventory host
+  short_description: Deprecated. Use the variable hostvars
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
+    - Deprecated, but it will keep working. Use the variable C(hostvars) instead.
+    - Lists the names and addresses of an inventory host.
     - Reads C(inventory_hostname), C(ansible_host) and C(swarm_advertise_address).
   options:
     _input:

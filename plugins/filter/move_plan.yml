@@ -5,11 +5,13 @@
 
 DOCUMENTATION:
   name: move_plan
-  short_description: Plan the change of a manager's raft address
+  short_description: Deprecated. Use the role move_manager
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
+    - Deprecated, but it will keep working. Use the role P(quorate.swarm.move_manager#role) instead.
+    - Plans the change of a manager's raft address.
     - A manager keeps the raft address that it joined with. If its host no longer has that address, it must leave and
       rejoin through another manager.
     - For the only manager of a swarm, this filter plans a second manager and a temporary address.
@@ -37,8 +39,6 @@ DOCUMENTATION:
       elements: str
       default: []
   notes:
-    - Deprecated, but it will keep working. Use the role P(quorate.swarm.move_manager#role)
-      instead.
     - When the plan is refused, only the reason is meaningful.
 
 EXAMPLES: |

@@ -5,11 +5,12 @@
 
 DOCUMENTATION:
   name: name_list
-  short_description: Convert a comma-separated string to a list
+  short_description: Deprecated. Use the filter ansible.builtin.split
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
+    - Deprecated, but it will keep working. Use the filter P(ansible.builtin.split#filter) instead.
     - Splits a string at commas, as Ansible does for list options. A list is returned unchanged.
   positional: _input
   options:

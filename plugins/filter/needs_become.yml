@@ -5,11 +5,13 @@
 
 DOCUMENTATION:
   name: needs_become
-  short_description: Decide whether a delegated task needs privilege escalation
+  short_description: Deprecated. Use the variable ansible_become
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
+    - Deprecated, but it will keep working. Use the variable C(ansible_become) instead.
+    - Decides whether a delegated task needs privilege escalation.
     - False for the controller (C(localhost)), where the job may not be able to become root. True for other hosts,
       unless their C(ansible_become) is false.
     - Without this, a delegated task uses the setting of its original host.

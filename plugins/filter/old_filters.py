@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The filters that the first roles were built from. Each is documented in the file of its name beside this one."""
+"""The deprecated filters. Each is documented in the file of its name beside this one."""
 
 from __future__ import annotations
 
@@ -9,53 +9,59 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.template_functions import in_templates
 
-#: By module, each filter with the role that replaces it. A filter without one is useful alone, and not deprecated.
+#: By module, each filter with its replacement.
 FILTERS = {
-    "plugin_utils.compat.filters.backups": {"archive_copies": "", "backup_plan": "backup", "copy_plan": "copy_archive"},
+    "plugin_utils.compat.filters.backups": {
+        "archive_copies": "the module quorate.swarm.swarm_backup_info",
+        "backup_plan": "the role quorate.swarm.backup",
+        "copy_plan": "the role quorate.swarm.copy_archive",
+    },
     "plugin_utils.compat.filters.health": {
-        "health_verdict": "health",
-        "prometheus_metrics": "",
-        "remedy_plan": "health",
+        "health_verdict": "the role quorate.swarm.health",
+        "prometheus_metrics": "the variable swarm_metrics_directory",
+        "remedy_plan": "the role quorate.swarm.health",
     },
     "plugin_utils.compat.filters.members": {
-        "bootstrap_plan": "bootstrap",
-        "drain_plan": "drain_managers",
-        "rejoin_plan": "rejoin_manager",
-        "remove_plan": "remove_node",
-        "succession": "rejoin_manager",
+        "bootstrap_plan": "the role quorate.swarm.bootstrap",
+        "drain_plan": "the role quorate.swarm.drain_managers",
+        "rejoin_plan": "the role quorate.swarm.rejoin_manager",
+        "remove_plan": "the role quorate.swarm.remove_node",
+        "succession": "the role quorate.swarm.rejoin_manager",
     },
     "plugin_utils.compat.filters.recovery": {
-        "address_traces": "move_manager",
-        "fence_plan": "restore",
-        "move_plan": "move_manager",
-        "quorum_outlook": "recover_quorum",
-        "recovery_plan": "recover_quorum",
+        "address_traces": "the role quorate.swarm.move_manager",
+        "fence_plan": "the role quorate.swarm.restore",
+        "move_plan": "the role quorate.swarm.move_manager",
+        "quorum_outlook": "the role quorate.swarm.recover_quorum",
+        "recovery_plan": "the role quorate.swarm.recover_quorum",
     },
     "plugin_utils.compat.filters.reports": {
-        "backup_report": "backup",
-        "backup_result": "backup",
-        "backup_table": "backup",
-        "rebalance_report": "rebalance",
-        "swarm_report": "bring_nodes_back",
-        "verify_report": "verify_backup",
-        "verify_result": "verify_backup",
+        "backup_report": "the role quorate.swarm.backup",
+        "backup_result": "the role quorate.swarm.backup",
+        "backup_table": "the role quorate.swarm.backup",
+        "rebalance_report": "the role quorate.swarm.rebalance",
+        "swarm_report": "the role quorate.swarm.bring_nodes_back",
+        "verify_report": "the role quorate.swarm.verify_backup",
+        "verify_result": "the role quorate.swarm.verify_backup",
     },
     "plugin_utils.compat.filters.rotation": {
-        "rotation_plan": "rotate_unlock_key",
-        "rotation_report": "rotate_unlock_key",
-        "rotation_result": "rotate_unlock_key",
-        "rotation_step": "rotate_unlock_key",
-        "rotation_unproven": "rotate_unlock_key",
+        "rotation_plan": "the role quorate.swarm.rotate_unlock_key",
+        "rotation_report": "the role quorate.swarm.rotate_unlock_key",
+        "rotation_result": "the role quorate.swarm.rotate_unlock_key",
+        "rotation_step": "the role quorate.swarm.rotate_unlock_key",
+        "rotation_unproven": "the role quorate.swarm.rotate_unlock_key",
     },
     "plugin_utils.compat.filters.values": {
-        "cron_fields": "",
-        "host_addresses": "",
-        "name_list": "",
-        "needs_become": "",
-        "schedule_command": "",
-        "time_spent": "",
+        "cron_fields": "the role quorate.swarm.schedule",
+        "host_addresses": "the variable hostvars",
+        "name_list": "the filter ansible.builtin.split",
+        "needs_become": "the variable ansible_become",
+        "schedule_command": "the role quorate.swarm.schedule",
+        "time_spent": "the callback quorate.swarm.summary",
     },
-    "module_utils.archive.retention": {"superseded_copies": ""},
+    "module_utils.archive.retention": {
+        "superseded_copies": "the module quorate.swarm.swarm_archive_copy",
+    },
 }
 
 
@@ -64,7 +70,7 @@ class FilterModule:
 
     def filters(self) -> dict[str, t.Callable[..., t.Any]]:
         return {
-            name: in_templates(name, module, takes_text=True, replacement=role and f"the role quorate.swarm.{role}")
-            for module, roles in FILTERS.items()
-            for name, role in roles.items()
+            name: in_templates(name, module, takes_text=True, replacement=replacement)
+            for module, replacements in FILTERS.items()
+            for name, replacement in replacements.items()
         }

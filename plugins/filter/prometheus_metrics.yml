@@ -5,11 +5,13 @@
 
 DOCUMENTATION:
   name: prometheus_metrics
-  short_description: Format results as Prometheus metrics
+  short_description: Deprecated. Use the variable swarm_metrics_directory
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
+    - Deprecated, but it will keep working. Use the variable C(swarm_metrics_directory) instead.
+    - Formats results as Prometheus metrics.
     - Returns files for the textfile collector of node_exporter, one per swarm and operation.
   positional: _input, kind
   options:

@@ -5,11 +5,13 @@
 
 DOCUMENTATION:
   name: quorum_outlook
-  short_description: Decide how long to wait for a quorum
+  short_description: Deprecated. Use the role recover_quorum
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
+    - Deprecated, but it will keep working. Use the role P(quorate.swarm.recover_quorum#role) instead.
+    - Decides how long to wait for a quorum.
     - Compares the managers known to the survivors with those that can still exist. A manager is gone if it is
       declared lost, or if the host at its address is in no swarm or has another node ID.
     - The known managers may include one that was removed long ago. If too few remain, the wait is therefore still 10
@@ -36,9 +38,6 @@ DOCUMENTATION:
       description: Seconds to wait if the quorum could return by itself.
       type: int
       required: true
-  notes:
-    - Deprecated, but it will keep working. Use the role P(quorate.swarm.recover_quorum#role)
-      instead.
 
 EXAMPLES: |
   - name: Show how long to wait

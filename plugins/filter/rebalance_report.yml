@@ -5,11 +5,12 @@
 
 DOCUMENTATION:
   name: rebalance_report
-  short_description: Format the rebalance report
+  short_description: Deprecated. Use the role rebalance
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
+    - Deprecated, but it will keep working. Use the role P(quorate.swarm.rebalance#role) instead.
     - Formats a plan and the managers' outcomes as one line per swarm.
   positional: _input, outcomes
   options:
@@ -21,9 +22,6 @@ DOCUMENTATION:
       description: The result of M(quorate.swarm.swarm_rebalance), by host.
       type: dict
       required: true
-  notes:
-    - Deprecated, but it will keep working. Use the role P(quorate.swarm.rebalance#role)
-      instead.
 
 EXAMPLES: |
   - name: Report

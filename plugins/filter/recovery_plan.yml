@@ -5,11 +5,13 @@
 
 DOCUMENTATION:
   name: recovery_plan
-  short_description: Choose the manager on which to recover a lost quorum
+  short_description: Deprecated. Use the role recover_quorum
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
+    - Deprecated, but it will keep working. Use the role P(quorate.swarm.recover_quorum#role) instead.
+    - Chooses the manager on which to recover a lost quorum.
     - Ranks the surviving managers, and lists any reasons to refuse the recovery.
   positional: _input
   options:
@@ -30,8 +32,6 @@ DOCUMENTATION:
       type: dict
       required: true
   notes:
-    - Deprecated, but it will keep working. Use the role P(quorate.swarm.recover_quorum#role)
-      instead.
     - When the plan is refused, only the reason is meaningful.
 
 EXAMPLES: |

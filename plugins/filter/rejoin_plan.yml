@@ -5,11 +5,13 @@
 
 DOCUMENTATION:
   name: rejoin_plan
-  short_description: Plan the rejoin of a manager with fresh state
+  short_description: Deprecated. Use the role rejoin_manager
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
+    - Deprecated, but it will keep working. Use the role P(quorate.swarm.rejoin_manager#role) instead.
+    - Plans the rejoin of a manager with fresh state.
     - Finds the manager that makes the changes, the host's previous nodes, and any reasons to refuse.
   positional: _input
   options:
@@ -33,8 +35,6 @@ DOCUMENTATION:
       type: bool
       default: false
   notes:
-    - Deprecated, but it will keep working. Use the role P(quorate.swarm.rejoin_manager#role)
-      instead.
     - When the plan is refused, only the reason is meaningful.
 
 EXAMPLES: |

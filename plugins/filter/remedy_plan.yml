@@ -5,11 +5,13 @@
 
 DOCUMENTATION:
   name: remedy_plan
-  short_description: Plan remedies for unreachable managers
+  short_description: Deprecated. Use the role health
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
+    - Deprecated, but it will keep working. Use the role P(quorate.swarm.health#role) instead.
+    - Plans remedies for unreachable managers.
     - Finds the unreachable managers, the host that applies the remedy, and any reasons to refuse.
   positional: _input, infos, remedy
   options:
@@ -29,9 +31,6 @@ DOCUMENTATION:
         - reboot
         - replace
       required: true
-  notes:
-    - Deprecated, but it will keep working. Use the role P(quorate.swarm.health#role)
-      instead.
 
 EXAMPLES: |
   - name: Show which managers would be restarted

@@ -5,11 +5,13 @@
 
 DOCUMENTATION:
   name: remove_plan
-  short_description: Plan the removal of a node
+  short_description: Deprecated. Use the role remove_node
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
+    - Deprecated, but it will keep working. Use the role P(quorate.swarm.remove_node#role) instead.
+    - Plans the removal of a node.
     - Finds the node by inventory host, ID or host name, and chooses another manager to remove it.
   positional: _input
   options:
@@ -29,8 +31,6 @@ DOCUMENTATION:
       type: dict
       required: true
   notes:
-    - Deprecated, but it will keep working. Use the role P(quorate.swarm.remove_node#role)
-      instead.
     - When the plan is refused, only the reason is meaningful.
 
 EXAMPLES: |

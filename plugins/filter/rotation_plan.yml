@@ -5,11 +5,12 @@
 
 DOCUMENTATION:
   name: rotation_plan
-  short_description: List the managers that take part in an unlock key rotation
+  short_description: Deprecated. Use the role rotate_unlock_key
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
+    - Deprecated, but it will keep working. Use the role P(quorate.swarm.rotate_unlock_key#role) instead.
     - Groups hosts by cluster ID, and lists the available and missing managers of each swarm.
   positional: _input
   options:
@@ -26,9 +27,6 @@ DOCUMENTATION:
       description: For each inventory host, the names and addresses by which a swarm
         may know it.
       type: dict
-  notes:
-    - Deprecated, but it will keep working. Use the role P(quorate.swarm.rotate_unlock_key#role)
-      instead.
 
 EXAMPLES: |
   - name: List the available managers

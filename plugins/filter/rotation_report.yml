@@ -5,11 +5,12 @@
 
 DOCUMENTATION:
   name: rotation_report
-  short_description: Format the report of an unlock key rotation
+  short_description: Deprecated. Use the role rotate_unlock_key
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
+    - Deprecated, but it will keep working. Use the role P(quorate.swarm.rotate_unlock_key#role) instead.
     - Formats the plan of P(quorate.swarm.rotation_plan#filter) and the hosts' outcomes as two lines per swarm.
   positional: _input, outcomes
   options:
@@ -21,9 +22,6 @@ DOCUMENTATION:
       description: The outcome that P(quorate.swarm.rotate_unlock_key#role) recorded for the acting host of each swarm.
       type: dict
       required: true
-  notes:
-    - Deprecated, but it will keep working. Use the role P(quorate.swarm.rotate_unlock_key#role)
-      instead.
 
 EXAMPLES: |
   - name: Report

@@ -5,11 +5,12 @@
 
 DOCUMENTATION:
   name: rotation_result
-  short_description: Summarise an unlock key rotation as structured data
+  short_description: Deprecated. Use the role rotate_unlock_key
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
+    - Deprecated, but it will keep working. Use the role P(quorate.swarm.rotate_unlock_key#role) instead.
     - Turns the plan of P(quorate.swarm.rotation_plan#filter) and the outcomes on the hosts into one result. It
       contains no key.
   positional: _input, outcomes
@@ -22,9 +23,6 @@ DOCUMENTATION:
       description: The outcome of the rotation for the acting host of each swarm.
       type: dict
       required: true
-  notes:
-    - Deprecated, but it will keep working. Use the role P(quorate.swarm.rotate_unlock_key#role)
-      instead.
 
 EXAMPLES: |
   - name: Show which swarms have a new key

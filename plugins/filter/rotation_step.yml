@@ -5,11 +5,12 @@
 
 DOCUMENTATION:
   name: rotation_step
-  short_description: Decide the next step of an unlock key rotation
+  short_description: Deprecated. Use the role rotate_unlock_key
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
+    - Deprecated, but it will keep working. Use the role P(quorate.swarm.rotate_unlock_key#role) instead.
     - Decides from a swarm's escrow entries whether to rotate its key or finish an interrupted rotation.
   positional: _input
   options:
@@ -48,9 +49,6 @@ DOCUMENTATION:
       description: Whether the swarm was restored, in which case no rotation counts as interrupted.
       type: bool
       default: false
-  notes:
-    - Deprecated, but it will keep working. Use the role P(quorate.swarm.rotate_unlock_key#role)
-      instead.
 
 EXAMPLES: |
   - name: Compute the plan

@@ -5,11 +5,12 @@
 
 DOCUMENTATION:
   name: rotation_unproven
-  short_description: List the managers whose unlock key is unverified
+  short_description: Deprecated. Use the role rotate_unlock_key
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
+    - Deprecated, but it will keep working. Use the role P(quorate.swarm.rotate_unlock_key#role) instead.
     - Takes each manager's result of M(quorate.swarm.swarm_unlock_key), and returns a reason for each manager whose
       key file was not verified with the current key.
   positional: _input
@@ -23,9 +24,6 @@ DOCUMENTATION:
       description: Fingerprint of the current key; null when autolock is off.
       type: str
       required: true
-  notes:
-    - Deprecated, but it will keep working. Use the role P(quorate.swarm.rotate_unlock_key#role)
-      instead.
 
 EXAMPLES: |
   - name: Check the health

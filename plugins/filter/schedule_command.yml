@@ -5,11 +5,12 @@
 
 DOCUMENTATION:
   name: schedule_command
-  short_description: Quote a command for a systemd unit or a crontab
+  short_description: Deprecated. Use the role schedule
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
+    - Deprecated, but it will keep working. Use the role P(quorate.swarm.schedule#role) instead.
     - Quotes arguments so that the program receives them unchanged. Refuses arguments with line breaks.
   positional: _input, style
   options:

@@ -5,11 +5,13 @@
 
 DOCUMENTATION:
   name: succession
-  short_description: Decide what a rejoined node inherits from its previous nodes
+  short_description: Deprecated. Use the role rejoin_manager
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
+    - Deprecated, but it will keep working. Use the role P(quorate.swarm.rejoin_manager#role) instead.
+    - Decides what a rejoined node inherits from its previous nodes.
     - A host that rejoins becomes a new, active node without labels. The previous node is removed only after its
       labels and availability have been copied.
   positional: _input
@@ -32,9 +34,6 @@ DOCUMENTATION:
       type: list
       elements: dict
       required: true
-  notes:
-    - Deprecated, but it will keep working. Use the role P(quorate.swarm.rejoin_manager#role)
-      instead.
 
 EXAMPLES: |
   - name: Decide what the new node gets

@@ -5,11 +5,12 @@
 
 DOCUMENTATION:
   name: superseded_copies
-  short_description: Choose the copies of archives that retention removes
+  short_description: Deprecated. Use the module swarm_archive_copy
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
+    - Deprecated, but it will keep working. Use the module M(quorate.swarm.swarm_archive_copy) instead.
     - Selects the copies that no rule keeps, like C(restic forget). Each rule keeps the newest copy of the given
       number of most recent hours, days, weeks or months that have one (UTC; weeks begin on Monday).
   positional: _input, like

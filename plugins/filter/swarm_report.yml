@@ -5,11 +5,12 @@
 
 DOCUMENTATION:
   name: swarm_report
-  short_description: Report the state of a swarm after a restore or recovery
+  short_description: Deprecated. Use the role bring_nodes_back
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
+    - Deprecated, but it will keep working. Use the role P(quorate.swarm.bring_nodes_back#role) instead.
     - Compares the previous objects with the current ones, as readable lines.
   positional: _input
   options:
@@ -20,9 +21,6 @@ DOCUMENTATION:
     before:
       description: The previous inventory, such as C(inventory) from an archive's manifest. Empty if unknown.
       type: dict
-  notes:
-    - Deprecated, but it will keep working. Use the role P(quorate.swarm.bring_nodes_back#role)
-      instead.
 
 EXAMPLES: |
   - name: Report

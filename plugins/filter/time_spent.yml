@@ -5,11 +5,12 @@
 
 DOCUMENTATION:
   name: time_spent
-  short_description: Format the duration of a run and its steps
+  short_description: Deprecated. Use the callback summary
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
+    - Deprecated, but it will keep working. Use the callback P(quorate.swarm.summary#callback) instead.
     - Returns one line with the total time and the steps of the longest module call.
     - Steps shorter than half a second are omitted.
   positional: _input

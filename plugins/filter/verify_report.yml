@@ -5,11 +5,12 @@
 
 DOCUMENTATION:
   name: verify_report
-  short_description: Format the verification report
+  short_description: Deprecated. Use the role verify_backup
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
+    - Deprecated, but it will keep working. Use the role P(quorate.swarm.verify_backup#role) instead.
     - Formats the archives from M(quorate.swarm.swarm_backup_info) as a summary and one line per archive.
   positional: _input
   options:
@@ -22,9 +23,6 @@ DOCUMENTATION:
       description: The level at which they were verified.
       type: str
       required: true
-  notes:
-    - Deprecated, but it will keep working. Use the role P(quorate.swarm.verify_backup#role)
-      instead.
 
 EXAMPLES: |
   - name: Report

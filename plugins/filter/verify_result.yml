@@ -5,11 +5,12 @@
 
 DOCUMENTATION:
   name: verify_result
-  short_description: Summarise a verification as structured data
+  short_description: Deprecated. Use the role verify_backup
   version_added: 0.1.0
   author:
     - the quorate.swarm contributors (@quorate)
   description:
+    - Deprecated, but it will keep working. Use the role P(quorate.swarm.verify_backup#role) instead.
     - Turns what the role P(quorate.swarm.verify_backup#role) found on each host into
       one result.
   positional: _input
@@ -18,9 +19,6 @@ DOCUMENTATION:
       description: For each host, its C(verify_backup_result).
       type: dict
       required: true
-  notes:
-    - Deprecated, but it will keep working. Use the role P(quorate.swarm.verify_backup#role)
-      instead.
 
 EXAMPLES: |
   - name: Show which archives are good

@@ -7,9 +7,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_data_adopt
-short_description: Rename the volumes that are named after the Docker Swarm node that this host replaces
+short_description: "Internal: rename volumes that are named after a replaced node"
 version_added: 1.0.0
 description:
+  - Internal. This module is a step of the roles of this collection, and is not meant for your own playbooks.
   - A template can put the node ID into the name of a volume, and a host gets its new ID only when it joins. This module moves
     the content of such volumes to the names with that ID.
   - Run it after the host has joined with the availability C(pause), and before it gets tasks.

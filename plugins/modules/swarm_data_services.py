@@ -7,9 +7,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_data_services
-short_description: Stop Docker Swarm services for a data restore, and start them on the nodes with their data
+short_description: "Internal: stop and start services for a data restore"
 version_added: 1.0.0
 description:
+  - Internal. This module is a step of the roles of this collection, and is not meant for your own playbooks.
   - Scaling a service to 0 and back can move its tasks away from their volumes. This module records a node for each task when
     it stops a service, and starts the task there.
   - The record is in labels of the service, so a later run can finish an interrupted one. It runs on a manager.

@@ -7,9 +7,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_data_verify
-short_description: Test-restore backups of Docker Swarm volumes, and run a check command on them
+short_description: "Internal: test-restore backups of volumes, and check their content"
 version_added: 1.0.0
 description:
+  - Internal. This module is a step of the roles of this collection, and is not meant for your own playbooks.
   - Restores the snapshots of one trial at a time into scratch volumes, and runs its check command in a new container without
     a network. The host need not be in a swarm, and its own volumes are not touched.
   - Scratch volumes, and images that had to be loaded or pulled, are removed at the end. After a kill, the next run removes them.

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_escrow_mirror
-short_description: Pass keys between an escrow's task file and the modules (internal)
+short_description: "Internal: pass keys between an escrow's task file and the modules"
 version_added: 1.0.0
 description:
-  - Used by the role P(quorate.swarm.unlock_key_escrow#role). Do not call it from your own playbooks.
+  - Internal. This module is a step of the roles of this collection, and is not meant for your own playbooks.
   - Modules cannot run C(unlock_key_escrow_tasks), so they use an encrypted mirror of that store, which lasts for one run.
 extends_documentation_fragment:
   - quorate.swarm.attributes

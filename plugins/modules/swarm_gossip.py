@@ -7,9 +7,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_gossip
-short_description: Bring the nodes of a Docker Swarm into the gossip of a manager that has restarted
+short_description: "Internal: reconnect the gossip of a restarted manager"
 version_added: 1.1.0
 description:
+  - Internal. This module is a step of the roles of this collection, and is not meant for your own playbooks.
   - After a restore, or the restart of the only manager, containers on the manager and on other nodes do not find each other
     for up to 90 seconds, until the engines retry. This module makes the engines exchange their member lists and endpoints at
     once. It restarts nothing, and does nothing if this manager knows all ready nodes on the ingress network.

@@ -9,9 +9,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_handlers
-short_description: Check that the play has the handlers that a task file notifies
+short_description: "Internal: check that the handlers of a task file exist"
 version_added: 1.0.0
 description:
+  - Internal. This module is a step of the roles of this collection, and is not meant for your own playbooks.
   - Ansible ends the whole run, without any rescue, when a task notifies a handler that does not exist. The role
     P(quorate.swarm.maintain#role) uses this module to find that out before it drains a node.
   - It follows blocks and included task files. Names with templates are not checked, and neither is a file that includes a role,

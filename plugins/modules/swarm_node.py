@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_node
-short_description: Manage a node of a Docker Swarm from one of its managers
+short_description: Promote, demote, drain, label or remove a Docker Swarm node
 version_added: 0.1.0
 description:
   - Promotes, demotes, labels or removes a node, sets its availability, or makes the leader step down.

@@ -9,10 +9,11 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_plan
-short_description: Decide what each host does in an operation of this collection
+short_description: "Internal: decide what each host does in an operation"
 version_added: 0.1.0
 description:
-  - Used by the roles of this collection. Reads the registered results of all hosts, decides each host's next step, and prints
+  - Internal. This module is a step of the roles of this collection, and is not meant for your own playbooks.
+  - Reads the registered results of all hosts, decides each host's next step, and prints
     the plan with its reasons.
   - It runs on the controller, once for all hosts of the play, and changes nothing.
   - The task needs C(run_once), and the play must not use C(serial).

@@ -41,7 +41,7 @@ options:
     elements: str
     default: []
   all:
-    description: Rebalance all services. Deprecated, use V(*) in O(services) instead.
+    description: Deprecated. Use V(*) in O(services) instead. Rebalances all services.
     type: bool
     default: false
   method:

@@ -7,9 +7,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_reconnect
-short_description: Point a Docker Swarm worker at managers whose addresses have changed
+short_description: "Internal: give a worker the new addresses of its managers"
 version_added: 1.0.0
 description:
+  - Internal. This module is a step of the roles of this collection, and is not meant for your own playbooks.
   - A worker cannot reconnect when no manager is left at an address that it knows. This module writes the new addresses into its
     state directory, restarts its engine, and waits until it has reconnected. The worker keeps its node ID, labels and volumes.
   - It does nothing if a manager of the swarm answers at an address that the worker knows, but see O(rejoin_gossip).

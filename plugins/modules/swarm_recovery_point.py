@@ -9,9 +9,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_recovery_point
-short_description: Store or read a recovery point of Docker Swarm data
+short_description: "Internal: store, read or remove recovery points"
 version_added: 1.0.0
 description:
+  - Internal. This module is a step of the roles of this collection, and is not meant for your own playbooks.
   - A recovery point is a manifest that ties the snapshots of volumes, dumps and images to a raft archive.
   - The repository is C(swarm_data_repository), and the point to read is C(swarm_recovery_point), by default the latest complete one.
 requirements:

@@ -7,10 +7,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_restic_archive
-short_description: Store a Docker Swarm backup in a restic repository
+short_description: Deprecated. Use the module swarm_archive_copy
 version_added: 0.1.0
 description:
-  - This module is deprecated. Use M(quorate.swarm.swarm_archive_copy) instead.
+  - Deprecated, but it will keep working. Use M(quorate.swarm.swarm_archive_copy) instead.
   - Stores an archive in a restic repository, reads all of it back and compares the checksums, and then forgets older
     archives of the same swarm that were stored with the same retention options.
   - An archive that is already in the repository is verified, but not stored again.

@@ -7,10 +7,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_restic_fetch
-short_description: Fetch a Docker Swarm backup from a restic repository
+short_description: Deprecated. Use the module swarm_archive_fetch
 version_added: 0.1.0
 description:
-  - This module is deprecated. Use M(quorate.swarm.swarm_archive_fetch) instead.
+  - Deprecated, but it will keep working. Use M(quorate.swarm.swarm_archive_fetch) instead.
   - Lists the archives that M(quorate.swarm.swarm_restic_archive) stored, and writes one of them to this host.
 extends_documentation_fragment:
   - quorate.swarm.restic

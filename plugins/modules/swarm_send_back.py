@@ -7,9 +7,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_send_back
-short_description: Move Docker Swarm tasks back to the nodes that have their data
+short_description: "Internal: move tasks back to the nodes that have their data"
 version_added: 1.1.0
 description:
+  - Internal. This module is a step of the roles of this collection, and is not meant for your own playbooks.
   - Starts each task of a replicated service on a given node, and waits until it runs. No volume is changed or removed.
   - The other tasks keep running if all that move go to one node, and Swarm can be left no other choice. Otherwise the service
     is scaled to 0, and up again one task at a time.

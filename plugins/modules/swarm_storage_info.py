@@ -7,9 +7,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_storage_info
-short_description: List the volumes and Docker Swarm task containers of this host
+short_description: "Internal: list the volumes and task containers of a host"
 version_added: 1.0.0
 description:
+  - Internal. This module is a step of the roles of this collection, and is not meant for your own playbooks.
   - Reports which data this host has and which tasks have run on it. A restore or a quorum recovery uses this to keep each task
     with its data, because the raft store may be out of date.
   - It needs no manager. If the engine is stopped, it reads the engine's data root.

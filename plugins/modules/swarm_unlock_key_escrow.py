@@ -9,10 +9,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_unlock_key_escrow
-short_description: Read and write an escrow file (deprecated)
+short_description: Deprecated. Use the module swarm_escrow
 version_added: 0.1.0
 description:
-  - This module is deprecated. Use M(quorate.swarm.swarm_escrow) instead, which uses the same file.
+  - Deprecated, but it will keep working. Use M(quorate.swarm.swarm_escrow) instead, which uses the same file.
   - Reads and writes a file on the controller that is encrypted with Ansible Vault. No entry is ever removed.
 extends_documentation_fragment:
   - quorate.swarm.attributes

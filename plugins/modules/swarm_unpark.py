@@ -7,9 +7,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_unpark
-short_description: Release the Docker Swarm services that a restore or a quorum recovery has parked
+short_description: "Internal: release the services that a restore or recovery has parked"
 version_added: 1.0.0
 description:
+  - Internal. This module is a step of the roles of this collection, and is not meant for your own playbooks.
   - M(quorate.swarm.swarm_restore) and M(quorate.swarm.swarm_recover) park services with local data, so that Swarm cannot start
     their tasks on empty volumes. This module starts each stopped task on the node with its data and restores the spec of the
     service. Running tasks are not restarted.

@@ -7,9 +7,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_worker_identity
-short_description: Issue new certificates for workers from the CA in a manager's raft store
+short_description: "Internal: issue worker certificates from the CA in a raft store"
 version_added: 1.0.0
 description:
+  - Internal. This module is a step of the roles of this collection, and is not meant for your own playbooks.
   - Finds each worker in the raft store by its public key, and issues a certificate for the same node ID and key.
     M(quorate.swarm.swarm_repair) installs it on the worker.
   - It runs on a manager, whose engine may be down and whose store may be damaged. The CA key does not leave that host, and

@@ -10,6 +10,7 @@ A line is a name, and for an option or return value a tab and its type, default 
 
 from __future__ import annotations
 
+import functools
 import json
 import os
 import re
@@ -26,7 +27,7 @@ PLUGIN_TYPES = ("module", "filter", "test", "lookup", "callback")
 def describe(collections_path):
     """Return the properties of every public name of the collection that is installed there."""
     root = Path(collections_path, "ansible_collections/quorate/swarm")
-    documentation = _documentation(collections_path)
+    documentation = documentation_of(collections_path)
     return dict(sorted([*_plugins(documentation), *_roles(documentation), *_other_names(root)], key=lambda row: row[0]))
 
 
@@ -36,18 +37,25 @@ def read_record(path):
     return {name: json.loads(properties or "{}") for name, dummy, properties in rows}
 
 
-def _documentation(collections_path):
-    dump = subprocess.run(
-        [Path(sys.executable).with_name("ansible-doc"), "--metadata-dump", COLLECTION],
+@functools.cache
+def documentation_of(collections_path):
+    """Return the documentation of all plugins and roles, by type and name."""
+    return json.loads(ansible_doc(collections_path, "--metadata-dump"))["all"]
+
+
+def ansible_doc(collections_path, *arguments):
+    """Return what ansible-doc prints about the collection."""
+    run = subprocess.run(
+        [Path(sys.executable).with_name("ansible-doc"), *arguments, COLLECTION],
         env={**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(collections_path)},
         stdin=subprocess.DEVNULL,
         capture_output=True,
         text=True,
         check=False,
     )
-    if dump.returncode:
-        raise RuntimeError(f"ansible-doc failed: {dump.stderr}")
-    return json.loads(dump.stdout)["all"]
+    if run.returncode:
+        raise RuntimeError(f"ansible-doc failed: {run.stderr}")
+    return run.stdout
 
 
 def _plugins(documentation):

@@ -72,9 +72,10 @@ argument_specs:
         type: path
         default: ""
   copies:
-    short_description: Copy an archive that was verified already
+    short_description: Deprecated. Use the entry point main
     description:
-      - This entry point is deprecated. Use C(main) instead.
+      - Deprecated, but it will keep working. Use the entry point C(main) instead.
+      - Expects an archive that was verified already.
       - Copies C(copy_archive_archive) and sets the fact C(copy_archive_result). A failed copy does not fail the play.
     options:
       copy_archive_checksum:

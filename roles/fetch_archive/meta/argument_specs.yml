@@ -1,11 +1,12 @@
 ---
 argument_specs:
   list:
-    short_description: List archives, or copy one to a host (deprecated)
+    short_description: Deprecated. Use the module swarm_archive_fetch
     description:
+      - Deprecated, but it will keep working. Use M(quorate.swarm.swarm_archive_fetch) and
+        M(quorate.swarm.swarm_archive_copy) instead.
       - Sets the fact C(fetch_archive_found) to the archives, newest first. They are paths, or file names for a restic
         repository.
-      - Deprecated. Use M(quorate.swarm.swarm_archive_fetch) instead.
     options:
       fetch_archive_on:
         description:
@@ -24,10 +25,12 @@ argument_specs:
         type: dict
         default: {}
   get:
-    short_description: Copy an archive to the host of the play (deprecated)
+    short_description: Deprecated. Use the module swarm_archive_fetch
     description:
+      - Deprecated, but it will keep working. Use M(quorate.swarm.swarm_archive_fetch) and
+        M(quorate.swarm.swarm_archive_copy) instead.
+      - Copies an archive to the host of the play.
       - Sets the fact C(fetch_archive_path) to the path of the decrypted archive on that host.
-      - Deprecated. Use M(quorate.swarm.swarm_archive_fetch) and M(quorate.swarm.swarm_archive_copy) instead.
     options:
       fetch_archive_archive:
         description: Path of the archive. For a restic repository, its file name or V(latest).
@@ -38,7 +41,9 @@ argument_specs:
         type: path
         default: ""
   forget:
-    short_description: Remove the temporary copy of an archive (deprecated)
+    short_description: Deprecated. Use the module swarm_archive_fetch
     description:
+      - Deprecated, but it will keep working. Use M(quorate.swarm.swarm_archive_fetch) and
+        M(quorate.swarm.swarm_archive_copy) instead.
       - Removes the copy that the entry point C(get) made. An archive that was on the host before stays.
     options: {}

@@ -1,4 +1,4 @@
 --- # written from meta/argument_specs.yml by make generate
 galaxy_info:
-  description: List archives, or copy one to a host (deprecated)
+  description: Deprecated. Use the module swarm_archive_fetch
   standalone: false

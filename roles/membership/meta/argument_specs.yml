@@ -1,9 +1,11 @@
 ---
 argument_specs:
   main:
-    short_description: Make a host join or leave a swarm, from a manager (deprecated)
+    short_description: Deprecated. Use the module swarm_member
     description:
-      - Has only the entry points C(join), C(leave) and C(undisturbed). Use M(quorate.swarm.swarm_member) instead.
+      - Deprecated, but it will keep working. Use M(quorate.swarm.swarm_member) instead.
+      - Makes a host join or leave a swarm, from a manager.
+      - Has only the entry points C(join), C(leave) and C(undisturbed).
     options: &options
       membership_host: &host
         description: The inventory host, which is reached by delegation.
@@ -46,13 +48,17 @@ argument_specs:
         type: int
         default: 120
   join:
-    short_description: Join a host to this manager's swarm
+    short_description: Deprecated. Use the module swarm_member
     description:
+      - Deprecated, but it will keep working. Use M(quorate.swarm.swarm_member) instead.
+      - Joins a host to this manager's swarm.
       - An existing member does not rejoin. If the engine is stopped, its state is quarantined and it is started.
     options: *options
   leave:
-    short_description: Make a worker or a demoted manager leave its swarm
+    short_description: Deprecated. Use the module swarm_member
     description:
+      - Deprecated, but it will keep working. Use M(quorate.swarm.swarm_member) instead.
+      - Makes a worker or a demoted manager leave its swarm.
       - Tasks with local data are held for the host until it joins again. Its entry stays in the node list.
     options:
       membership_host: *host
@@ -60,8 +66,10 @@ argument_specs:
       membership_service_name: *service_name
       membership_wait_timeout: *wait_timeout
   undisturbed:
-    short_description: Wait until no other operation keeps the engine of a host stopped
+    short_description: Deprecated. Use the module swarm_member
     description:
+      - Deprecated, but it will keep working. Use M(quorate.swarm.swarm_member) instead.
+      - Waits until no other operation keeps the engine of a host stopped.
       - Fails if the host's dead man's switch is still armed after the timeout. An unreachable host is skipped.
     options:
       membership_host: *host

@@ -1,4 +1,4 @@
 --- # written from meta/argument_specs.yml by make generate
 galaxy_info:
-  description: Make a host join or leave a swarm, from a manager (deprecated)
+  description: Deprecated. Use the module swarm_member
   standalone: false

@@ -1,10 +1,10 @@
 ---
 argument_specs:
   write:
-    short_description: Write the result of a run as Prometheus metrics (deprecated)
+    short_description: Deprecated. Use the variable swarm_metrics_directory
     description:
+      - Deprecated, but it will keep working. Use C(swarm_metrics_directory) or M(quorate.swarm.swarm_metrics) instead.
       - Writes one file per swarm for the textfile collector of node_exporter.
-      - Deprecated. Set C(swarm_metrics_directory) instead, or use M(quorate.swarm.swarm_metrics).
     options:
       metrics_directory:
         description: The directory of the textfile collector. It must exist.

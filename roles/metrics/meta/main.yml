@@ -1,4 +1,4 @@
 --- # written from meta/argument_specs.yml by make generate
 galaxy_info:
-  description: Write the result of a run as Prometheus metrics (deprecated)
+  description: Deprecated. Use the variable swarm_metrics_directory
   standalone: false

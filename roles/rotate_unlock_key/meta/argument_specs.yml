@@ -51,10 +51,11 @@ argument_specs:
         elements: str
         default: []
   delegated:
-    short_description: Rotate the unlock key of this host's swarm (deprecated)
+    short_description: Deprecated. Use the entry point main
     description:
+      - Deprecated, but it will keep working. Use the entry point C(main) with C(rotate_unlock_key_only) instead.
+      - Rotates the unlock key of this host's swarm.
       - Runs on one manager, and reaches the other managers of its swarm by delegation.
-      - This entry point is deprecated. Use the main one with C(rotate_unlock_key_only) instead.
     options:
       # Deprecated names, written from compat/old_variables.py by make generate
       rotate_unlock_key_managers_group:

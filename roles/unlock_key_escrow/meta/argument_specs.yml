@@ -1,14 +1,16 @@
 ---
 argument_specs:
   main:
-    short_description: Read and write the escrow of unlock keys (deprecated)
+    short_description: Deprecated. Use the module swarm_escrow
     description:
-      - This role is deprecated. Use M(quorate.swarm.swarm_escrow) instead.
+      - Deprecated, but it will keep working. Use M(quorate.swarm.swarm_escrow) instead.
+      - Reads and writes the escrow of unlock keys.
       - Call it with C(tasks_from) set to C(read), C(write) or C(forget).
     options: {}
   read:
-    short_description: Read unlock keys from the escrow
+    short_description: Deprecated. Use the module swarm_escrow
     description:
+      - Deprecated, but it will keep working. Use M(quorate.swarm.swarm_escrow) instead.
       - Sets the fact C(unlock_key_escrow_entries) to the entries of a swarm, of a key, or to all of them, newest first,
         retired keys last. Each has C(cluster_id), C(fingerprint), C(created), C(retired)
         and C(key).
@@ -43,13 +45,15 @@ argument_specs:
         type: str
         default: ""
   forget:
-    short_description: Forget the keys that were read
+    short_description: Deprecated. Use the module swarm_escrow
     description:
+      - Deprecated, but it will keep working. Use M(quorate.swarm.swarm_escrow) instead.
       - Empties the fact C(unlock_key_escrow_entries), so that no key stays in the memory of the run.
     options: {}
   write:
-    short_description: Write an unlock key to the escrow
+    short_description: Deprecated. Use the module swarm_escrow
     description:
+      - Deprecated, but it will keep working. Use M(quorate.swarm.swarm_escrow) instead.
       - Adds a key, or changes when it was retired. No key is ever removed.
       - Verifies the write by reading it back. Sets the fact C(unlock_key_escrow_entries) to the entries of the swarm.
     options:

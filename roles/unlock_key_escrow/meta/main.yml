@@ -1,4 +1,4 @@
 --- # written from meta/argument_specs.yml by make generate
 galaxy_info:
-  description: Read and write the escrow of unlock keys (deprecated)
+  description: Deprecated. Use the module swarm_escrow
   standalone: false

@@ -9,6 +9,7 @@ Modules cannot import controller code, so their two uses are in module_utils/ans
 
 from __future__ import annotations
 
+import ast
 import contextlib
 import gc
 import signal
@@ -17,9 +18,12 @@ import threading
 import traceback
 import typing as t
 
+from ansible.executor import module_common
 from ansible.plugins.action import ActionBase
 from ansible.utils.unsafe_proxy import AnsibleUnsafeText, wrap_var
 from ansible.utils.vars import load_extra_vars
+
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.import_outline import import_outline
 
 # -- variables ---------------------------------------------------------------------------------------------------------
 
@@ -83,14 +87,23 @@ def result_parts(result: t.Any) -> tuple[str, t.Any, t.Any]:
 
 
 class QuickPackingAction(ActionBase):
-    """Packs modules without garbage collection, which is a third faster for the many files that ours import."""
+    """Packs modules without garbage collection, and without parsing more of our files than their imports."""
 
     def _configure_module(self, *args: t.Any, **options: t.Any) -> t.Any:
         gc.disable()
+        vars(module_common)["compile"] = _compile_imports  # hides the built-in function in that file only
         try:
             return super()._configure_module(*args, **options)
         finally:
+            del vars(module_common)["compile"]
             gc.enable()
+
+
+def _compile_imports(source: t.Any, filename: str, mode: str, flags: int = 0, *args: t.Any, **options: t.Any) -> t.Any:
+    """Like compile(), but the syntax tree in which Ansible looks for imports has nothing else."""
+    if flags == ast.PyCF_ONLY_AST:
+        source = import_outline(source)
+    return compile(source, filename, mode, flags, *args, **options)
 
 
 def keep_remote_tmp(plugin: t.Any) -> None:

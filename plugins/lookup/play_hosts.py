@@ -49,7 +49,9 @@ _raw:
   elements: str
 """
 
+import importlib
 import typing as t
+from pathlib import Path
 
 from ansible import context
 from ansible.errors import AnsibleLookupError
@@ -61,6 +63,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.spelling im
 
 #: Options of ansible-playbook that run nothing, and are often used without an inventory.
 _INSPECTIONS = ("syntax", "listhosts", "listtasks", "listtags")
+_PLANS = "ansible_collections.quorate.swarm.plugins.plugin_utils.plans"
+#: The planners that a role uses besides its own.
+_FURTHER_PLANNERS = {"restore": ("bring_nodes_back",), "recover_quorum": ("bring_nodes_back",)}
 
 
 class LookupModule(LookupBase):
@@ -69,6 +74,7 @@ class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: t.Any = None, **options: t.Any) -> list[str]:
         self.set_options(direct=options)
         settings = CompatSettings.of(self, variables, role=terms[0])
+        _import_planners(terms[0])
         try:
             check_extra_vars(settings)
             choice = HostChoice(settings, self._loader)
@@ -79,3 +85,13 @@ class LookupModule(LookupBase):
             if any(context.CLIARGS.get(option) for option in _INSPECTIONS):
                 return ["!all"]
             raise
+
+
+def _import_planners(role: str) -> None:
+    """Import them once for the run: this is Ansible's main process, from which the process of each task is forked.
+
+    Ansible keeps no bytecode of collections, so otherwise every planning task compiles them again.
+    """
+    for operation in (role, *_FURTHER_PLANNERS.get(role, ())):
+        if (Path(__file__).parents[1] / "plugin_utils" / "plans" / f"{operation}.py").is_file():
+            importlib.import_module(f"{_PLANS}.{operation}")

@@ -18,7 +18,6 @@ from ..host.activation import would_start_engine
 from ..host.daemon import Daemon
 from ..host.data_root import state_directory
 from ..host.runner import Runner
-from ..state.facts import read_state
 
 
 class ActivationGuard:
@@ -42,6 +41,8 @@ class ActivationGuard:
             )
 
     def _find_objection(self) -> str:
+        from ..state.facts import read_state  # rarely needed, and it loads cryptography and the raft readers
+
         try:
             directory = state_directory(self._params, None, Daemon(self._run, service=self._service).definition)
             names = os.listdir(directory)

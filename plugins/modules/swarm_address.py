@@ -10,7 +10,7 @@ module: swarm_address
 short_description: Add a Docker Swarm manager's old IP address to a host temporarily
 version_added: 0.1.0
 description:
-  - A manager keeps the Raft address with which it joined. When several managers are renumbered, their swarm loses its
+  - A manager keeps the raft address with which it joined. When several managers are renumbered, their swarm loses its
     quorum. This module adds the old address to a host until its manager has rejoined at the new one. The role
     P(quorate.swarm.move_manager#role) performs the whole procedure.
   - The only manager of a swarm, a restore and a quorum recovery do not need it. See M(quorate.swarm.swarm_move).

@@ -51,7 +51,7 @@ options:
     description:
       - At level V(boot), run the engine from these packages instead of the installed one. Include the versions, as
         M(quorate.swarm.swarm_info) returns them in C(packages.available).
-      - The package manager downloads them. They are unpacked into the drill's temporary directory and removed with
+      - The package manager downloads them. They are unpacked into the test's temporary directory and removed with
         it, never installed.
     type: list
     elements: str
@@ -96,8 +96,8 @@ EXAMPLES = r"""
     archive: /srv/swarm-backups/swarm_2jt0p6gmnx0cgpq3gm1vl9vvt_x1n8lbvdvhs6zbzmrs7sbk1gh_20260131T020304Z.tar.gz
     level: boot
     unlock_keys: "{{ vault_swarm_unlock_keys }}"
-  register: drill
-  failed_when: not drill.archives[0].good
+  register: test_restore
+  failed_when: not test_restore.archives[0].good
 
 - name: Test a newer engine against the swarm state before an upgrade
   quorate.swarm.swarm_backup_info:

@@ -13,7 +13,7 @@ description:
   - Makes this host create a swarm, join one as a manager or worker, or leave its swarm.
   - To change the role of an existing node, run M(quorate.swarm.swarm_node) on a manager.
   - Waits until the host has reached the requested state. A manager must be listed as reachable in its own node list.
-  - If the swarm has a single manager with an engine older than 23.0, the second manager receives the Raft log at 64
+  - If the swarm has a single manager with an engine older than 23.0, the second manager receives the raft log at 64
     KB/s. The swarm has no quorum until the transfer is complete.
 extends_documentation_fragment:
   - quorate.swarm.docker
@@ -82,7 +82,7 @@ options:
   force:
     description:
       - With O(state=absent), leave even if this host is a manager, is locked, or has no quorum.
-      - A manager that is forced to leave counts as an unreachable Raft member until it is removed. If the last manager
+      - A manager that is forced to leave counts as an unreachable raft member until it is removed. If the last manager
         leaves, the swarm is destroyed.
       - If the engine does not respond, its state is quarantined instead. See RV(quarantine) and O(start_engine).
     type: bool

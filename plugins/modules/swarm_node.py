@@ -76,7 +76,7 @@ options:
         not wait for a drain then.
       - Constraints on their IDs are changed to the new ID, unless that would rerun a job or resume a paused update.
       - Even with an empty list, nodes with the same host name and address count as former nodes if they are down and
-        not Raft members. The module waits until the new node is ready.
+        not raft members. The module waits until the new node is ready.
       - Entries of the same role that an interrupted join has left without a host name are removed too, unless they register
         within 30 seconds.
     type: list

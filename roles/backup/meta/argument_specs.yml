@@ -52,38 +52,39 @@ argument_specs:
         default: ""
       backup_method:
         description:
+          - Whether the engine stops during the copy.
           - V(auto) makes a cold backup of the manager that is least disruptive to stop. If every stop would interrupt
             an application, close a published port or lose the quorum, it makes a hot backup and reports why.
           - V(cold) stops the engine during the copy, as Docker's guide recommends.
-          - V(hot) stops nothing and is verified in the same way. It contains every change acknowledged before it
-            began.
+          - V(hot) stops nothing and is verified in the same way. It contains every change acknowledged before it began.
         type: str
         choices: [auto, cold, hot]
         default: auto
       backup_managers_take_traffic:
         description:
-          - Whether clients or load balancers connect to published ports on the managers. With V(false),
-            O(backup_method=auto) may stop a manager although that closes such ports on it.
+          - Whether clients use published ports on the managers. With V(false), O(backup_method=auto) may stop a manager
+            although that closes such ports on it.
           - If only some managers take no traffic, also name them in O(backup_hosts).
         type: bool
         default: true
         version_added: 1.1.0
       backup_allow_control_plane_outage:
-        description:
-          - Allow a cold backup of a swarm with one or two managers. Its control plane is down during the copy.
+        description: Allow a cold backup that stops the control plane. That is the case with one or two managers.
         type: bool
         default: false
       backup_keep:
         description:
-          - Number of archives to keep on each manager. Cold and hot backups are counted separately.
-          - 'Also accepts retention rules, such as C({"keep_hourly": 24, "keep_daily": 14}).'
+          - Archives to keep on each manager, as a number or as retention rules. Cold and hot backups are counted
+            separately.
+          - >-
+            An example of rules is C({"keep_hourly": 24, "keep_daily": 14}).
           - Archives that were made with another value are left alone, unless C(swarm_prune_all_series) is set.
           - If the swarm has not changed, the new archive replaces the previous one.
         type: raw
         default: 14
       backup_leader:
         description:
-          - What a cold backup does when the selected manager is the leader of several managers.
+          - How a cold backup treats the leader of several managers.
           - V(step_down) transfers the leadership first. V(stop) stops the leader, which blocks the management API for
             10 to 20 seconds.
           - V(refuse) never stops the leader. The backup is then hot with O(backup_method=auto), and fails with
@@ -93,6 +94,6 @@ argument_specs:
         default: step_down
       backup_settle_timeout:
         description:
-          - Seconds to wait before the backup for a leader, a reachable majority, and no node in state C(unknown).
-            Defaults to C(swarm_wait_timeout).
+          - Seconds to wait for a stable quorum, by default C(swarm_wait_timeout). That is a leader, a reachable
+            majority, and no node in state C(unknown).
         type: int

@@ -8,19 +8,21 @@ argument_specs:
       - Run it on all managers and workers in one play. Each swarm gets its own recovery point.
     options:
       backup_data_pause_limit:
-        description: Seconds that containers may stay paused. A copy that takes longer is abandoned, and fails the run.
+        description:
+          - Seconds that containers may stay paused before the backup fails. A copy that takes longer is abandoned.
         type: int
         default: 60
       backup_data_time_limit:
         description:
-          - Seconds that a node may take for all its data. A dump that hangs is ended in time for the rest to be stored.
-          - V(0) sets no limit. A schedule sets it from its own time limit.
+          - Seconds that a node may take for all its data, or V(0) for no limit. A dump that hangs is ended in time for
+            the rest to be stored.
+          - A schedule sets it from its own time limit.
         type: int
         default: 0
       backup_data_give_up:
         description:
-          - Data that is lost, or that a task has left behind, and should no longer fail the run, as comma-separated
-            C(volume/NAME), C(service/NAME), C(stack/NAME) or host paths. Set it with C(-e) for one run.
+          - Lost or left-behind data that should no longer fail the run. Give it as comma-separated C(volume/NAME),
+            C(service/NAME), C(stack/NAME) or host paths. Set it with C(-e) for one run.
           - The newest copy of that data stays in the repository.
         type: list
         elements: str

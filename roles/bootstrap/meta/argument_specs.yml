@@ -30,13 +30,13 @@ argument_specs:
       # End of the deprecated names
       bootstrap_manager_count:
         description:
-          - The number of managers. If it exceeds the managers in the inventory, workers are promoted so that the
-            managers are spread across zones. 0 means the number of managers in the inventory.
+          - Number of managers, or V(0) for those in the inventory. If it exceeds the managers in the inventory, workers
+            are promoted so that the managers are spread across zones.
         type: int
         default: 0
       bootstrap_autolock:
         description:
-          - Create the swarm with autolock and store its unlock key in the escrow, such as C(swarm_escrow_file). An
-            existing swarm keeps its setting.
+          - Create the swarm with autolock, and store its key in the escrow. See C(swarm_escrow_file). An existing swarm
+            keeps its setting.
         type: bool
         default: false

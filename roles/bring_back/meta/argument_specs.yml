@@ -10,8 +10,7 @@ argument_specs:
     options:
       bring_back:
         description:
-          - Objects to recreate, as comma-separated C(KIND/NAME), such as V(secret/db-password), V(service/shop_web) or
-            V(stack/shop).
+          - Objects to recreate, such as V(secret/db-password,stack/shop). Each is C(KIND/NAME).
           - The kinds are C(config), C(network), C(secret), C(service) and C(stack).
         type: list
         elements: str

@@ -34,8 +34,8 @@ argument_specs:
         default: true
       bring_nodes_back_send_back:
         description:
-          - Services whose tasks are stopped, and started again on the nodes with their local data, if they have left
-            it. What they wrote on other nodes stays there. A pin to another node is replaced.
+          - Services whose tasks are restarted on the nodes with their local data. That applies to tasks that have left
+            their data. What they wrote on other nodes stays there. A pin to another node is replaced.
         type: list
         elements: str
         default: []
@@ -52,14 +52,14 @@ argument_specs:
         type: int
         default: 120
       bring_nodes_back_skip_start:
-        description:
-          - Inventory hosts that are not started or unlocked on their existing swarm state.
+        description: Hosts whose existing swarm state is not started or unlocked.
         type: list
         elements: str
         default: []
       bring_nodes_back_before:
         description:
-          - An earlier inventory of the swarm, as in the manifest of an archive. The report compares the swarm with it.
+          - The swarm's earlier objects, for comparison in the report. The format is that of the inventory in an
+            archive's manifest.
         type: dict
         default: {}
       bring_nodes_back_known:
@@ -76,21 +76,21 @@ argument_specs:
         default: []
       bring_nodes_back_successors:
         description:
-          - For each host, the IDs of the lost nodes that it replaces although its name or address differs. It gets
+          - For each host, the IDs of the lost nodes that it replaces. Needed if its name or address differs. It gets
             their labels and availability, and takes over restored volumes that are named after them.
           - If a label has different values on them, the host's C(swarm_labels) must choose one.
         type: dict
         default: {}
       bring_nodes_back_settings:
         description:
-          - For a host in O(bring_nodes_back_successors), the C(labels) and the C(availability) that it gets, instead of
-            those that are merged from its nodes.
+          - The C(labels) and C(availability) of each host in O(bring_nodes_back_successors). They replace those that
+            are merged from its nodes.
         type: dict
         default: {}
       bring_nodes_back_former:
         description:
-          - Removed nodes, as M(quorate.swarm.swarm_info) listed them. A host that joins under the name of one gets its
-            labels and availability.
+          - Removed nodes whose labels and availability a joining host of the same name gets. Give them as
+            M(quorate.swarm.swarm_info) listed them.
         type: list
         elements: dict
         default: []

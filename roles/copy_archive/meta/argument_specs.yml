@@ -68,7 +68,7 @@ argument_specs:
         type: raw
       # End of the deprecated names
       copy_archive_archive:
-        description: Path of the archive on the play's host. Defaults to the newest in C(swarm_backup_directory).
+        description: Path of the archive on the host, by default the newest in C(swarm_backup_directory).
         type: path
         default: ""
   copies:

@@ -17,13 +17,13 @@ argument_specs:
         type: raw
       # End of the deprecated names
       drain_managers_nodes:
-        description: The managers, as inventory hosts, node IDs or host names. Defaults to all managers.
+        description: Managers to drain, by default all. Name them as inventory hosts, node IDs or host names.
         type: list
         elements: str
         default: []
       drain_managers_allow_stranded:
         description:
-          - Drain the managers even if no other node can run some of their tasks. These tasks stop.
+          - Drain even if that stops tasks which no other node can run.
           - The role then waits only 15 seconds for running jobs, which continue on the drained node.
         type: bool
         default: false

@@ -10,8 +10,8 @@ argument_specs:
     options:
       fetch_archive_on:
         description:
-          - Where the archives are. V(host) (that of the play), V(controller), V(restic), or the name of an inventory
-            host.
+          - Location of the archives, which is V(host), V(controller), V(restic) or an inventory host. V(host) is the
+            host of the play.
         type: str
         default: controller
       fetch_archive_directory:
@@ -20,8 +20,8 @@ argument_specs:
         default: ""
       fetch_archive_restic:
         description:
-          - The repository, with C(repository) or C(repository_file), C(password) or C(password_file), C(environment),
-            and the C(host) that runs restic, by default that of the play.
+          - The restic repository. It has C(repository) or C(repository_file), C(password) or C(password_file),
+            C(environment), and the C(host) that runs restic, by default that of the play.
         type: dict
         default: {}
   get:

@@ -66,8 +66,8 @@ argument_specs:
         default: 90
       health_trust_days:
         description:
-          - Maximum age in days of the root CA (and so of the join tokens) and of the unlock key. 0 means no limit. The
-            age of the unlock key counts from when it was added to the escrow.
+          - Maximum age in days of the root CA and unlock key, or V(0) for no limit. The join tokens count as being as
+            old as the root CA. The age of the unlock key counts from when it was added to the escrow.
         type: float
         default: 0
       health_free_space:
@@ -80,7 +80,7 @@ argument_specs:
         default: 268435456
       health_clock_skew:
         description:
-          - Seconds by which the clock of a host or of the controller may differ from the others. 0 means no limit.
+          - Maximum difference between clocks in seconds, or V(0) for no limit. The controller's clock is compared too.
         type: float
         default: 10
       health_backup_level:
@@ -89,19 +89,19 @@ argument_specs:
         choices: [manifest, files]
         default: manifest
       health_backup_hours:
-        description: Maximum age in hours of each swarm's newest valid archive. 0 disables the backup checks.
+        description: Maximum age in hours of each swarm's newest valid archive, or V(0) to skip the backup checks.
         type: float
         default: 0
       health_data_hours:
         description:
-          - Maximum age in hours of the last backup of each selected volume. 0 means no limit. Data backups are checked
+          - Maximum age in hours of each selected volume's last backup, or V(0) for no limit. Data backups are checked
             only if C(swarm_data_repository) is set.
         type: float
         default: 26
       health_archives_on:
         description:
-          - Inventory host that stores the archives of all swarms in C(swarm_backup_directory). V(localhost) is the
-            controller. By default the managers are searched.
+          - Host that stores the archives, by default the managers. It has those of all swarms in
+            C(swarm_backup_directory). V(localhost) is the controller.
         type: str
         default: ""
       health_fail_on:
@@ -110,18 +110,18 @@ argument_specs:
         choices: [error, warning, never]
         default: error
       health_settle_timeout:
-        description: Seconds to wait for managers that disagree, as during an election. With 0 they are queried once.
+        description: Seconds to wait for the managers to agree, as after an election. With 0 they are queried once.
         type: int
         default: 60
       health_ask_timeout:
-        description: Seconds after which a host that does not answer, such as a frozen one, counts as unreachable.
+        description: Seconds after which a host that does not answer counts as unreachable. That detects a frozen host.
         type: int
         default: 60
       health_remedy:
         description:
-          - How to repair unreachable managers, one at a time, in swarms that have a quorum. V(restart) restarts the
-            engine. V(reboot) reboots the host. V(replace) promotes a ready worker, then demotes and removes the
-            manager.
+          - How to repair unreachable managers while the swarm has a quorum. They are repaired one at a time. V(restart)
+            restarts the engine. V(reboot) reboots the host. V(replace) promotes a ready worker, then demotes and
+            removes the manager.
           - V(restart) also repairs a reachable manager that the swarm lists as down.
           - The checks run again afterwards, and the remaining findings decide whether the run fails.
         type: str
@@ -133,7 +133,7 @@ argument_specs:
         default: false
       health_reboot_command:
         description:
-          - Command that runs on the controller to power-cycle a host for O(health_remedy=reboot), such as a call of
+          - Command on the controller that power-cycles a host for O(health_remedy=reboot). An example is a call of
             C(ipmitool). Can be set per host. Required for a frozen host. By default Ansible reboots the host.
         type: str
         default: ""

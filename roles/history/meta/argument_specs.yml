@@ -9,20 +9,20 @@ argument_specs:
     options:
       history_objects:
         description:
-          - Objects to list, as C(KIND) or C(KIND/NAME), such as V(secret/db-password), V(service/shop_*) or
-            V(stack/shop). Empty means all.
+          - Objects to list, as C(KIND) or C(KIND/NAME), by default all. Examples are V(secret/db-password),
+            V(service/shop_*) and V(stack/shop).
           - The kinds are C(cluster), C(config), C(network), C(node), C(secret), C(service), C(stack) and C(volume).
         type: list
         elements: str
         default: []
       history_since:
         description:
-          - How far to go back, such as V(90m), V(12h) or V(7d), or a time with its zone, such as
-            V(2026-01-31 03:03 +01:00). By default as far as the log goes.
+          - How far to go back, such as V(12h) or V(2026-01-31 03:03 +01:00). Other durations are V(90m) and V(7d). A
+            time needs its zone. By default as far as the log goes.
         type: str
         default: ""
       history_newest:
-        description: Number of most recent changes to list. V(0) lists all.
+        description: Number of most recent changes to list, or V(0) for all.
         type: int
         default: 50
       history_file:
@@ -31,14 +31,14 @@ argument_specs:
         default: ""
       history_compared_with:
         description:
-          - An older archive in the same location. Instead of the history, the role lists how the swarm, or
-            C(swarm_archive), differs from it.
+          - An older archive to compare with. It must be in the same location. Instead of the history, the role lists
+            how the swarm, or C(swarm_archive), differs from it.
         type: path
         default: ""
       history_show_fields:
         description:
-          - Commands, driver options and labels to show although they may hold passwords, by field name, such as V(args)
-            or V(labels.traefik.*).
+          - Fields to show although they may hold passwords, such as V(args). That applies to commands, driver options
+            and labels, such as V(labels.traefik.*).
         type: list
         elements: str
         default: []

@@ -8,13 +8,15 @@ argument_specs:
       - Run it on all managers and workers in one play without C(serial).
     options:
       maintain_engine_version:
-        description: Engine version to upgrade to, such as V(28.5). V(newest) lets each host's package manager choose.
+        description:
+          - Engine version to upgrade to, such as V(28.5) or V(newest). V(newest) lets each host's package manager
+            choose.
         type: str
         default: ""
       maintain_packages:
         description:
-          - V(engine) upgrades only the engine's packages, if O(maintain_engine_version) is set. V(all) upgrades all
-            packages, including the engine.
+          - Packages to upgrade. V(engine) upgrades only the engine's packages, if O(maintain_engine_version) is set.
+            V(all) upgrades all packages, including the engine.
         type: str
         choices: [engine, all]
         default: engine
@@ -26,8 +28,8 @@ argument_specs:
         default: needed
       maintain_tasks:
         description:
-          - Task file on the controller to run on each drained host, after the upgrade and before a reboot. Its handlers
-            run before the next node starts.
+          - Task file on the controller to run on each drained host. It runs after the upgrade and before a reboot. Its
+            handlers run before the next node starts.
         type: path
         default: ""
       maintain_handlers:
@@ -39,22 +41,21 @@ argument_specs:
         default: ""
       maintain_workers_at_a_time:
         description:
-          - Number of workers per swarm to maintain at once, or a percentage such as V(20%). A batch never spans two
+          - Workers per swarm to maintain at once, as a number or a percentage such as V(20%). A batch never spans two
             zones (C(swarm_zone_label)). Managers are always maintained one at a time.
         type: str
         default: "1"
       maintain_pause_after:
-        description: Stop after this many nodes per swarm. The next run continues. V(0) means no limit.
+        description: Nodes per swarm after which the run stops, or V(0) for no limit. The next run continues.
         type: int
         default: 0
       maintain_minutes:
-        description: Start no further node after this many minutes. The next run continues. V(0) means no limit.
+        description: Minutes after which no further node starts, or V(0) for no limit. The next run continues.
         type: int
         default: 0
       maintain_allow_outage:
         description:
-          - Accept downtime for services that can run on no other node, and for the control plane of a swarm with one or
-            two managers.
+          - Accept downtime of services that cannot move, and of the control plane with one or two managers.
           - Tasks with local data then wait for their node, and running jobs get only 15 seconds to finish.
         type: bool
         default: false

@@ -22,8 +22,9 @@ argument_specs:
         default: manager
       membership_former:
         description:
-          - Former nodes, as M(quorate.swarm.swarm_info) listed them. The host gets the labels and availability of one
-            with its host name, unless it has its own. Those of them that are still listed are then removed.
+          - Former nodes of the host. Give them as M(quorate.swarm.swarm_info) listed them. The host gets the labels and
+            availability of one with its host name, unless it has its own. Those of them that are still listed are then
+            removed.
         type: list
         elements: dict
         default: []

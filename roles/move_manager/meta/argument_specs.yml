@@ -1,9 +1,9 @@
 ---
 argument_specs:
   main:
-    short_description: Change a manager's Raft address to the current address of its host
+    short_description: Change a manager's raft address to the current address of its host
     description:
-      - A manager keeps the Raft address with which it joined. If its host no longer has that address, this role rejoins
+      - A manager keeps the raft address with which it joined. If its host no longer has that address, this role rejoins
         it at a current one through another manager.
       - The only manager of a swarm needs no second host. Its address is rewritten in its raft store, it keeps its node
         ID, and its workers are pointed at the new address.
@@ -34,8 +34,8 @@ argument_specs:
       # End of the deprecated names
       move_manager_hosts:
         description:
-          - The inventory hosts to move. Defaults to all managers whose host lacks their Raft address or has it only
-            temporarily.
+          - Hosts to move, by default all managers whose host has lost their raft address. An address that was added
+            temporarily counts as lost.
         type: list
         elements: str
         default: []
@@ -51,8 +51,8 @@ argument_specs:
         default: []
       move_manager_former:
         description:
-          - Removed nodes, as M(quorate.swarm.swarm_info) listed them. A host that joins under the name of one gets its
-            labels and availability.
+          - Removed nodes whose labels and availability a joining host of the same name gets. Give them as
+            M(quorate.swarm.swarm_info) listed them.
         type: list
         elements: dict
         default: []

@@ -16,13 +16,14 @@ argument_specs:
         default: auto
       prepare_programs:
         description:
-          - Optional programs for all hosts. Those that C(swarm_copies) and C(swarm_data_repository) need are installed
-            anyway.
+          - Additional programs to install on all hosts. Those that C(swarm_copies) and C(swarm_data_repository) need
+            are installed anyway.
         type: list
         elements: str
         choices: [age, restic, zstd]
         default: []
       prepare_wheels:
-        description: A directory on each host with wheels for the virtual environment, instead of pip's package index.
+        description:
+          - Directory of wheels on each host, instead of pip's package index. It is used for the virtual environment.
         type: str
         default: ""

@@ -21,8 +21,8 @@ argument_specs:
       # End of the deprecated names
       rebalance_services:
         description:
-          - Services to rebalance, by name or ID. V(*) is a wildcard, and alone selects all. They must exist in every
-            swarm of the play.
+          - Services to rebalance, by name or ID, with V(*) as a wildcard. V(*) alone selects all. They must exist in
+            every swarm of the play.
         type: list
         elements: str
         default: []
@@ -32,11 +32,13 @@ argument_specs:
         elements: str
         default: []
       rebalance_method:
-        description: Restart all tasks of an uneven service, or scale it up and back, which stops only tasks that move.
+        description:
+          - How tasks are moved. V(force_update) restarts all tasks of an uneven service. Scaling it up and back stops
+            only tasks that move.
         type: str
         choices: [force_update, scale]
         default: force_update
       rebalance_minimum_moves:
-        description: Rebalance a service only if at least this many of its tasks are on the wrong node.
+        description: Minimum number of misplaced tasks for a service to be rebalanced.
         type: int
         default: 1

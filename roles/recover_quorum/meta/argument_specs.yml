@@ -33,10 +33,10 @@ argument_specs:
       # End of the deprecated names
       recover_quorum_lost_managers:
         description:
-          - Unreachable managers that are permanently lost.
+          - Managers that are permanently lost, and powered off or wiped.
           - Name them as inventory hosts, host names, addresses or node IDs.
-          - Make sure they are powered off or wiped. Managers that still run, for example behind a network partition,
-            form a second swarm, and the changes of one swarm will be lost.
+          - Managers that still run, for example behind a network partition, form a second swarm, and the changes of one
+            swarm will be lost.
         type: list
         elements: str
         default: []

@@ -32,12 +32,12 @@ argument_specs:
         default: false
       remove_node_force:
         description:
-          - Remove a node that is not down even if Ansible cannot reach its host. The host keeps running its containers
-            and acts as a member until it leaves.
+          - Remove a running node whose host Ansible cannot reach. The host keeps running its containers and acts as a
+            member until it leaves.
         type: bool
         default: false
       remove_node_allow_stranded:
-        description: Remove the node even if no other node can run some of its tasks. These tasks stop.
+        description: Remove the node even if that stops tasks which no other node can run.
         type: bool
         default: false
       remove_node_drain:

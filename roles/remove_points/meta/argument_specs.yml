@@ -9,9 +9,7 @@ argument_specs:
         O(remove_points_confirmed=true).
     options:
       remove_points_ids:
-        description:
-          - The IDs of the recovery points to remove, such as V(20260131T020304Z). Without any, the role lists the
-            points.
+        description: IDs of the recovery points to remove, or none to list them. An example is V(20260131T020304Z).
         type: list
         elements: str
         default: []

@@ -1,7 +1,7 @@
 ---
 argument_specs:
   main:
-    short_description: Renew the root CA, the join tokens and the unlock key of every swarm
+    short_description: Rotate the root CA, join tokens and unlock key of every swarm
     description:
       - Rotates the unlock key of each swarm as P(quorate.swarm.rotate_unlock_key#role) does, then its root CA and both
         join tokens with M(quorate.swarm.swarm_ca), and verifies the new certificate on every node's disk.
@@ -9,12 +9,12 @@ argument_specs:
       - Run it on all managers and workers of a swarm in one play without C(serial).
     options:
       renew_trust_confirmed:
-        description: Confirm the renewal. Otherwise the run only reports what would stop working.
+        description: Confirm the rotation. Otherwise the run only reports what would stop working.
         type: bool
         default: false
       renew_trust_older_than:
         description:
-          - Minimum age of the root CA in days. A newer CA is kept, so that a second run completes an interrupted
-            renewal instead of repeating it. V(0) always renews.
+          - Age in days from which the root CA is rotated, or V(0) for any age. A newer CA is kept, so that a second run
+            completes an interrupted rotation instead of repeating it.
         type: float
         default: 1

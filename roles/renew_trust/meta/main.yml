@@ -1,4 +1,4 @@
 --- # written from meta/argument_specs.yml by make generate
 galaxy_info:
-  description: Renew the root CA, the join tokens and the unlock key of every swarm
+  description: Rotate the root CA, join tokens and unlock key of every swarm
   standalone: false

@@ -14,24 +14,24 @@ argument_specs:
         default: false
       repair_allow_dropping_committed:
         description:
-          - Accept the loss of the committed changes behind damage in the middle of a raft log. The plan lists them.
+          - Accept the loss of the committed changes after a damaged record of the raft log. The plan lists them.
         type: bool
         default: false
       repair_lost_managers:
         description:
-          - Unreachable managers that are permanently lost, as inventory hosts, addresses or node IDs. They matter
-            only if the other managers cannot form a quorum from intact raft stores.
-          - Make sure they are powered off or wiped. A listed manager that returns causes a split brain.
+          - Managers that are permanently lost, and powered off or wiped. Name them as inventory hosts, addresses or
+            node IDs. They matter only if the other managers cannot form a quorum from intact raft stores.
+          - A listed manager that returns causes a split brain.
         type: list
         elements: str
         default: []
       repair_second_host:
         description:
-          - The host through which a running single manager with a damaged raft store is rescued. By default it is a
-            host of the managers' group that is in no swarm, or else a worker.
+          - Temporary second manager for the repair of a running single manager. It rescues a damaged raft store. By
+            default it is a host of the managers' group that is in no swarm, or else a worker.
         type: str
         default: ""
       repair_task_database_limit:
-        description: Size in MiB from which C(tasks.db) counts as oversized. V(0) accepts any size.
+        description: Size in MiB from which C(tasks.db) counts as oversized, or V(0) for no limit.
         type: int
         default: 512

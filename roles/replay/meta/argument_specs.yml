@@ -12,8 +12,8 @@ argument_specs:
     options:
       replay_only:
         description:
-          - Create only these objects and their dependencies, as comma-separated C(KIND/NAME), such as V(stack/shop). A
-            job would run again, so it is created only if listed here as C(service/NAME).
+          - Create only these objects and their dependencies, such as V(stack/shop). Give them as comma-separated
+            C(KIND/NAME). A job would run again, so it is created only if listed here as C(service/NAME).
         type: list
         elements: str
         default: []
@@ -24,7 +24,7 @@ argument_specs:
         default: []
       replay_start:
         description:
-          - Start the services. By default they are created without tasks. Run again with this option once their volume
+          - Start the services, instead of creating them without tasks. Run again with this option once their volume
             data is in place.
         type: bool
         default: false

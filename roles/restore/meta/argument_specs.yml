@@ -54,8 +54,8 @@ argument_specs:
       # End of the deprecated names
       restore_host:
         description:
-          - The host that becomes the first manager. Required unless the play has one host, or a host replaces the
-            archived manager of C(swarm_recovery_point).
+          - The host that becomes the first manager, usually required. It may be omitted if the play has one host, or a
+            host replaces the archived manager of C(swarm_recovery_point).
         type: str
         default: ""
       restore_nodes:
@@ -67,8 +67,9 @@ argument_specs:
         default: {}
       restore_at:
         description:
-          - Restore to a point in time before the backup. Give a time with its zone, such as V(2026-01-31 03:03 +01:00),
-            a raft log index, or V(before secret/db-password) for the state just before that object was removed.
+          - Restore to a time, a raft log index or V(before KIND/NAME), earlier than the backup. A time needs its zone,
+            as in V(2026-01-31 03:03 +01:00). V(before secret/db-password) stands for the state just before that object
+            was removed.
           - The run prints the point that it reaches. An object whose removal may have come before or after the time is
             kept, and reported as ambiguous.
           - An archive reaches back to its oldest raft snapshot. An earlier point is refused, with the available range.
@@ -76,8 +77,8 @@ argument_specs:
         default: ""
       restore_rotate_unlock_key:
         description:
-          - Rotate the unlock key of an autolocked swarm at the end, as Docker advises. It needs an escrow, see
-            P(quorate.swarm.swarm#role); without one the rotation is skipped.
+          - Rotate the unlock key at the end, if there is an escrow. Docker advises that for an autolocked swarm. For
+            the escrow, see P(quorate.swarm.swarm#role).
         type: bool
         default: true
       restore_confirmed:
@@ -86,16 +87,17 @@ argument_specs:
         default: false
       restore_lost_managers:
         description:
-          - Unreachable managers that are permanently lost. They may stay in the inventory without failing the run.
+          - Managers that are permanently lost, and powered off or wiped. They may stay in the inventory without failing
+            the run.
           - Name them as inventory hosts, host names, addresses or node IDs.
-          - Make sure they are powered off or wiped. A listed manager that returns causes a split brain.
+          - A listed manager that returns causes a split brain.
         type: list
         elements: str
         default: []
       restore_replace_state:
         description:
-          - Allow quarantining the host's swarm state. This takes the host out of its current swarm, or overwrites an
-            earlier restore.
+          - Allow quarantining the host's swarm state, which takes it out of its current swarm. That also applies to the
+            state of an earlier restore.
         type: bool
         default: false
       restore_allow_other_cluster:
@@ -103,7 +105,8 @@ argument_specs:
         type: bool
         default: false
       restore_allow_missing_manifest:
-        description: Allow an archive without manifest, such as a hand-made tar file, zip file or copied directory.
+        description:
+          - Allow a hand-made archive, which has no manifest. It may be a tar file, a zip file or a copied directory.
         type: bool
         default: false
       restore_allow_engine_downgrade:
@@ -112,8 +115,8 @@ argument_specs:
         default: false
       restore_move_address:
         description:
-          - Restore on a host that does not have the address of the archived manager, in any subnet. The manager gets
-            the host's C(swarm_advertise_address), or else its only address, and keeps its node ID.
+          - Restore on a host without the archived manager's address. It may be in any subnet. The manager gets the
+            host's C(swarm_advertise_address), or else its only address, and keeps its node ID.
           - The engine of each surviving worker restarts once, to learn the new address.
         type: bool
         default: false
@@ -132,7 +135,8 @@ argument_specs:
         default: 90
       restore_reissue_certificate:
         description:
-          - If the node certificate in the archive has expired, V(auto) issues a new one and V(never) refuses.
+          - Whether an expired node certificate in the archive is reissued. V(auto) issues a new one, and V(never)
+            refuses the restore.
         type: str
         choices: [auto, never]
         default: auto

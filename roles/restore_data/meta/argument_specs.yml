@@ -9,8 +9,8 @@ argument_specs:
     options:
       restore_data:
         description:
-          - The data to restore, as comma-separated C(volume/NAME), C(service/NAME), C(stack/NAME), host paths of bind
-            mounts, or V(all). It is required unless O(restore_data_cancel=true).
+          - Data to restore, as C(volume/NAME), C(service/NAME), C(stack/NAME), host paths or V(all). Separate several
+            with commas. A host path is that of a bind mount. It is required unless O(restore_data_cancel=true).
         type: list
         elements: str
         default: []
@@ -23,8 +23,8 @@ argument_specs:
         version_added: 1.1.0
       restore_data_nodes:
         description:
-          - Maps nodes of the recovery point to the hosts that get their data, such as V(worker1=worker2). The host
-            V(none) leaves the data of a node out.
+          - Maps backed-up nodes to the hosts that get their data, such as V(worker1=worker2). The host V(none) leaves
+            the data of a node out.
           - Other data goes to the node on which its task runs now, or else to the node that had it.
         type: dict
         default: {}

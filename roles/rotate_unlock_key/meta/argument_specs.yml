@@ -20,8 +20,8 @@ argument_specs:
       # End of the deprecated names
       rotate_unlock_key_policy: &policy
         description:
-          - V(always) rotates the key. V(older_than) rotates it after O(rotate_unlock_key_older_than) days in the
-            escrow. V(never) only stores and verifies the current key.
+          - When to rotate the key. V(always) rotates it in every run. V(older_than) rotates it after
+            O(rotate_unlock_key_older_than) days in the escrow. V(never) only stores and verifies the current key.
         type: str
         choices: [always, older_than, never]
         default: always
@@ -31,13 +31,14 @@ argument_specs:
         default: 90
       rotate_unlock_key_only:
         description:
-          - Fingerprints of exposed keys, by cluster ID. Only these swarms are processed, and a key is rotated only if
-            it still has this fingerprint or the value is an empty string. A restore passes the key of its archive.
+          - Rotate only these exposed keys, given as fingerprints by cluster ID. Only these swarms are processed, and a
+            key is rotated only if it still has this fingerprint or the value is an empty string. A restore passes the
+            key of its archive.
         type: dict
         default: {}
       rotate_unlock_key_autolock: &autolock
         description:
-          - V(enabled) switches autolock on, and V(disabled) switches it off. Neither rotates the key.
+          - Switch autolock on or off. Neither V(enabled) nor V(disabled) rotates the key.
           - The last key stays in the escrow, because old archives and managers that were down need it.
         type: str
         choices: [unchanged, enabled, disabled]

@@ -7,7 +7,7 @@ argument_specs:
         play, one run at a time.
     options:
       schedule_state:
-        description: V(present) installs the schedule. V(absent) removes both the timer and the cron job.
+        description: Whether the schedule is installed. V(absent) removes both the timer and the cron job.
         type: str
         choices: [present, absent]
         default: present
@@ -21,22 +21,22 @@ argument_specs:
         default: quorate.swarm.backup
       schedule_inventory:
         description:
-          - Absolute path of the inventory on the control host. Required for V(present).
-          - Playbooks scheduled for the same inventory and user run one at a time. They lock the file
-            C(.NAME.USER.lock) next to the inventory, which only that user can open.
+          - Absolute path of the inventory on the control host, required for V(present).
+          - Playbooks scheduled for the same inventory and user run one at a time. They lock the file C(.NAME.USER.lock)
+            next to the inventory, which only that user can open.
         type: path
         default: ""
       schedule_arguments:
         description:
-          - Additional arguments for C(ansible-playbook). They are world-readable, so pass secrets in a vault file,
-            such as C(-e @/etc/quorate/backup.vault.yml).
+          - Additional arguments for C(ansible-playbook), which all users can read. Pass secrets in a vault file, such
+            as C(-e @/etc/quorate/backup.vault.yml).
         type: list
         elements: str
         default: []
       schedule_environment:
         description:
-          - Environment variables, such as C(ANSIBLE_COLLECTIONS_PATH) or a C(PATH) that contains C(ansible-playbook).
-            They are world-readable.
+          - Environment variables, which all users can read. Examples are C(ANSIBLE_COLLECTIONS_PATH), and a C(PATH)
+            that contains C(ansible-playbook).
         type: dict
         default: {}
       schedule_user:
@@ -45,7 +45,8 @@ argument_specs:
         default: root
       schedule_calendar:
         description:
-          - When to run, as a systemd.time calendar expression. It is validated before anything is written.
+          - When to run, as a systemd calendar expression or five crontab fields. It is validated before anything is
+            written.
           - Five crontab fields, such as V(0 2 * * *), install a cron job instead of a timer.
         type: str
         default: "*-*-* 02:00:00"
@@ -56,12 +57,13 @@ argument_specs:
         default: []
       schedule_method:
         description:
-          - V(auto) uses a timer, unless systemd is not running or O(schedule_calendar) has five crontab fields.
+          - Whether to use a systemd timer or cron. V(auto) uses a timer, unless systemd is not running or
+            O(schedule_calendar) has five crontab fields.
         type: str
         choices: [auto, systemd, cron]
         default: auto
       schedule_cron:
-        description: When the cron job runs, as five crontab fields, unless O(schedule_calendar) has that form.
+        description: When the cron job runs, unless O(schedule_calendar) has crontab fields. Give five crontab fields.
         type: str
         default: "0 2 * * *"
       schedule_program:
@@ -69,20 +71,20 @@ argument_specs:
         type: str
         default: ansible-playbook
       schedule_directory:
-        description: Working directory, whose C(ansible.cfg) is read. Defaults to the directory of the inventory.
+        description: Working directory, by default that of the inventory. Its C(ansible.cfg) is read.
         type: path
         default: ""
       schedule_environment_file:
-        description: File with more environment variables, read at each run. It may hold secrets. systemd only.
+        description: File with environment variables, which may be secret (systemd only). It is read at each run.
         type: path
         default: ""
       schedule_random_delay:
         description:
-          - Longest random delay of a run, in seconds, so that control hosts do not all start at once. systemd only.
+          - Longest random delay of a run in seconds (systemd only). It keeps control hosts from all starting at once.
           - Defaults to 900, or to 0 for a timer that fires more than once an hour.
         type: int
       schedule_persistent:
-        description: Whether a run that was missed while the host was off starts at boot. systemd only.
+        description: Start a missed run at boot (systemd only).
         type: bool
         default: true
       schedule_timeout:
@@ -98,7 +100,7 @@ argument_specs:
         default: 3600
       schedule_lock_inventory:
         description:
-          - Also lock the inventory file itself, to exclude runs of other users and C(flock INVENTORY COMMAND). Anyone
-            who can read the inventory can then block the schedule.
+          - Also lock the inventory file, to exclude other users' runs. That also excludes C(flock INVENTORY COMMAND).
+            Anyone who can read the inventory can then block the schedule.
           - By default this is on only if a schedule on the host already locks this inventory.
         type: bool

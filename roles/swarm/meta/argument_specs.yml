@@ -29,8 +29,8 @@ argument_specs:
         default: zone
       swarm_expect:
         description:
-          - Custom checks for P(quorate.swarm.health#role) and for the end of P(quorate.swarm.restore#role). A restore
-            waits up to C(swarm_wait_timeout), by default two minutes, for them to pass.
+          - Custom JMESPath checks for P(quorate.swarm.health#role) and P(quorate.swarm.restore#role). A restore waits
+            up to C(swarm_wait_timeout), by default two minutes, for them to pass.
           - Each has C(query), a JMESPath expression on the result of M(quorate.swarm.swarm_info); either C(is), the
             required value, or C(at_least), a minimum; and a C(message) to show on failure.
           - Needs C(jmespath) on the controller.
@@ -39,20 +39,20 @@ argument_specs:
         default: []
       swarm_interface:
         description:
-          - Interface to which a manager's old IP address is added temporarily when several managers were
-            renumbered. Defaults to the interface whose subnet contains the address. If there is none, add a prefix
-            length, as in V(eth0/32). A restore no longer needs it.
+          - Interface that temporarily gets a renumbered manager's old address. That is needed when several managers
+            were renumbered. Defaults to the interface whose subnet contains the address. If there is none, add a prefix
+            length, as in V(eth0/32).
         type: str
         default: ""
       swarm_wait_timeout:
         description:
-          - Seconds to wait for each step, such as an engine start or a join. The default depends on the module, and
-            is between 30 and 300.
+          - Seconds to wait for each step, by default 30 to 300. The default depends on the step, such as an engine
+            start or a join.
         type: int
       swarm_dead_man_timeout:
         description:
-          - Seconds that an engine may take to stop or start before its host aborts the operation and rolls back.
-            Defaults to 300.
+          - Seconds that an engine may take to stop or start before a rollback, by default 300. The host aborts the
+            operation and rolls back by itself.
           - Set V(0) on hosts without systemd. A killed run is then not rolled back.
         type: int
       swarm_backup_directory:
@@ -61,33 +61,32 @@ argument_specs:
         default: /var/backups/quorate-swarm
       swarm_archive:
         description:
-          - The archive that C(restore), C(replay), C(bring_back), C(history) or C(verify_backup) reads. Set it with
-            C(-e) for a single run.
-          - A path, a file name or V(latest). The last two are looked up in C(swarm_archive_restic) if it is set, and
-            otherwise in O(swarm_backup_directory).
+          - The archive to read, as a path, a file name or V(latest). Set it with C(-e) for a single run of C(restore),
+            C(replay), C(bring_back), C(history) or C(verify_backup).
+          - A file name and V(latest) are looked up in C(swarm_archive_restic) if it is set, and otherwise in
+            O(swarm_backup_directory).
           - V(latest) is the newest archive of the target swarm. If that swarm is unknown and there are archives of
             several swarms, the run refuses and lists them.
         type: str
         default: ""
       swarm_archive_cluster_id:
-        description: Cluster ID of the swarm that V(latest) refers to, as it appears in the archive names.
+        description: Cluster ID of the swarm that V(latest) refers to. It appears in the archive names.
         type: str
         default: ""
       swarm_archive_on:
         description:
-          - Inventory host that stores the archives or runs restic. V(localhost) is the controller. An empty string is
-            the host that needs the archive, such as the restore host.
+          - Inventory host that stores the archives or runs restic, usually the controller. V(localhost) is the
+            controller. An empty string is the host that needs the archive, such as the restore host.
           - Defaults to the controller, or to the verifying host for C(verify_backup).
         type: str
       swarm_escrow_file:
         description:
-          - File on the controller that stores the unlock keys, encrypted with one of the run's Ansible Vault secrets.
-            It is created when the first key is stored.
+          - Ansible Vault file on the controller that stores the unlock keys. It is encrypted with one of the run's
+            vault secrets, and created when the first key is stored.
         type: path
         default: ""
       swarm_escrow_program:
-        description:
-          - Program on the controller that keeps the unlock keys in another store, instead of O(swarm_escrow_file).
+        description: Program on the controller that stores the unlock keys, instead of O(swarm_escrow_file).
         type: path
         default: ""
       swarm_unlock_keys:
@@ -109,21 +108,21 @@ argument_specs:
         default: []
       swarm_shared_volumes:
         description:
-          - Volumes and bind mounts that have the same content on every node, written like
+          - Volumes and bind mounts that have the same content on every node. Write them like
             O(swarm_disposable_volumes). Needed only for shared storage that is not recognised.
         type: list
         elements: str
         default: []
       swarm_allow_empty_volumes:
         description:
-          - Continue even if a task with local data cannot be kept on its node. It may then start on an empty volume
-            elsewhere. Set it with C(-e) for a single run.
+          - Continue even if a task may start on an empty volume. That happens when a task with local data cannot be
+            kept on its node. Set it with C(-e) for a single run.
         type: bool
         default: false
       swarm_accepted_findings:
         description:
-          - IDs of P(quorate.swarm.health#role) findings to suppress, such as V(even_managers) or an engine defect
-            that your distribution has patched. They are not reported, and do not block
+          - IDs of P(quorate.swarm.health#role) findings to suppress. Examples are V(even_managers), and an engine
+            defect that your distribution has patched. They are not reported, and do not block
             P(quorate.swarm.maintain#role).
           - V(address_dynamic) also lets P(quorate.swarm.bootstrap#role) accept managers with DHCP addresses. Use it
             only with permanent reservations.
@@ -134,12 +133,12 @@ argument_specs:
         default: []
       swarm_prune_all_series:
         description:
-          - Apply the retention rules of this run also to archives and recovery points that were stored under other
-            rules. Set it with C(-e) for one run, after you have changed the rules.
+          - Apply this run's retention also to backups that were stored under other rules. That covers archives and
+            recovery points. Set it with C(-e) for one run, after you have changed the rules.
         type: bool
         default: false
       swarm_metrics_directory:
-        description: Directory of node_exporter's textfile collector. An empty string disables metrics.
+        description: Directory of node_exporter's textfile collector, or empty for no metrics.
         type: path
         default: ""
       swarm_metrics_host:
@@ -149,7 +148,7 @@ argument_specs:
         type: str
         default: localhost
       swarm_unrelated_variables:
-        description: Names of your own variables that resemble one of this collection, but are not misspelt.
+        description: Your own variables that should not be reported as misspelt.
         type: list
         elements: str
         default: []
@@ -188,8 +187,8 @@ argument_specs:
     options:
       swarm_data_repository:
         description:
-          - Where recovery points are kept. A path is a directory on the controller, which the nodes reach through ssh
-            and which keeps the newest 14 points of each swarm.
+          - Directory on the controller or restic repository for recovery points. A path is a directory on the
+            controller, which the nodes reach through ssh and which keeps the newest 14 points of each swarm.
           - Otherwise a dictionary with one of C(directory), C(repository) and C(repository_file), and with C(password)
             or C(password_file), C(environment), C(initialize), C(timeout) and retention rules such as C(keep_daily).
             Files are read on the controller.
@@ -230,14 +229,14 @@ argument_specs:
         default: {}
       swarm_data_from:
         description:
-          - Chooses among the copies that several nodes had of one volume or path, such as V(dbdata=worker1). That copy
-            is restored in place of the one that the task used. Set it with C(-e) for a single run.
+          - Which node's copy of a volume or path to restore, such as V(dbdata=worker1). That copy is restored in place
+            of the one that the task used. Set it with C(-e) for a single run.
         type: dict
         default: {}
       swarm_recovery_point:
         description:
-          - The recovery point to read. Set it with C(-e) for a single run. With it, C(restore) and C(replay) bring the
-            data back too, and use the archive of the point.
+          - The recovery point to read, as V(latest), a time or an ID. Set it with C(-e) for a single run. With it,
+            C(restore) and C(replay) bring the data back too, and use the archive of the point.
           - V(latest) is the newest complete point, and a time such as V(2d ago) is the newest complete one before that
             time. An ID such as V(20260131T020304Z) can also name an incomplete point.
         type: raw

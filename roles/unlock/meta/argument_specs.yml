@@ -27,8 +27,8 @@ argument_specs:
       # End of the deprecated names
       unlock_restart_if_stuck:
         description:
-          - Restart an engine that is blocked by an unlock waiting for a quorum. This takes 90 seconds and locks the
-            manager again.
+          - Restart an engine whose unlock hangs for lack of a quorum. This takes 90 seconds and locks the manager
+            again.
           - Not needed if the other managers will return, because the quorum unblocks the engine.
         type: bool
         default: false

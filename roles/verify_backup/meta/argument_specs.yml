@@ -40,7 +40,7 @@ argument_specs:
         type: raw
       # End of the deprecated names
       verify_backup_newest:
-        description: How many of the newest archives of each swarm to verify. 0 verifies all.
+        description: Number of each swarm's newest archives to verify, or V(0) for all.
         type: int
         default: 0
       verify_backup_level:
@@ -53,21 +53,21 @@ argument_specs:
         default: raft
       verify_backup_at:
         description:
-          - Verify the swarm at this point in time, as O(quorate.swarm.restore#role:main:restore_at) would restore it.
-            Applies to the levels V(raft) and V(boot).
+          - Point in time to verify, at the levels V(raft) and V(boot). The swarm is verified as
+            O(quorate.swarm.restore#role:main:restore_at) would restore it.
         type: str
         default: ""
       verify_backup_data:
         description:
-          - Verify the latest complete recovery point of each swarm, or C(swarm_recovery_point), which implies this
-            option.
-            Its data is restored into scratch volumes, and the check command of each service runs on it.
+          - Verify the latest complete recovery point of each swarm. C(swarm_recovery_point) selects another, and
+            implies this option. Its data is restored into scratch volumes, and the check command of each service runs
+            on it.
         type: bool
         default: false
       verify_backup_data_select:
         description:
-          - Verify only this data, as C(stack/NAME), C(service/NAME), C(volume/NAME) or the host path of a bind mount.
-            V(*) matches any text. Implies O(verify_backup_data).
+          - Verify only this data, as C(stack/NAME), C(service/NAME), C(volume/NAME) or host paths. A host path is that
+            of a bind mount. V(*) matches any text. Implies O(verify_backup_data).
         type: list
         elements: str
         default: []

@@ -69,9 +69,8 @@ class FakeScheduler:
 
     def _reconcile(self, service):
         placement = service["Spec"]["TaskTemplate"].get("Placement") or {}
-        allowed = [
-            node for node in self.swarm.nodes if all(_holds(each, node) for each in placement.get("Constraints") or ())
-        ]
+        constraints = placement.get("Constraints") or ()
+        allowed = [key for key, node in self.swarm.nodes.items() if all(_meets(node, each) for each in constraints)]
         replicas = service["Spec"]["Mode"].get("Replicated", {}).get("Replicas", 0)
         for task in self._tasks(service):
             if task["NodeID"] not in allowed or task.get("Slot", 0) > replicas:
@@ -95,7 +94,8 @@ class FakeScheduler:
         self.swarm.tasks.append({**task, "ID": f"task-{next(self._serials)}", "ServiceID": service["ID"]})
 
 
-def _holds(constraint, node_id):
-    """Only node IDs and host names are known."""
+def _meets(node, constraint):
     name, operator, value = constraint.partition("!=" if "!=" in constraint else "==")
-    return ({"node.id": node_id, "node.hostname": node_id[3:]}[name] == value) is (operator == "==")
+    facts = {"node.id": node["ID"], "node.hostname": node["ID"][3:], "node.role": node["Spec"]["Role"]}
+    label = name.partition("node.labels.")[2]
+    return ((node["Spec"]["Labels"].get(label, "") if label else facts[name]) == value) is (operator == "==")

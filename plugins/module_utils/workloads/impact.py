@@ -14,8 +14,10 @@ from ..engine.model import Json, Node, Task, is_job
 from ..engine.placement import may_run, most_per_node, qualifies, rooms
 from ..engine.storage import LocalData, is_anonymous, mounts_of
 from ..errors import Refused
-from .overrides.hold_label import HOLD, Hold, without_hold
+from .overrides.hold_label import HOLD, Hold
 from .overrides.parking_label import PARKED
+from .overrides.placing_label import PLACING
+from .overrides.registry import unreadable_labels, without_readable
 from .workload import Workloads
 
 #: States of a service update that has come to its end.
@@ -236,7 +238,8 @@ class _Case:
     def __init__(self, workloads: Workloads, service: Json, node_id: str, away: frozenset[str], event: Event) -> None:
         self.workloads, self.service, self.node_id, self.away, self.event = workloads, service, node_id, away, event
         self.labels = service["Spec"].get("Labels") or {}
-        self.spec = without_hold(service["Spec"]) if HOLD in self.labels else service["Spec"]
+        self.spec = without_readable(service["Spec"], [HOLD])
+        self.unreadable = unreadable_labels(service["Spec"])
         self.template = self.spec["TaskTemplate"]
         self.is_job = is_job(self.spec)
         self.mode = next(iter(self.spec.get("Mode") or ()), "Replicated")
@@ -304,6 +307,8 @@ class _Case:
         order = (self.spec.get("UpdateConfig") or {}).get("Order")
         if self.mode != "Replicated" or order != "start-first" or self.update not in _UPDATE_ENDED:
             return False
+        if PLACING in self.labels or self.unreadable:
+            return False
         leaving = [task for task in self.all_tasks if task.node_id in self.away]
         if any(self.workloads.data_of(self.service, task) for task in leaving):
             return False
@@ -318,6 +323,8 @@ class _Case:
         """
         held, node = Hold.of(self.labels), self.workloads.nodes.get(self.node_id)
         others = {other: count for other, count in self.counts.items() if other != self.node_id}
+        if HOLD in self.unreadable:
+            return f"its label {HOLD} is unreadable"
         if held is not None and held.node == self.node_id:
             return ""
         if held is not None and any(task.id in held.tasks for task in self.all_tasks):

@@ -11,7 +11,7 @@ import typing as t
 
 from ..engine.placement import constraints_of
 from .node_map import NodeMap
-from .overrides.restoring_label import with_constraints
+from .overrides.spec_edits import with_constraints
 
 Json = t.Dict[str, t.Any]
 

@@ -16,8 +16,9 @@ from ..engine.model import Json, Node, Task
 from ..engine.placement import ENDED, REPLACED, may_run
 from ..engine.storage import LocalData
 from .node_map import Machine, successor_of
-from .overrides.hold_label import Hold
+from .overrides.hold_label import HOLD, Hold
 from .overrides.parking_label import Parking, Slot, without_parking
+from .overrides.registry import unreadable_labels
 from .workload import Workloads
 
 
@@ -77,7 +78,7 @@ class ParkedService:
         homes = {node for verdict in self.unsettled for node in verdict.nodes}
         if {verdict.state for verdict in self.unsettled} != {State.NO_STANDBY} or len(homes) != 1:
             return None
-        if not all(verdict.nodes for verdict in self.verdicts):
+        if not all(verdict.nodes for verdict in self.verdicts) or HOLD in unreadable_labels(self.service["Spec"]):
             return None
         home, slots = homes.pop(), tuple(verdict.slot.number for verdict in self.unsettled)
         counts = collections.Counter(verdict.nodes[0] for verdict in self.verdicts)

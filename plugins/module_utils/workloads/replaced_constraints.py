@@ -13,8 +13,10 @@ import typing as t
 from ..engine.model import Json, Task, is_job
 from ..engine.placement import constraints_of, is_active
 from .node_constraints import NodeReference, with_node
-from .overrides.hold_label import HOLD, Hold, without_hold
+from .overrides.draining_label import DRAINING, drained_nodes
+from .overrides.hold_label import HOLD, Hold
 from .overrides.parking_label import PARKED
+from .overrides.registry import overrides_of, unreadable_labels, without_readable
 
 
 @dataclasses.dataclass(frozen=True)
@@ -50,10 +52,10 @@ class NodeConstraint:
 def constraints_on(
     node_ids: t.Container[str], services: t.Iterable[Json], tasks: t.Sequence[Task]
 ) -> list[NodeConstraint]:
-    """The users' constraints on these node IDs, without those that a hold has added. Pure."""
+    """The users' constraints on these node IDs, without temporary ones."""
     found = []
     for service in sorted(services, key=lambda service: service["Spec"]["Name"]):
-        spec = without_hold(service["Spec"])
+        spec = without_readable(service["Spec"])
         texts = [text for text in constraints_of(spec) if NodeReference.of(text).node_id in node_ids]
         if texts:
             obstacle = _obstacle(service, tasks, is_pinned=any("==" in text for text in texts))
@@ -76,7 +78,7 @@ def _obstacle(service: Json, tasks: t.Iterable[Task], *, is_pinned: bool) -> str
 
 
 def with_node_replaced(spec: Json, old_ids: t.Collection[str], new_id: str) -> dict[str, t.Any]:
-    """The spec of a service with the new node ID in its constraints and in its hold. Pure."""
+    """The spec of a service with the new node ID in its constraints, and in the labels that undo temporary ones."""
     changed = copy.deepcopy(dict(spec))
     constraints = [
         with_node(text, new_id) if NodeReference.of(text).node_id in old_ids else text for text in constraints_of(spec)
@@ -86,4 +88,7 @@ def with_node_replaced(spec: Json, old_ids: t.Collection[str], new_id: str) -> d
     if Hold.of(spec.get("Labels")):
         for old_id in old_ids:
             changed["Labels"][HOLD] = changed["Labels"][HOLD].replace(f'{old_id}"', f'{new_id}"')
+    if DRAINING in overrides_of(spec) and DRAINING not in unreadable_labels(spec):
+        node_ids = [new_id if node_id in old_ids else node_id for node_id in drained_nodes(spec)]
+        changed["Labels"][DRAINING] = " ".join(node_ids)
     return changed

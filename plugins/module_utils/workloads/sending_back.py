@@ -42,7 +42,7 @@ def why_unmovable(spec: Json, occupied: t.Mapping[int, str], wanted: t.Mapping[i
         if label in (spec.get("Labels") or {}):
             return reason
     record = placing_record(spec)
-    replicas = record["replicas"] if record else spec["Mode"]["Replicated"].get("Replicas") or 0
+    replicas = record.replicas if record else spec["Mode"]["Replicated"].get("Replicas") or 0
     if replicas != len(wanted):
         return f"it has {replicas} replicas, and a node is known for {len(wanted)}"
     if sorted(wanted) != list(range(1, replicas + 1)) and not can_move_alone(occupied, wanted):

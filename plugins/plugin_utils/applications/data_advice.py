@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import dataclasses
 import re
 import shlex
@@ -13,11 +12,9 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Json, Node
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import constraints_of
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import Status, TaskData, data_label
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import evicted_services
-from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.hold_label import without_hold
-from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.placing_label import without_placing
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.registry import without_readable
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 
 BRING_NODES_BACK = "ansible-playbook quorate.swarm.bring_nodes_back"
@@ -95,10 +92,7 @@ class DataService:
     @property
     def constraints(self) -> list[str]:
         """Without the temporary ones."""
-        spec = without_hold(self.spec)
-        with contextlib.suppress(Refused):  # the run that needs a damaged label reports it
-            spec = without_placing(spec)
-        return constraints_of(spec)
+        return constraints_of(without_readable(self.spec))
 
     def where(self) -> str:
         """Its data and the nodes that have it, as a phrase."""

@@ -25,6 +25,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks import
     managers,
     network,
     nodes,
+    overrides,
     services,
     unlock_keys,
 )
@@ -67,9 +68,7 @@ CHECKS: tuple[t.Callable[[Context], Findings], ...] = (
     services.check_stuck_tasks,
     services.check_left_data,
     services.check_local_data,
-    services.check_placements,
-    services.check_parked,
-    services.check_holds,
+    overrides.check_temporary_changes,
     certificates.check_node_certificates,
     certificates.check_root_ca_expiry,
     certificates.check_root_rotation,

@@ -34,7 +34,6 @@ def assess_data(play: Play, health: SwarmHealth, swarm: Swarm | None) -> SwarmHe
             raise Refused("list the volumes", "no manager with a leader has answered")
         own = play_for(play, swarm)[0]
         held = SwarmData(own, swarm)
-        findings += data_backups.check_restores(held)
         selection = Selection(held, own.site)
         findings += data_backups.check_lost(Comparison(selection, ledger_of(backups.points), [], "").lost)
         data = dataclasses.replace(data, volumes=volumes_of(selection, backups))

@@ -18,17 +18,17 @@ from ...module import Host
 from ...results.data_restore import DataServicesResult
 from ...wait import watch
 from ...workloads.node_rules import IN_MAINTENANCE
-from ...workloads.overrides.placing_label import confined, without_placing
-from ...workloads.overrides.registry import lasting_spec
+from ...workloads.overrides.placing_label import confined, recorded_slots, without_placing
+from ...workloads.overrides.registry import TASK_COUNT_OVERRIDES, original_spec
 from ...workloads.overrides.restoring_label import (
     recorded_notes,
     restored_point,
-    with_constraints,
     with_restoring,
     without_restoring,
 )
+from ...workloads.overrides.spec_edits import with_constraints, with_replicas
 from ..objects.recreate import runs
-from ..workloads.place import Placer, occupied_slots, recorded_slots, resume_nodes, write_final_spec, write_spec
+from ..workloads.place import Placer, occupied_slots, resume_nodes, write_final_spec, write_spec
 
 
 def stop(host: Host) -> DataServicesResult:
@@ -61,7 +61,7 @@ def _require_no_maintenance(host: Host, nodes: t.Iterable[Node]) -> None:
 
 
 def _stopped(now: Json, wanted: Json, point: str, node_ids: t.Sequence[str]) -> dict[str, t.Any]:
-    own, notes = lasting_spec(now), recorded_notes(now)
+    own, notes = original_spec(now, keep=TASK_COUNT_OVERRIDES), recorded_notes(now)
     if wanted["constraints"] not in (None, constraints_of(own)):
         notes.setdefault("former_constraints", constraints_of(own))
         own = with_constraints(own, wanted["constraints"])
@@ -121,10 +121,10 @@ def _begin(host: Host, service_id: str, spec: Json) -> t.Callable[[], None]:
     """Give a service its tasks. Returns the step that gives it its own spec back."""
     engine, timeout = host.engine, host.params["wait_timeout"]
     if "Replicated" in spec["Mode"]:
-        own, slots = without_placing(dict(spec)), recorded_slots(dict(spec))
+        own, slots = without_placing(spec), recorded_slots(spec)
         Placer(engine, service_id, own, slots, timeout).start()
         replicas = recorded_notes(spec).get("replicas", len(slots))
-        final = {**without_restoring(own), "Mode": {"Replicated": {"Replicas": replicas}}}
+        final = with_replicas(without_restoring(own), replicas)
         return Placer(engine, service_id, final, slots, timeout).finish
     write_spec(engine, service_id, with_restoring(spec, restored_point(spec)))
     return functools.partial(write_final_spec, engine, service_id, without_restoring(spec))

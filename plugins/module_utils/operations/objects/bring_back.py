@@ -38,10 +38,13 @@ from ...results.bring_back import Entry, LeftOut, SelectionPart, SourcePart, Suc
 from ...workloads.homes import Homes, Site, Whereabouts, find_homes
 from ...workloads.node_constraints import carried_over
 from ...workloads.node_map import NodeMap
-from ...workloads.overrides.registry import lasting_spec
+from ...workloads.overrides.placing_label import recorded_slots
+from ...workloads.overrides.record_label import UNREADABLE
+from ...workloads.overrides.registry import TASK_COUNT_OVERRIDES, original_spec, unreadable_labels
 from ...workloads.overrides.restoring_label import restored_point
+from ...workloads.overrides.unstarted_label import UNSTARTED, is_unstarted
 from ...workloads.workload import volumes_of
-from ..workloads.place import is_paused_here, occupied_slots, recorded_slots, resume_nodes, resumed
+from ..workloads.place import is_paused_here, occupied_slots, resume_nodes, resumed
 from .former_swarm import Json, Objects, former_swarm, look_up_here, read_objects
 from .recreate import Change, Recreation
 from .selection import PREDEFINED, Selection, choose, key_of, named, needed_by, resolved_words
@@ -181,7 +184,7 @@ class BringBack:
         """The body that recreates an object, and what is substituted in it."""
         answer = self.answers[past.id]
         if past.kind == "services":
-            return carried_over(lasting_spec(answer["Spec"]), self.successors)
+            return self._former_service(answer["Spec"])
         if past.kind == "networks":
             # NetworkSpec{driver_config=2{options=2}}: only the spec shows that somebody chose them.
             has_vxlan_ids = any(option.part(1).text() == VXLAN_IDS for option in past.spec.part(2).parts(2))
@@ -189,6 +192,20 @@ class BringBack:
                 past.kind, answer, has_address_ranges=past.has_address_ranges, has_vxlan_ids=has_vxlan_ids
             ), []
         return body_of(past.kind, answer, payload=past.payload), []
+
+    def _former_service(self, spec: Json) -> tuple[Json, list[str]]:
+        unreadable = unreadable_labels(spec)
+        if unreadable:
+            raise Refused(
+                f"read the label {unreadable[0]} that service {spec['Name']} had",
+                UNREADABLE,
+                "Nothing was changed. Use the release that wrote it or another archive, or leave the service out",
+                label=unreadable[0],
+            )
+        body, substitutions = carried_over(original_spec(spec), self.successors)
+        if is_unstarted(body):
+            substitutions.append("0 replicas, because an earlier replay had not started it")
+        return body, substitutions
 
     def _has_other_value(self, past: PastObject) -> bool:
         """Whether the existing object of that name has another value or, for a service, another registry login."""
@@ -235,7 +252,7 @@ class BringBack:
                 change.entry.substitutions.append(f"the existing {what}, which is not the one that it had")
 
     def _plan_update(self, change: Change, past: PastObject) -> None:
-        now = lasting_spec(change.now["Spec"])
+        now = original_spec(change.now["Spec"], keep=[UNSTARTED])  # starting it is a change
         # Another count of docker service update --force would restart the tasks.
         template = {**change.body["TaskTemplate"], "ForceUpdate": now["TaskTemplate"].get("ForceUpdate", 0)}
         change.body = {**change.body, "TaskTemplate": template}
@@ -257,13 +274,12 @@ class BringBack:
 
     def _unfinished(self, planned: t.Container[str]) -> list[Change]:
         """The services that an earlier run has left with a temporary placement. restore_data resumes its own."""
-        return [
-            Change(
-                Entry("services", name_of(now), exists=True, resumed=True), now["ID"], lasting_spec(now["Spec"]), now
-            )
-            for now in self.live["services"]
-            if recorded_slots(now["Spec"]) and not restored_point(now["Spec"]) and now["ID"] not in planned
-        ]
+        changes = []
+        for now in self.live["services"]:
+            if recorded_slots(now["Spec"]) and not restored_point(now["Spec"]) and now["ID"] not in planned:
+                entry = Entry("services", name_of(now), exists=True, resumed=True)
+                changes.append(Change(entry, now["ID"], original_spec(now["Spec"], keep=TASK_COUNT_OVERRIDES), now))
+        return changes
 
     def _nodes(self) -> list[Json]:
         """The nodes as they will be when the tasks start."""

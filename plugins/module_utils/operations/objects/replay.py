@@ -21,17 +21,14 @@ from ...workloads.homes import Homes
 from ...workloads.node_map import NodeMap
 from ...workloads.node_rules import changed_spec
 from ...workloads.node_settings import OWN_LABELS, NodeSettings, merged_settings
-from ...workloads.overrides.hold_label import without_hold
-from ...workloads.overrides.registry import lasting_spec
-from ..workloads.move_first import constrained
+from ...workloads.overrides.registry import original_spec
+from ...workloads.overrides.unstarted_label import UNSTARTED, is_unstarted, with_unstarted
 from ..workloads.place import resumed
 from .bring_back import BringBack
 from .former_swarm import Json
 from .recreate import Change, differences_from
 from .selection import Selection, choose_all, is_meant, key_of, resolved_words
 
-#: Label of a service that has no task until it is released.
-HELD = "quorate.swarm.held"
 #: Sections of the settings of a swarm that can be changed, and which fields of them; all where none is named.
 _SETTINGS: dict[str, tuple[str, ...]] = {
     "Orchestration": (),
@@ -42,14 +39,6 @@ _SETTINGS: dict[str, tuple[str, ...]] = {
 }
 
 # -- decisions -----------------------------------------------------------------------------------------------------
-
-
-def held(spec: Json) -> Json:
-    """The spec of a service that has no task until it is released: no replicas, or no node that it may run on."""
-    labelled = {**spec, "Labels": {**(spec.get("Labels") or {}), HELD: ""}}
-    if "Replicated" in spec["Mode"]:
-        return {**labelled, "Mode": {"Replicated": {"Replicas": 0}}}
-    return {**labelled, "TaskTemplate": constrained(spec["TaskTemplate"], f"node.labels.{HELD}==never")}
 
 
 def node_settings(then: Json, now: Json) -> Json:
@@ -69,7 +58,7 @@ def former_specs(former: t.Iterable[Json], successors: NodeMap) -> dict[str, Jso
     for then in sorted(former, key=lambda node: (node["Status"]["State"] != "down", node["CreatedAt"])):
         successor = successors.of(then["ID"])
         if successor:
-            spec = resumed(without_hold(then["Spec"]))
+            spec = resumed(then["Spec"])
             settings = NodeSettings(spec.get("Labels") or {}, spec["Availability"])
             present[successor.id] = successor
             predecessors.setdefault(successor.id, {})[successors.hostname_of(then["ID"])] = settings
@@ -104,10 +93,6 @@ def settings_left_out(then: Json, now: Json) -> list[str]:
         }
 
     return list(differences(fixed(then), fixed(now)))
-
-
-def _is_held(service: Json) -> bool:
-    return HELD in (service["Spec"].get("Labels") or {})
 
 
 # -- the work ------------------------------------------------------------------------------------------------------
@@ -150,22 +135,24 @@ class Replay(BringBack):
     def _to_update(self) -> list[PastObject]:
         """The services that an earlier run has created without tasks, if they start now."""
         services = [found for found in self.selection.present if found.kind == "services"]
-        return [found for found in services if self.params["start"] and _is_held(self.by_name[key_of(found)])]
+        unstarted = [found for found in services if is_unstarted(self.by_name[key_of(found)]["Spec"])]
+        return unstarted if self.params["start"] else []
 
     def _plan_update(self, change: Change, past: PastObject) -> None:
         change.registry_login = ""  # it was created with that one, and may have been given a newer one
         super()._plan_update(change, past)
         change.entry.released, change.entry.created = True, None
         if change.entry.differences:
-            edited = differences(held(with_ids(change.body, self.ids)), lasting_spec(change.now["Spec"]))
+            as_created = with_unstarted(with_ids(change.body, self.ids))
+            edited = differences(as_created, original_spec(change.now["Spec"], keep=[UNSTARTED]))
             change.entry.substitutions += [f"the archive's {path} instead of the current value" for path in edited]
 
     def _plan_tasks(self, change: Change) -> None:
-        """A service that cannot run stays held, so that a later run can still adapt its constraints and place its tasks."""
+        """A service that cannot run stays without tasks, so that a later run can still adapt its constraints and place its tasks."""
         super()._plan_tasks(change)
         if change.entry.resumed or (self.params["start"] and not change.is_stuck):
             return
-        change.body, change.homes = held(change.body), Homes()
+        change.body, change.homes = with_unstarted(change.body), Homes()
         change.entry.held, change.entry.released = True, False
         change.entry.differences = []
         change.is_stuck = change.is_stuck and self.params["start"]
@@ -180,11 +167,11 @@ class Replay(BringBack):
             entry, now = Entry(past.kind, past.name, exists=True), self.by_name[key_of(past)]
             wanted = with_ids(self._former_body(past)[0], self.ids)
             if past.kind == "services":
-                entry.held, entry.cannot_run = (
-                    _is_held(now),
-                    self._why_not_runnable(wanted if _is_held(now) else now["Spec"]),
-                )
-                wanted, now = held(wanted) if entry.held else wanted, {"Spec": lasting_spec(now["Spec"])}
+                entry.held = is_unstarted(now["Spec"])
+                entry.cannot_run = self._why_not_runnable(wanted if entry.held else now["Spec"])
+                now = {"Spec": original_spec(now["Spec"], keep=[UNSTARTED])}
+                if entry.held:
+                    wanted = with_unstarted(wanted)
             entry.differences = differences_from(past.kind, wanted, now)
             if self._has_other_value(past):
                 entry.differences.append("RegistryLogin" if past.kind == "services" else "Data")

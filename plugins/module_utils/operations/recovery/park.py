@@ -29,8 +29,9 @@ from ...workloads.current_copy import Stay
 from ...workloads.data_location import DataLocator
 from ...workloads.impact import Event, Impact, impact_of
 from ...workloads.node_map import Machine, successor_of
-from ...workloads.overrides.hold_label import HOLD, Hold, without_hold
-from ...workloads.overrides.parking_label import NO_PLATFORM, PARKED, Parking, Slot, without_parking
+from ...workloads.overrides.hold_label import HOLD, Hold
+from ...workloads.overrides.parking_label import NO_PLATFORM, PARKED, Parking, Slot
+from ...workloads.overrides.registry import without_readable
 from ...workloads.workload import Workloads
 from .renaming import Renaming
 
@@ -71,7 +72,7 @@ class ParkingPlan:
         self._stored, self._node_id, self._here, self._hosts = stored, node_id, here, [here, *hosts]
         self._services = {key: api_service(each) for key, each in stored.services.items() if not is_plugin(each)}
         self._workloads = Workloads(
-            [{**each, "Spec": without_hold(without_parking(each["Spec"]))} for each in self._services.values()],
+            [{**each, "Spec": without_readable(each["Spec"], (PARKED, HOLD))} for each in self._services.values()],
             [Task.from_api(api_task(task)) for task in stored.tasks.values()],
             [Place.from_api(api_node(node)) for node in stored.nodes.values()],
             policy,

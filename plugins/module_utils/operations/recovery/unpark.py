@@ -23,8 +23,9 @@ from ...module import Host
 from ...moment import moment_text
 from ...results.unpark import Replica, UnparkResult
 from ...wait import wait_for, watch
-from ...workloads.overrides.hold_label import HOLD, Hold, with_hold, without_hold
-from ...workloads.overrides.parking_label import GATE, Parking, without_parking
+from ...workloads.overrides.hold_label import HOLD, Hold, with_hold
+from ...workloads.overrides.parking_label import GATE, PARKED, Parking
+from ...workloads.overrides.registry import without_readable
 from ...workloads.parked_service import ParkedService, State, Verdict
 from ...workloads.workload import read_workloads
 from ..workloads.hold import REPORTED, release_leftovers
@@ -61,8 +62,9 @@ class Unpark:
             self._close_gates(remaining)
             messages = release_leftovers(self._engine, timeout=self._timeout)
         still_held = {each["Spec"]["Name"] for each in self._engine.services() if Hold.of(each["Spec"].get("Labels"))}
-        for message in messages if still_held else ():
-            self._host.warn(message)
+        if still_held:
+            for message in messages:
+                self._host.warn(message)
         return UnparkResult(
             changed=self._changed or bool(messages),
             found=bool(first or has_labels or still_held),
@@ -139,7 +141,7 @@ class Unpark:
         """
 
         def change(spec: Json) -> dict[str, t.Any]:
-            free = without_hold(without_parking(spec))
+            free = without_readable(spec, (PARKED, HOLD))
             return free if hold is None else with_hold(free, dataclasses.replace(hold, since=moment_text()))
 
         service, attempted = parked.service, f"release service {parked.name}"

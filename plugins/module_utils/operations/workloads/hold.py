@@ -20,7 +20,7 @@ from ...engine.model import Json, Task
 from ...engine.placement import REPLACED, is_active
 from ...engine.previous_spec import forget_previous_spec
 from ...engine.storage import Policy, local_data
-from ...errors import ELECTION_ERRORS, TimedOut
+from ...errors import ELECTION_ERRORS, Refused, TimedOut
 from ...moment import moment, moment_text
 from ...wait import watch
 from ...workloads.impact import Effect, Impact
@@ -28,6 +28,9 @@ from ...workloads.node_rules import IN_MAINTENANCE
 from ...workloads.overlooked import nodes_with_room, waiting_tasks
 from ...workloads.overrides.hold_label import HOLD, Hold, with_hold, without_hold
 from ...workloads.overrides.parking_label import PARKED
+from ...workloads.overrides.record_label import UNREADABLE
+from ...workloads.overrides.registry import overrides_of, unreadable_labels
+from ...workloads.overrides.spec_edits import with_label, without_label
 from ...workloads.workload import read_workloads
 
 #: Seconds after which the managers know of every task that has stopped on a node that is ready.
@@ -47,8 +50,11 @@ _ANY_NODE = "node.id!=none"
 
 
 def hold(engine: Engine, impact: Impact, *, timeout: float = 120) -> None:
-    """Hold the tasks that an impact keeps, and note those that Swarm may not restart. Raises TimedOut."""
+    """Hold the tasks that an impact keeps, and note those that Swarm may not restart. Raises Refused or TimedOut."""
     since = moment_text()
+    fragile = [effect for effect in impact.effects if effect.may_stay_dead]
+    if fragile:
+        _require_readable_labels(engine, fragile)
     kept = [(effect, dataclasses.replace(effect.hold, since=since)) for effect in impact.effects if effect.hold]
     for effect, wanted in kept:
         _write(engine, effect.service_id, effect.service, wanted)
@@ -61,11 +67,22 @@ def hold(engine: Engine, impact: Impact, *, timeout: float = 120) -> None:
     for effect, wanted in kept:
         if effect.service_id in restarted:
             _write(engine, effect.service_id, effect.service, dataclasses.replace(wanted, tasks=task_ids(effect)))
-    fragile = [effect for effect in impact.effects if effect.may_stay_dead]
     for node_id in sorted({effect.node_id for effect in fragile}):
         noted = tuple(task for effect in fragile if effect.node_id == node_id for task in task_ids(effect))
         change = functools.partial(_noted, Hold(node_id, since, noted))
         engine.update_node(node_id, change, attempted=f"record the tasks of node {node_id}")
+
+
+def _require_readable_labels(engine: Engine, fragile: t.Collection[Effect]) -> None:
+    """Refuse if reviving these tasks would overwrite an unreadable hold label of their service or their node."""
+    service_ids, node_ids = {effect.service_id for effect in fragile}, {effect.node_id for effect in fragile}
+    for service in engine.services():
+        if service["ID"] in service_ids:
+            without_hold(service["Spec"])
+    for node in engine.nodes():
+        if node.id in node_ids and HOLD in node.labels and Hold.of(node.labels) is None:
+            remedy = f"Use the release that wrote it, or run: docker node update --label-rm {HOLD} {node.id}"
+            raise Refused(f"read the label {HOLD} of node {node.name}", UNREADABLE, remedy, label=HOLD)
 
 
 def _wait_for_updates(engine: Engine, service_ids: t.Collection[str], *, timeout: float) -> set[str]:
@@ -96,7 +113,7 @@ def _noted(note: Hold, spec: Json) -> dict[str, t.Any]:
     """The spec of a node with this note, added to the one that a killed run has left."""
     earlier = Hold.of(spec.get("Labels")) or note
     merged = dataclasses.replace(note, tasks=tuple(sorted({*earlier.tasks, *note.tasks})))
-    return {**spec, "Labels": {**(spec.get("Labels") or {}), HOLD: merged.label()}}
+    return with_label(spec, HOLD, merged.label())
 
 
 def _write(engine: Engine, service_id: str, name: str, wanted: Hold | None) -> None:
@@ -135,7 +152,7 @@ class Held:
     def dead(self) -> list[Task]:
         """The noted tasks that have ended without a successor."""
         noted = [task for task in self.tasks if self.note and task.id in self.note.tasks and task.desired == "shutdown"]
-        noted = [task for task in noted if PARKED not in (self.services[task.service_id].get("Labels") or {})]
+        noted = [task for task in noted if PARKED not in overrides_of(self.services[task.service_id])]
         return [task for task in noted if not any(_succeeds(other, task) for other in self.tasks)]
 
     def starting(self, service_id: str) -> list[Task]:
@@ -181,7 +198,8 @@ class Held:
 
     def forget_note(self) -> None:
         if self.note:
-            self.engine.update_node(self.node_id, without_hold, attempted=f"change node {self.node_id}")
+            change = functools.partial(without_label, label=HOLD)
+            self.engine.update_node(self.node_id, change, attempted=f"change node {self.node_id}")
 
 
 def _succeeds(other: Task, task: Task) -> bool:
@@ -204,7 +222,12 @@ def replace_overlooked(engine: Engine, node_id: str, own: t.Iterable[Task]) -> N
     for service in workloads.services:
         spec, waiting = service["Spec"], waiting_tasks(workloads, service)
         is_own = [task.position in slots for task in waiting]
-        if not any(is_own) or "Replicated" not in spec["Mode"] or PARKED in (spec.get("Labels") or {}):
+        if (
+            not any(is_own)
+            or "Replicated" not in spec["Mode"]
+            or PARKED in overrides_of(spec)
+            or unreadable_labels(spec)
+        ):
             continue
         takers = nodes_with_room(workloads, service)
         stays_with_data = all(is_own) and takers == {node_id}
@@ -295,6 +318,6 @@ def release_leftovers(engine: Engine, *, timeout: float, here: str = "") -> list
         try:
             names = release(engine, node_id, timeout=timeout, grace=REPORTED if is_recent else 0)
             messages.append(f"Released the hold that an interrupted run left on {', '.join([node.name, *names])}.")
-        except TimedOut as error:
+        except (Refused, TimedOut) as error:
             messages.append(str(error))
     return messages

@@ -17,75 +17,32 @@ from ...engine.placement import Json, is_active
 from ...engine.previous_spec import forget_previous_spec
 from ...errors import ELECTION_ERRORS, TimedOut
 from ...wait import watch
+from ...workloads.overrides.draining_label import DRAINING, drained_nodes, with_draining, without_draining
+from ...workloads.overrides.placing_label import PLACING
+from ...workloads.overrides.registry import overrides_of, unreadable_labels
 
-#: Label of a service whose tasks leave nodes: the IDs of these nodes.
-LEAVES = "quorate.swarm.leaves"
-#: States of an update that has come to its end.
-_ENDED = ("", "completed", "rollback_completed")
-#: Seconds in which a replacement is given up that does not start.
-_GIVEN_UP = 10
-
-# -- decisions -----------------------------------------------------------------------------------------------------
-
-
-def kept_off(spec: Json, node_ids: t.Iterable[str]) -> dict[str, t.Any]:
-    """The spec of a service that may have no task on these nodes for a moment."""
-    before = anywhere_again(spec)
-    leaving = sorted(node_ids)
-    template = constrained(before["TaskTemplate"], *map(_constraint, leaving))
-    labels = {**(before.get("Labels") or {}), LEAVES: " ".join(leaving)}
-    return {**before, "Labels": labels, "TaskTemplate": template}
-
-
-def constrained(template: Json, *constraints: str) -> dict[str, t.Any]:
-    """A task template with more placement constraints."""
-    placement = template.get("Placement") or {}
-    return {
-        **template,
-        "Placement": {**placement, "Constraints": [*(placement.get("Constraints") or ()), *constraints]},
-    }
-
-
-def anywhere_again(spec: Json) -> dict[str, t.Any]:
-    """The spec as it was before kept_off()."""
-    labels = dict(spec.get("Labels") or {})
-    added = [_constraint(node_id) for node_id in labels.pop(LEAVES, "").split()]
-    if not added:
-        return dict(spec)
-    placement = dict(spec["TaskTemplate"].get("Placement") or {})
-    constraints = [each for each in placement.pop("Constraints", None) or () if each not in added]
-    placement.update({"Constraints": constraints} if constraints else {})
-    return {**spec, "Labels": labels, "TaskTemplate": {**spec["TaskTemplate"], "Placement": placement}}
-
-
-def _constraint(node_id: str) -> str:
-    return f"node.id!={node_id}"
-
-
-# -- acting --------------------------------------------------------------------------------------------------------
+#: Seconds to wait for Swarm to remove the replacements that have not started.
+_CANCEL_TIMEOUT = 10
 
 
 def move_first(engine: Engine, leaving: t.Collection[str], service_ids: t.Collection[str], *, timeout: float) -> None:
-    """Move the tasks of services off some nodes, each replacement first. What a run that was killed has left is put right.
+    """Move the tasks of services off some nodes, each replacement first. Undo what an interrupted drain has left.
 
-    Several calls with the same nodes may be at work at the same time.
+    Several calls with the same nodes may run at the same time.
 
     Args:
         engine: A manager.
         leaving: IDs of the nodes.
-        service_ids: Of the services whose fate is to move first.
+        service_ids: The services with Fate.MOVES_FIRST.
         timeout: Seconds.
 
     Raises:
         TimedOut: Replacements do not run. The tasks have not been stopped.
     """
-    for service in engine.services():
-        left = (service["Spec"].get("Labels") or {}).get(LEAVES)
-        if left and left != " ".join(sorted(leaving)):
-            _write(engine, service["ID"], anywhere_again)
+    _undo_other_drains(engine, leaving)
     names = {}
     for service_id in service_ids:
-        names[service_id] = _write(engine, service_id, lambda spec: kept_off(spec, leaving))
+        names[service_id] = _write(engine, service_id, lambda spec: with_draining(spec, leaving))
     waiting: list[Task] = []
     if names:
         waiting = watch(
@@ -97,9 +54,9 @@ def move_first(engine: Engine, leaving: t.Collection[str], service_ids: t.Collec
         )
     late = {task.service_id for task in waiting}
     for service_id in late:
-        _keep_the_old(engine, service_id)
+        _cancel_replacements(engine, service_id)
     for service_id in names:
-        _write(engine, service_id, anywhere_again)
+        _write(engine, service_id, without_draining)
         forget_previous_spec(engine, service_id, attempted=f"move tasks of service {names[service_id]}")
     if late:
         errors = sorted({task.error for task in engine.tasks() if task.service_id in late and task.error})
@@ -111,15 +68,25 @@ def move_first(engine: Engine, leaving: t.Collection[str], service_ids: t.Collec
         )
 
 
+def _undo_other_drains(engine: Engine, leaving: t.Collection[str]) -> None:
+    for service in engine.services():
+        spec = service["Spec"]
+        # The end of a placing would write the constraints back, and then no label would record them.
+        if DRAINING in unreadable_labels(spec) or PLACING in overrides_of(spec):
+            continue
+        if drained_nodes(spec) not in ([], sorted(leaving)):
+            _write(engine, service["ID"], without_draining)
+
+
 def _on_nodes(tasks: t.Iterable[Task], service_ids: t.Container[str], nodes: t.Container[str]) -> list[Task]:
     """The tasks of services that run on some nodes, and should go on."""
     return [task for task in tasks if task.service_id in service_ids and task.node_id in nodes and is_active(task)]
 
 
-def _keep_the_old(engine: Engine, service_id: str) -> None:
-    """Give up the replacements of a service that have not started.
+def _cancel_replacements(engine: Engine, service_id: str) -> None:
+    """Remove the replacements of a service that have not started, by excluding their nodes.
 
-    Without a reason against their nodes, the swarm would take them for good ones, and stop the tasks that run.
+    Otherwise Swarm would keep them once the constraint is gone, and stop the tasks that run.
     """
 
     def unready() -> set[str]:
@@ -128,8 +95,8 @@ def _keep_the_old(engine: Engine, service_id: str) -> None:
 
     nodes = unready()
     if nodes:
-        _write(engine, service_id, lambda spec: kept_off(spec, nodes))
-        watch(unready, lambda found: not found, first=nodes, timeout=_GIVEN_UP, tolerate=ELECTION_ERRORS)
+        _write(engine, service_id, lambda spec: with_draining(spec, nodes))
+        watch(unready, lambda found: not found, first=nodes, timeout=_CANCEL_TIMEOUT, tolerate=ELECTION_ERRORS)
 
 
 def _write(engine: Engine, service_id: str, change: t.Callable[[Json], dict[str, t.Any]]) -> str:

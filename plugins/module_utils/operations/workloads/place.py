@@ -18,8 +18,8 @@ import typing as t
 
 from ...engine.client import Engine
 from ...engine.creation import is_restarted
-from ...engine.model import Task
-from ...errors import OutOfSequence, Unsettled, UpdateFailed
+from ...engine.model import Json, Task
+from ...errors import Unsettled, UpdateFailed
 from ...wait import wait_for
 from ...workloads.node_rules import changed_spec
 from ...workloads.overrides.placing_label import (
@@ -29,8 +29,7 @@ from ...workloads.overrides.placing_label import (
     recorded_slots,
     without_placing,
 )
-
-Json = t.Dict[str, t.Any]
+from ...workloads.overrides.spec_edits import placement_of, with_placement
 
 #: Label of a node that was active before it was paused here. Its value is the version.
 PAUSED = "quorate.swarm.placing-paused"
@@ -44,29 +43,21 @@ def occupied_slots(spec: Json, tasks: t.Iterable[Task]) -> dict[int, str]:
         for slot, task in newest.items()
         if task.node_id
         and (
-            task.desired in ("ready", "running") or (task.desired == "shutdown" and not is_restarted(spec, task.state))
+            task.desired in ("ready", "running")
+            or (task.desired == "shutdown" and not is_restarted(dict(spec), task.state))
         )
     }
 
 
 def write_spec(engine: Engine, service_id: str, spec: Json, *, registry_login: str = "") -> None:
     """Replace the spec of a service. Without a registry login it keeps the one that it has."""
+
+    def change(now: Json) -> dict[str, t.Any]:
+        # A leader dereferences a nil pointer when an update only drops Placement (moby/swarmkit, nodeMatches).
+        return with_placement(spec, placement_of(spec)) if "Placement" in now["TaskTemplate"] else dict(spec)
+
     attempted = f"update the service {spec['Name']}"
-    # A leader dereferences a nil pointer when an update only drops Placement (moby/swarmkit, nodeMatches).
-    template = {**spec["TaskTemplate"], "Placement": spec["TaskTemplate"].get("Placement") or {}}
-
-    def write() -> None:
-        now = engine.service(service_id)
-        engine.call(
-            "POST",
-            f"/services/{service_id}/update",
-            attempted=attempted,
-            params={"version": now["Version"]["Index"]},
-            body={**spec, "TaskTemplate": template} if "Placement" in now["Spec"]["TaskTemplate"] else spec,
-            headers={"X-Registry-Auth": registry_login} if registry_login else None,
-        )
-
-    wait_for(write, lambda dummy: True, attempted=attempted, timeout=30, tolerate=(OutOfSequence,))
+    engine.update_service(service_id, change, attempted=attempted, registry_login=registry_login)
 
 
 def write_final_spec(engine: Engine, service_id: str, spec: Json) -> None:
@@ -80,17 +71,17 @@ def is_paused_here(node: Json) -> bool:
     return PAUSED in (node["Spec"].get("Labels") or {})
 
 
-def resumed(spec: Json) -> Json:
+def resumed(spec: Json) -> dict[str, t.Any]:
     """The spec of a node without our pause. A node that somebody has drained since stays drained."""
     if PAUSED not in (spec.get("Labels") or {}):
-        return spec
+        return dict(spec)
     availability = "active" if spec["Availability"] == "pause" else spec["Availability"]
     return changed_spec(spec, availability=availability, labels={PAUSED: None})
 
 
-def _paused(spec: Json) -> Json:
+def _paused(spec: Json) -> dict[str, t.Any]:
     if spec["Availability"] != "active":
-        return spec
+        return dict(spec)
     return changed_spec(spec, availability="pause", labels={PAUSED: str(VERSION)})
 
 

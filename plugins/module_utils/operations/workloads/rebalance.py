@@ -13,7 +13,7 @@ import dataclasses
 import fnmatch
 import typing as t
 
-from ...engine.model import Task, replicas_of
+from ...engine.model import Json, Task, replicas_of
 from ...engine.placement import is_active
 from ...engine.storage import Policy
 from ...engine.survey import survey
@@ -24,14 +24,13 @@ from ...parsing.object_names import parse_object_name
 from ...results.rebalance import ServiceBalance
 from ...wait import wait_for
 from ...workloads.impact import Event, Fate, Impact, impact_of
+from ...workloads.overrides.placing_label import PLACING
+from ...workloads.overrides.registry import overrides_of
+from ...workloads.overrides.scaled_label import SCALED, scaled_back, scaled_up
 from ...workloads.workload import read_workloads
 from .hold import forced
 from .spread import Spread, judge
 
-Json = t.Dict[str, t.Any]
-
-#: Label of a service that is scaled up for a moment: the number of replicas it had and the one it was given, C(6/8).
-SCALED = "quorate.swarm.scaled"
 _SECOND = 1e9
 
 
@@ -70,21 +69,10 @@ def has_label(service: Json, wanted: str) -> bool:
     return key in labels and (not equals or labels[key].strip() == value)
 
 
-def scaled_up(spec: Json, more: int) -> Json:
-    """The spec with so many replicas more, and the note with which it can be brought back whatever happens."""
-    before = replicas_of(spec)
-    labels = {**(spec.get("Labels") or {}), SCALED: f"{before}/{before + more}"}
-    return {**spec, "Labels": labels, "Mode": {"Replicated": {"Replicas": before + more}}}
-
-
-def scaled_back(spec: Json) -> Json:
-    """The spec as it was before scaled_up. A number of replicas that somebody else has set since then stays."""
-    labels = dict(spec.get("Labels") or {})
-    before, dummy, after = labels.pop(SCALED, "").partition("/")
-    replicas = replicas_of(spec)
-    if before.isdigit() and after == str(replicas):
-        replicas = int(before)
-    return {**spec, "Labels": labels, "Mode": {"Replicated": {"Replicas": replicas}}}
+def _is_left_scaled_up(spec: Json) -> bool:
+    """Whether to undo the scale-up of an interrupted run. Raises Refused for an unreadable label."""
+    overrides = overrides_of(spec)
+    return SCALED in overrides and PLACING not in overrides and scaled_back(spec) != spec
 
 
 def patience(spec: Json, wait_timeout: float) -> float:
@@ -173,6 +161,7 @@ class Rebalance:
             if not any(has_label(service, label) for service in chosen):
                 self.unmatched_labels.append(label)
                 self._host.warn(f"No service has the label {label}.")
+        left_scaled_up = {service["ID"] for service in chosen if _is_left_scaled_up(service["Spec"])}
         patterns = {_pattern(wanted) for wanted in self._params["services"]}
         named = [each["ID"] for each in chosen if _names(each) & patterns]
         uneven = [service_id for service_id in named if self._judge(service_id).verdict == "uneven"]
@@ -180,6 +169,8 @@ class Rebalance:
         for service in chosen:
             if self.changed and not self._host.check:
                 self._read_swarm()
+            if service["ID"] in left_scaled_up:
+                self._undo_scale_up(service["ID"], service["Spec"]["Name"])
             self._rebalance_service(service["ID"], service["Spec"]["Name"])
 
     def _read_swarm(self) -> None:
@@ -220,15 +211,15 @@ class Rebalance:
         """Numbers of tasks by host name, on the nodes that have one or may have one."""
         return {name: counts.get(node, 0) for node, name in self._names.items() if node in spread.wanted}
 
+    def _undo_scale_up(self, service_id: str, name: str) -> None:
+        self.changed = True
+        self._host.warn(f"service {name}: an interrupted run left it scaled up; it is scaled back")
+        if not self._host.check:
+            self._update(service_id, name, scaled_back)
+            self._read_swarm()
+
     def _rebalance_service(self, service_id: str, name: str) -> None:
         spread = self._judge(service_id)
-        if SCALED in (self._services[service_id]["Spec"].get("Labels") or {}):
-            self.changed = True
-            self._host.warn(f"service {name}: an interrupted run left it scaled up; it is scaled back")
-            if not self._host.check:
-                self._update(service_id, name, scaled_back)
-                self._read_swarm()
-                spread = self._judge(service_id)
         shown = self._counts_by_host(spread, spread.held)
         entry = ServiceBalance(service_id, name, spread.verdict, spread.reason, spread.moves, before=shown, after=shown)
         self.results.append(entry)
@@ -275,7 +266,7 @@ class Rebalance:
             finally:
                 self._update(service_id, name, scaled_back)
 
-    def _update(self, service_id: str, name: str, change: t.Callable[[Json], Json]) -> None:
+    def _update(self, service_id: str, name: str, change: t.Callable[[Json], dict[str, t.Any]]) -> None:
         """Change a service, and wait until all tasks are as they should be, for as long as another one gets ready in time."""
         attempted = f"rebalance service {name}"
         before = self._engine.update_service(service_id, change, attempted=attempted)

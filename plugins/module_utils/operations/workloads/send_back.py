@@ -21,8 +21,9 @@ from ...results.send_back import SendBackResult
 from ...wait import wait_for
 from ...workloads.data_location import data_label
 from ...workloads.node_rules import changed_spec
-from ...workloads.overrides.placing_label import confined, recorded_slots, without_placing
-from ...workloads.overrides.restoring_label import with_constraints
+from ...workloads.overrides.placing_label import confined, recorded_slots
+from ...workloads.overrides.registry import TASK_COUNT_OVERRIDES, original_spec
+from ...workloads.overrides.spec_edits import with_constraints
 from ...workloads.sending_back import can_move_alone, why_unmovable
 from .place import Placer, occupied_slots, resume_nodes, write_spec
 
@@ -42,7 +43,7 @@ class _Move:
         """Raises Refused."""
         service = engine.service(request["id"])
         spec = service["Spec"]
-        final = without_placing(spec)
+        final = original_spec(spec, keep=TASK_COUNT_OVERRIDES)
         if request["constraints"] is not None:
             final = with_constraints(final, request["constraints"])
         occupied = occupied_slots(final, engine.tasks(service_id=service["ID"]))

@@ -11,6 +11,8 @@ import typing as t
 
 from ...engine.model import Task, is_job
 from ...engine.placement import Json, Place, is_active, rooms
+from ...workloads.overrides.placing_label import PLACING
+from ...workloads.overrides.registry import overrides_of
 
 
 def even_spread(
@@ -81,6 +83,7 @@ def judge(service: Json, places: t.Sequence[Place], tasks: t.Sequence[Task]) -> 
         ("not_judged", any(mount.get("Type") == "cluster" for mount in mounts), "it mounts cluster volumes"),
         ("updating", update in ("updating", "rollback_started"), "an update is in progress"),
         ("paused", update in ("paused", "rollback_paused"), f"its last update is {update.replace('_', ' ')}"),
+        ("updating", PLACING in overrides_of(service["Spec"]), "another run is placing its tasks"),
         ("unsettled", {running, len(own)} != {replicas}, f"{running} of its {replicas} tasks run"),
     ):
         if applies:

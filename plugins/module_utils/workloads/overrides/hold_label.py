@@ -1,19 +1,26 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The temporary change that keeps tasks on a node, and the label from which any later run can undo it. Pure.
-
-docs/workloads.md describes the format.
-"""
+"""A hold pins the tasks of a service to a node while that node is away. Pure; docs/label_formats.md has the format."""
 
 from __future__ import annotations
 
-import copy
 import dataclasses
 import json
 import typing as t
 
 from ...engine.model import Json
+from .parking_label import PARKED
+from .record_label import PARSE_ERRORS, json_record, read_label
+from .spec_edits import (
+    exclusions,
+    placement_of,
+    with_added_constraints,
+    with_label,
+    with_placement,
+    without_added_constraints,
+    without_label,
+)
 
 HOLD = "quorate.swarm.hold"
 VERSION = 1
@@ -25,7 +32,7 @@ _ONE_BY_ONE = {"Parallelism": 1, "FailureAction": "pause", "Order": "stop-first"
 
 @dataclasses.dataclass(frozen=True)
 class Hold:
-    """A hold on a service, or on a node the note of the tasks that Swarm may not restart by itself."""
+    """A hold on a service. As a node label, it only lists the tasks that Swarm may not restart by itself."""
 
     node: str  #: ID of the node that is away
     since: str
@@ -34,47 +41,46 @@ class Hold:
     constraints: tuple[str, ...] = ()  #: added to those of the service
     max_replicas: int = 0  #: the temporary limit of tasks per node; 0 leaves that of the service
     reviving: bool = False  #: whether the node is excluded for a moment, so that Swarm replaces its dead tasks
-    after_outage: bool = (
-        False  #: whether it was placed when a quorum returned, so that no operation is about to stop the node
-    )
+    #: Whether it was placed when a quorum returned, so that no operation is about to stop the node.
+    after_outage: bool = False
 
     @classmethod
     def of(cls, labels: t.Mapping[str, str] | None) -> Hold | None:
-        """The hold in the labels of a service or a node. One in an unknown format is None, and is never touched."""
-        note = _note(labels)
-        if note is None:
+        """The hold of a service or a node that a run may release.
+
+        None for an unreadable label, and for a parked service, whose standby tasks would not survive the update.
+        """
+        if not labels or HOLD not in labels or PARKED in labels:
             return None
-        known = {field.name: note[field.name] for field in dataclasses.fields(cls) if field.name in note}
-        lists: dict[str, t.Any] = {name: tuple(value) for name, value in known.items() if isinstance(value, list)}
-        return cls(**{**known, **lists})
+        try:
+            return _parse(labels[HOLD])[0]
+        except PARSE_ERRORS:
+            return None
 
     @property
     def added(self) -> list[str]:
         """All constraints that it adds."""
-        return [*self.constraints, *([f"node.id!={self.node}"] if self.reviving else [])]
+        return [*self.constraints, *exclusions([self.node] if self.reviving else [])]
 
     def label(self, former: Json | None = None) -> str:
-        """The value of the label. C(former) has the C(MaxReplicas) and C(UpdateConfig) that the hold replaces."""
-        note = {"version": VERSION, **dataclasses.asdict(self), "former": former}
-        return json.dumps({name: value for name, value in note.items() if value}, separators=(",", ":"))
+        """The value of the label. `former` has the MaxReplicas and UpdateConfig that the hold replaces."""
+        record = {"version": VERSION, **dataclasses.asdict(self), "former": former}
+        return json.dumps({name: value for name, value in record.items() if value}, separators=(",", ":"))
 
 
-def _note(labels: t.Mapping[str, str] | None) -> dict[str, t.Any] | None:
-    try:
-        note = json.loads((labels or {}).get(HOLD, ""))
-    except ValueError:
-        return None
-    is_known = isinstance(note, dict) and note.get("version") == VERSION and {"node", "since"} <= note.keys()
-    return note if is_known else None
+def _parse(value: str) -> tuple[Hold, dict[str, t.Any]]:
+    """Return the hold, and the settings that it has replaced."""
+    record = json_record(value, VERSION, node=str, since=str)
+    fields = {field.name: record[field.name] for field in dataclasses.fields(Hold) if field.name in record}
+    for name in ("tasks", "slots", "constraints"):
+        fields[name] = tuple(fields.get(name, ()))
+    return Hold(**fields), dict(record.get("former", {}))
 
 
 def with_hold(spec: Json, hold: Hold) -> dict[str, t.Any]:
-    """The spec of a service with this hold, in place of any that it has."""
-    held = without_hold(spec)
-    placement = held["TaskTemplate"]["Placement"] = held["TaskTemplate"].get("Placement") or {}
-    former = {}
-    if hold.added:
-        placement["Constraints"] = [*(placement.get("Constraints") or ()), *hold.added]
+    """The spec of a service with this hold in place of any other. Raises Refused for an unreadable label."""
+    held = with_added_constraints(without_hold(spec), hold.added)
+    placement, former = placement_of(held), {}
     if hold.max_replicas:
         former["MaxReplicas"] = placement.get("MaxReplicas")
         placement["MaxReplicas"] = hold.max_replicas
@@ -82,26 +88,20 @@ def with_hold(spec: Json, hold: Hold) -> dict[str, t.Any]:
     if hold.reviving or update.get("Order") == "start-first" or update.get("Parallelism") != 1:
         former["UpdateConfig"] = held.get("UpdateConfig")
         held["UpdateConfig"] = dict(_ALL_AT_ONCE if hold.reviving else _ONE_BY_ONE)
-    held["Labels"] = {**(held.get("Labels") or {}), HOLD: hold.label(former)}
-    return held
+    return with_label(with_placement(held, placement), HOLD, hold.label(former))
 
 
 def without_hold(spec: Json) -> dict[str, t.Any]:
-    """The spec of a service or a node as it was before its hold. What the user has changed since then stays."""
-    free = copy.deepcopy(dict(spec))
-    hold, note = Hold.of(spec.get("Labels")), _note(spec.get("Labels"))
-    if hold is None or note is None:
-        return free
-    del free["Labels"][HOLD]
-    former = note.get("former") or {}
-    placement = free.get("TaskTemplate", {}).get("Placement") or {}
-    last_first = list(reversed(placement.get("Constraints") or ()))
-    for constraint in hold.added:
-        if constraint in last_first:
-            last_first.remove(constraint)
-    _set(placement, "Constraints", last_first[::-1])
+    """Undo the hold of a service, and keep what the user has changed since. Raises Refused for an unreadable label."""
+    record = read_label(spec, HOLD, _parse)
+    if record is None:
+        return dict(spec)
+    hold, former = record
+    free = without_added_constraints(without_label(spec, HOLD), hold.added)
+    placement = placement_of(free)
     if hold.max_replicas and placement.get("MaxReplicas") == hold.max_replicas:
         _set(placement, "MaxReplicas", former.get("MaxReplicas"))
+        free = with_placement(free, placement)
     if "UpdateConfig" in former:
         _set(free, "UpdateConfig", former["UpdateConfig"])
     return free

@@ -1,17 +1,18 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The label of a service that is parked across a forced new cluster. Pure; docs/parked_services.md has the format."""
+"""The label of a service that is parked across a forced new cluster. Pure; docs/label_formats.md has the format."""
 
 from __future__ import annotations
 
-import copy
 import dataclasses
 import json
 import typing as t
 
 from ...engine.model import Json
 from ...engine.storage import LocalData, Policy, local_data
+from .record_label import PARSE_ERRORS, json_record, labels_of, read_label
+from .spec_edits import placement_of, with_placement, without_label
 
 PARKED = "quorate.swarm.parked"
 VERSION = 1
@@ -58,32 +59,31 @@ class Parking:
 
     @classmethod
     def of(cls, spec: Json) -> Parking | None:
-        """Read the label of a service. One in an unknown format is None, and is never touched."""
+        """The parking that a run may release. None for an unreadable label."""
         try:
-            note = json.loads((spec.get("Labels") or {})[PARKED])
-            if note["version"] != VERSION:
-                return None
-            slots = tuple(Slot(**slot) for slot in note["slots"])
-            return cls(slots, note["blocked"], tuple(note["platforms"]))
-        except (KeyError, TypeError, ValueError):
+            return _parse(labels_of(spec)[PARKED])
+        except PARSE_ERRORS:
             return None
 
     def label(self) -> str:
         return json.dumps({"version": VERSION, **dataclasses.asdict(self)}, separators=(",", ":"))
 
 
-def without_parking(spec: Json) -> dict[str, t.Any]:
-    """The spec of a service as it was before it was parked. What the user has changed since then stays.
+def _parse(value: str) -> Parking:
+    record = json_record(value, VERSION, slots=list, blocked=bool, platforms=list)
+    slots = tuple(Slot(**slot) for slot in record["slots"])
+    return Parking(slots, record["blocked"], tuple(record["platforms"]))
 
-    An empty placement stays too: an update that removes it can crash the leader.
-    """
-    free, parking = copy.deepcopy(dict(spec)), Parking.of(spec)
+
+def without_parking(spec: Json) -> dict[str, t.Any]:
+    """Undo the parking of a service, and keep what the user has changed since. Raises Refused for an unreadable label."""
+    parking = read_label(spec, PARKED, _parse)
     if parking is None:
+        return dict(spec)
+    free, placement = without_label(spec, PARKED), placement_of(spec)
+    if [platform.get("OS") for platform in placement.get("Platforms") or ()] != [NO_PLATFORM]:
         return free
-    del free["Labels"][PARKED]
-    placement = free["TaskTemplate"].get("Placement") or {}
-    if [platform.get("OS") for platform in placement.get("Platforms") or ()] == [NO_PLATFORM]:
-        del placement["Platforms"]
-        if parking.platforms:
-            placement["Platforms"] = list(parking.platforms)
-    return free
+    del placement["Platforms"]
+    if parking.platforms:
+        placement["Platforms"] = list(parking.platforms)
+    return with_placement(free, placement)

@@ -1,67 +1,93 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The label of a service whose tasks a run is placing on their nodes. Pure."""
+"""The label of a service whose tasks a run is placing on their nodes. Pure; docs/label_formats.md has the format.
+
+Unlike the other labels, it records the whole placement and the replica count, and its undo writes both back. So it matters
+whether another temporary change was made before or after it: holds and parking always come after it, all others before.
+"""
 
 from __future__ import annotations
 
 import collections
+import dataclasses
 import json
 import typing as t
 
-from .record_label import Json, record_in
+from ...engine.model import Json
+from ...engine.placement import constraints_of
+from ...errors import Refused
+from .hold_label import without_hold
+from .parking_label import without_parking
+from .record_label import json_record, labels_of, read_label
+from .spec_edits import exclusions, placement_of, with_label, with_placement, with_replicas, without_label
 
-#: Service label, JSON: C(version), the C(replicas) and C(placement) of the final spec, and C(nodes), a node ID for each slot.
 PLACING = "quorate.swarm.placing"
 VERSION = 1
-
-
-def placing_record(spec: t.Mapping[str, t.Any]) -> Json | None:
-    """Raises Refused if the label is damaged."""
-    keys = {"replicas", "placement", "nodes"}
-    return record_in(spec, PLACING, version=VERSION, keys=keys, damaged="the service's replicas and constraints")
-
-
-def recorded_slots(spec: t.Mapping[str, t.Any]) -> dict[int, str]:
-    """Where an unfinished run was placing the tasks of a service; empty when none was."""
-    record = placing_record(spec)
-    return {int(slot): node for slot, node in record["nodes"].items()} if record else {}
-
-
 #: The ID of a node for each slot.
 Slots = t.Mapping[int, str]
 
 
-def without_placing(spec: Json) -> Json:
-    """A spec without the temporary changes of an unfinished run."""
+@dataclasses.dataclass(frozen=True)
+class Placing:
+    """The replicas and the placement of the final spec, and the node of each slot."""
+
+    replicas: int
+    placement: Json
+    nodes: Slots
+
+
+def _parse(value: str) -> Placing:
+    record = json_record(value, VERSION, replicas=int, placement=dict, nodes=dict)
+    nodes = {int(slot): node for slot, node in record["nodes"].items()}
+    return Placing(record["replicas"], record["placement"], nodes)
+
+
+def placing_record(spec: Json) -> Placing | None:
+    """Raises Refused for an unreadable label."""
+    return read_label(spec, PLACING, _parse)
+
+
+def recorded_slots(spec: Json) -> dict[int, str]:
+    """Where an unfinished run was placing the tasks of a service; empty when none was."""
+    record = placing_record(spec)
+    return dict(record.nodes) if record else {}
+
+
+def require_not_placing(spec: Json, attempted: str) -> None:
+    """Refuse a change of the replicas or the placement that the end of the placing would overwrite."""
+    if PLACING in labels_of(spec):
+        cause = f"another run is placing the tasks of {spec['Name']}"
+        raise Refused(attempted, cause, "Run again when it has ended. If it was interrupted, see quorate.swarm.health")
+
+
+def without_placing(spec: Json) -> dict[str, t.Any]:
+    """Undo the placing, with any hold or parking: those are part of the placement that is replaced."""
     record = placing_record(spec)
     if record is None:
-        return spec
-    labels = {name: value for name, value in spec["Labels"].items() if name != PLACING}
-    return _changed(spec, labels, record["replicas"], record["placement"])
+        return dict(spec)
+    free = without_label(without_hold(without_parking(spec)), PLACING)
+    return with_replicas(with_placement(free, record.placement), record.replicas)
 
 
-def confined(spec: Json, slots: Slots, placed: Slots, node_ids: t.Iterable[str], *, per_node: int = 0) -> Json:
-    """The temporary spec with which a service has the tasks C(placed), on its way to C(slots).
+def confined(
+    spec: Json, slots: Slots, placed: Slots, node_ids: t.Iterable[str], *, per_node: int = 0
+) -> dict[str, t.Any]:
+    """The temporary spec with which a service has only the tasks `placed`, of the `slots` that it will have.
 
     Args:
-        spec: The final spec.
+        spec: The final spec. A hold, a parking or an earlier placing of it is replaced.
         node_ids: All nodes of the swarm. Constraints have no "or", so several nodes are chosen by excluding the others.
-        per_node: The limit of replicas per node; by default what C(placed) needs.
+        per_node: The limit of replicas per node; by default what `placed` needs.
     """
-    placement = spec["TaskTemplate"].get("Placement") or {}
-    record = {"version": VERSION, "replicas": len(slots), "placement": placement, "nodes": slots}
+    final = without_placing(without_hold(without_parking(spec)))
+    record = {"version": VERSION, "replicas": len(slots), "placement": placement_of(final), "nodes": slots}
     counts = collections.Counter(placed.values())
-    added = [f"node.id!={node_id}" for node_id in sorted(node_ids) if counts and node_id not in counts]
+    unused = sorted(set(node_ids) - counts.keys()) if placed else []
     temporary = {
-        **placement,
-        "Constraints": [*(placement.get("Constraints") or ()), *added],
+        **placement_of(final),
+        "Constraints": [*constraints_of(final), *exclusions(unused)],
         "MaxReplicas": per_node or max(counts.values(), default=0),
     }
-    labels = {**(spec.get("Labels") or {}), PLACING: json.dumps(record, sort_keys=True)}
-    return _changed(spec, labels, len(placed), temporary)
-
-
-def _changed(spec: Json, labels: Json, replicas: int, placement: Json) -> Json:
-    template = {**spec["TaskTemplate"], "Placement": placement}
-    return {**spec, "Labels": labels, "Mode": {"Replicated": {"Replicas": replicas}}, "TaskTemplate": template}
+    labelled = with_label(final, PLACING, json.dumps(record, sort_keys=True))
+    return with_replicas(with_placement(labelled, temporary), len(placed))

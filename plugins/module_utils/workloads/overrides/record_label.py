@@ -1,30 +1,54 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Read a service label in which an unfinished run has recorded its work, as JSON with a format version. Pure."""
+"""Read the label that records a temporary change. Pure.
+
+One rule holds for all such labels: one that is damaged, or has an unknown version, is never overwritten or removed.
+"""
 
 from __future__ import annotations
 
-import contextlib
 import json
+import shlex
 import typing as t
 
+from ...engine.model import Json
 from ...errors import Refused
 
-Json = t.Dict[str, t.Any]
+Record = t.TypeVar("Record")
+
+UNREADABLE = "it is damaged, or was written by a newer release of quorate.swarm"
+#: What a parser raises for a string that is not in its format.
+PARSE_ERRORS = (ValueError, TypeError, KeyError)
 
 
-def record_in(spec: t.Mapping[str, t.Any], label: str, *, version: int, keys: set[str], damaged: str) -> Json | None:
-    """The record in a label; None without the label. Raises Refused, which asks to correct what C(damaged) names."""
-    text = (spec.get("Labels") or {}).get(label)
-    if text is None:
+def labels_of(spec: Json) -> dict[str, str]:
+    return dict(spec.get("Labels") or {})
+
+
+def read_label(spec: Json, label: str, parse: t.Callable[[str], Record]) -> Record | None:
+    """Parse a label of a service; None if the service does not have it. Raises Refused if it is unreadable."""
+    value = labels_of(spec).get(label)
+    if value is None:
         return None
-    with contextlib.suppress(ValueError, TypeError, KeyError):
-        record: Json = json.loads(text)
-        if record["version"] == version and record.keys() >= keys:
-            return record
-    raise Refused(
-        f"read the label {label} of service {spec['Name']}",
-        "it is damaged, or was written by a newer release of quorate.swarm",
-        f"Use that release, or correct {damaged} and run docker service update --label-rm {label} {spec['Name']}",
-    )
+    try:
+        return parse(value)
+    except PARSE_ERRORS as error:
+        attempted = f"read the label {label} of service {spec['Name']}"
+        raise Refused(attempted, UNREADABLE, unreadable_remedy(spec, label), label=label) from error
+
+
+def unreadable_remedy(spec: Json, label: str) -> str:
+    command = shlex.join(["docker", "service", "update", "--label-rm", label, spec["Name"]])
+    return f"Use the release that wrote it. Or check the replicas and the placement of the service, and run: {command}"
+
+
+def json_record(value: str, version: int, **required: type) -> dict[str, t.Any]:
+    """Parse a JSON object with this version and these typed fields. Raises one of PARSE_ERRORS."""
+    record: dict[str, t.Any] = json.loads(value)
+    if record["version"] != version:
+        raise ValueError("unknown version")
+    for name, kind in required.items():
+        if not isinstance(record[name], kind):
+            raise TypeError(name)
+    return record

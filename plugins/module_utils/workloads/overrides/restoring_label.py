@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The label of a service that is stopped while its data is replaced. Pure; docs/data_format.md has the format."""
+"""The label of a service that is stopped while its data is replaced. Pure; docs/label_formats.md has the format."""
 
 from __future__ import annotations
 
@@ -9,8 +9,9 @@ import json
 import typing as t
 
 from ...engine.model import Json
-from ...engine.placement import constraints_of
-from .record_label import record_in
+from .record_label import json_record, labels_of, read_label
+from .spec_edits import exclusions, with_added_constraints, with_label, without_added_constraints, without_label
+from .spec_edits import with_constraints as with_constraints
 
 RESTORING = "quorate.swarm.restoring"
 _VERSION = 1
@@ -18,7 +19,7 @@ _NOTES = ("former_nodes", "former_constraints", "replicas")
 
 
 def _record_of(spec: Json) -> Json | None:
-    return record_in(spec, RESTORING, version=_VERSION, keys={"point", "nodes"}, damaged="the service")
+    return read_label(spec, RESTORING, lambda value: json_record(value, _VERSION, point=str, nodes=list))
 
 
 def restored_point(spec: Json) -> str:
@@ -34,36 +35,23 @@ def excluded_nodes(spec: Json) -> list[str]:
 
 
 def recorded_notes(spec: Json) -> dict[str, t.Any]:
-    """What an unfinished run has noted: C(former_nodes), C(former_constraints) and C(replicas), each only if it matters."""
+    """The optional fields that an unfinished run has recorded: former_nodes, former_constraints and replicas."""
     record = _record_of(spec) or {}
     return {name: record[name] for name in _NOTES if name in record}
 
 
 def being_restored(services: t.Iterable[Json]) -> list[str]:
     """The names of the services of the API that a running or interrupted restore has stopped."""
-    return sorted(each["Spec"]["Name"] for each in services if RESTORING in (each["Spec"].get("Labels") or {}))
+    return sorted(each["Spec"]["Name"] for each in services if RESTORING in labels_of(each["Spec"]))
 
 
 def with_restoring(spec: Json, point: str, nodes: t.Sequence[str] = (), notes: Json | None = None) -> dict[str, t.Any]:
     """A spec with the label, and without tasks on these nodes."""
-    free = without_restoring(spec)
     record = {"version": _VERSION, "point": point, "nodes": list(nodes), **(notes or {})}
-    label = json.dumps(record, separators=(",", ":"))
-    labelled = {**free, "Labels": {**free["Labels"], RESTORING: label}}
-    return with_constraints(labelled, [*constraints_of(free), *(f"node.id!={node}" for node in nodes)])
+    labelled = with_label(without_restoring(spec), RESTORING, json.dumps(record, separators=(",", ":")))
+    return with_added_constraints(labelled, exclusions(nodes))
 
 
 def without_restoring(spec: Json) -> dict[str, t.Any]:
-    constraints = constraints_of(spec)[::-1]
-    for added in (f"node.id!={node}" for node in excluded_nodes(spec)):
-        if added in constraints:
-            constraints.remove(added)
-    labels = {name: value for name, value in (spec.get("Labels") or {}).items() if name != RESTORING}
-    return with_constraints({**spec, "Labels": labels}, constraints[::-1])
-
-
-def with_constraints(spec: Json, constraints: t.Sequence[str]) -> dict[str, t.Any]:
-    if list(constraints) == constraints_of(spec):
-        return dict(spec)
-    placement = {**(spec["TaskTemplate"].get("Placement") or {}), "Constraints": list(constraints)}
-    return {**spec, "TaskTemplate": {**spec["TaskTemplate"], "Placement": placement}}
+    """Raises Refused for an unreadable label."""
+    return without_added_constraints(without_label(spec, RESTORING), exclusions(excluded_nodes(spec)))

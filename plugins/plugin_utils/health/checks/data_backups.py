@@ -10,14 +10,8 @@ import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import BACKUP
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
-from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import (
-    RESTORING,
-    restored_point,
-)
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.ledger import Gap
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import DataHealth, VolumeHealth
@@ -80,20 +74,6 @@ def check_lost(lost: t.Iterable[Gap]) -> Findings:
             f"Or give it up: ansible-playbook quorate.swarm.backup_data -e backup_data_give_up={selector}"
         )
         yield Finding("data_lost", "error", abridged(dict.fromkeys(sentences), separator=". "), name, remedy=remedy)
-
-
-def check_restores(swarm: SwarmData) -> Findings:
-    for name, service in swarm.services.items():
-        if RESTORING not in service.spec["Labels"]:
-            continue
-        try:
-            options = f"-e restore_data=service/{name} -e swarm_recovery_point={restored_point(service.spec)}"
-            remedy = f"Unless it is still running, run it again: ansible-playbook quorate.swarm.restore_data {options}"
-            remedy += ". Or cancel it: ansible-playbook quorate.swarm.restore_data -e restore_data_cancel=true"
-        except Refused as error:
-            remedy = str(error).rstrip(".")
-        what = "restore_data has stopped the service and has not finished, so its data may be half restored"
-        yield Finding("data_restore_unfinished", "error", what, name, remedy=remedy)
 
 
 def _names(volumes: t.Iterable[VolumeHealth]) -> str:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Checks of the services: replicas, local data, and what operations left behind."""
+"""Checks of the services: replicas, stuck tasks and local data."""
 
 from __future__ import annotations
 
@@ -10,18 +10,13 @@ import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Effect, unpinned
-from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.hold_label import Hold
-from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.parking_label import PARKED
-from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.placing_label import PLACING
-from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import RESTORING
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import data, task_causes, tasks
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import (
     DataService,
-    send_back_command,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.problem import Problem
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
-from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings, module_command
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings
 
 #: Seconds after which an update or a job counts as stuck. Before that, a task may be waiting for its predecessor.
 _STUCK_SECONDS = 60
@@ -79,38 +74,3 @@ def _pin_advice(service: DataService | None, effects: t.Sequence[Effect]) -> str
     if not service.only_home:
         return "Find out which node has its current data, and pin it there"
     return f"Pin it: docker service update {service.pin_option()} {shlex.quote(service.name)}"
-
-
-def check_placements(context: Context) -> Findings:
-    for service in context.workloads.services:
-        name, labels = service["Spec"]["Name"], service["Spec"].get("Labels") or {}
-        if PLACING in labels and RESTORING not in labels:
-            what = "a run has begun to place its tasks, so the service is confined to some nodes and may lack replicas"
-            remedy = f"If that run was interrupted, run it again, or run: {send_back_command(name)}"
-            yield Finding("placement_unfinished", "warning", what, name, remedy=remedy)
-
-
-def check_parked(context: Context) -> Findings:
-    for service in context.workloads.services:
-        if PARKED in (service["Spec"].get("Labels") or {}):
-            what = "the service is parked after a restore or recovery, which can keep its tasks from starting"
-            yield Finding(
-                "service_parked", "warning", what, service["Spec"]["Name"], remedy="Run quorate.swarm.bring_nodes_back"
-            )
-
-
-def check_holds(context: Context) -> Findings:
-    specs = [service["Spec"] for service in context.workloads.services]
-    labelled = [(f"service {spec['Name']}", spec.get("Labels")) for spec in specs]
-    labelled += [("the node itself", node.labels) for node in context.nodes]
-    held: dict[str, dict[str, Hold]] = collections.defaultdict(dict)
-    for name, labels in labelled:
-        hold = Hold.of(labels)
-        if hold is not None:
-            held[hold.node][name] = hold
-    for node_id, holds in sorted(held.items()):
-        since = min(hold.since for hold in holds.values())
-        what = f"an operation has held tasks on this node since {since} ({', '.join(sorted(holds))})"
-        release = module_command(context.swarm.host, "swarm_hold", f"node={node_id} state=absent")
-        remedy = f"If that operation was interrupted, run it again, or bring the node back and run: {release}"
-        yield Finding("hold_left", "warning", what, context.workloads.hostname(node_id), remedy=remedy)

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads.rebalance import SCALED
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.scaled_label import SCALED
 from ansible_collections.quorate.swarm.plugins.modules import swarm_rebalance
 from ansible_collections.quorate.swarm.tests.unit.conftest import RunModule
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import (
@@ -295,3 +295,21 @@ def test_the_option_all_selects_every_service(run_module, services, warnings):
     result = run_module(swarm_rebalance.main, check=True, all=True, timeout=5)
     assert outcomes(result) == {"agent": "global", "api": "even", "web": "rebalanced"}
     assert "The option all is deprecated. Use services: '*' instead." in warnings
+
+
+@pytest.mark.parametrize("check", [False, True])
+def test_an_unreadable_scale_label_is_refused_before_any_change(
+    api: FakeApi, run_module: RunModule, services: FakeServices, check: bool
+) -> None:
+    services.services["id-web"]["Spec"]["Labels"][SCALED] = "nonsense"
+    result = run_module(swarm_rebalance.main, services=["*"], check=check)
+    assert (result["error"], result["error_details"], writes(api)) == ("refused", {"label": SCALED}, [])
+
+
+def test_a_service_whose_tasks_another_run_places_is_skipped(
+    api: FakeApi, run_module: RunModule, services: FakeServices
+) -> None:
+    placing = '{"version":1,"replicas":8,"placement":{},"nodes":{}}'
+    services.services["id-web"]["Spec"]["Labels"].update({SCALED: "6/8", "quorate.swarm.placing": placing})
+    result = run_module(swarm_rebalance.main, services=["web"], method="scale")
+    assert (outcomes(result), writes(api)) == ({"web": "updating"}, [])

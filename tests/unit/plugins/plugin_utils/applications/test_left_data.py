@@ -17,7 +17,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.info import 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import data, task_causes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_return import plan_send_back
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
-from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks import services
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks import overrides, services
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import swarms_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage import moved_in_outage
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_node
@@ -187,6 +187,6 @@ def test_an_interrupted_move_is_reported_and_finished():
     scene = Scene("w1", "w2").scale_to_zero()
     scene.mode = {"Replicated": {"Replicas": 0}}
     scene.service_labels["quorate.swarm.placing"] = '{"version":1,"replicas":1,"placement":{},"nodes":{"1":"id-w1"}}'
-    assert [finding.id for finding in services.check_placements(scene.seen())] == ["placement_unfinished"]
+    assert [finding.id for finding in overrides.check_temporary_changes(scene.seen())] == ["temporary_change_left"]
     (request,) = plan_send_back(scene.seen(), ["db"]).services
     assert list(map(dataclasses.astuple, request.tasks)) == [(1, "id-w1")]

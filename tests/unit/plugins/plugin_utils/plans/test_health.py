@@ -931,6 +931,19 @@ def test_a_parked_service_is_reported() -> None:
     assert ("service_parked", "warning", "db") in named(verdict)
 
 
+def test_an_interrupted_restore_is_reported_without_a_data_repository() -> None:
+    label = '{"version":1,"point":"20260131T020000Z","nodes":[]}'
+    verdict = judge(with_database(healthy(), labels={"quorate.swarm.restoring": label}))
+    assert ("data_restore_unfinished", "error", "db") in named(verdict)
+
+
+@pytest.mark.parametrize("name", ["parked", "hold", "placing", "restoring", "leaves", "scaled", "held"])
+def test_an_unreadable_label_is_reported_with_the_other_findings(name: str) -> None:
+    verdict = judge(with_database(healthy(), labels={f"quorate.swarm.{name}": '{"version":2}'}))
+    assert ("service_unpinned", "warning", "db") in named(verdict)
+    assert any(f"--label-rm quorate.swarm.{name} db" in line for line in verdict["lines"])
+
+
 def test_a_restart_holds_local_data_and_a_replacement_is_refused_for_it() -> None:
     infos = with_database(unreachable("m3", m3=away("m3", "quorum_lost")))
     restart, replace = remedy_for(infos, "restart"), remedy_for(infos, "replace")

@@ -140,15 +140,5 @@ def test_data_in_use_that_is_not_selected(options, is_found):
     assert findings(judged(BACKED_UP, **options)) == [("data_not_selected", "info")] * is_found
 
 
-def test_an_interrupted_restore_names_its_point():
-    label = f'{{"version":1,"point":"{POINT}","nodes":[]}}'
-    (finding,) = (
-        judged(BACKED_UP, labels={"quorate.swarm.backup": "true", "quorate.swarm.restoring": label}).swarms[0].findings
-    )
-    assert (finding.id, finding.object) == ("data_restore_unfinished", "db")
-    assert f"-e restore_data=service/db -e swarm_recovery_point={POINT}. " in finding.remedy
-    assert finding.remedy.endswith("-e restore_data_cancel=true")
-
-
 def test_an_invalid_selection_is_a_finding():
     assert findings(judged(BACKED_UP, swarm_data_select=["secret/key"])) == [("data_unchecked", "warning")]

@@ -45,6 +45,7 @@ def test_each_replica_starts_on_the_node_with_its_data_and_the_spec_is_as_before
 
 def test_a_global_service_stops_only_on_the_given_nodes(scheduler, change):
     agent = scheduler.add(api_service("agent", mode=GLOBAL))
+    del agent["Spec"]["TaskTemplate"]["Placement"]["Constraints"]  # the API leaves an empty list out
     spec = copy.deepcopy(agent["Spec"])
     assert change("stopped", agent=["w1"])["changed"] and scheduler.nodes_of(agent) == ["m1", "w2"]
     assert change("started", agent=["w1"])["changed"] and scheduler.nodes_of(agent) == ["m1", "w1", "w2"]

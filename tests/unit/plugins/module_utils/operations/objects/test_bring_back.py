@@ -19,7 +19,13 @@ from ansible_collections.quorate.swarm.plugins.module_utils.raft.past import Pas
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.protobuf import message
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import with_restoring
 from ansible_collections.quorate.swarm.plugins.modules import swarm_bring_back
-from ansible_collections.quorate.swarm.tests.unit.fake_engine import FakeSwarm, api_node, api_service, managers
+from ansible_collections.quorate.swarm.tests.unit.fake_engine import (
+    FIXTURES,
+    FakeSwarm,
+    api_node,
+    api_service,
+    managers,
+)
 from ansible_collections.quorate.swarm.tests.unit.fake_scheduler import FakeScheduler
 
 VOLUME = {"Mounts": [{"Type": "volume", "Source": "data", "Target": "/data"}]}
@@ -167,3 +173,32 @@ def test_an_archive_of_another_swarm_is_refused_by_its_own_name(bring_back, stor
     options = {"objects": ["service/web"], "archive": "/tmp/copy", "archive_name": "nightly.tar.gz"}
     assert "the archive nightly.tar.gz belongs to swarm another" in bring_back(**options)["msg"]
     assert bring_back(**options, allow_other_swarm=True)["objects"][0]["created"]
+
+
+def archived_during(name):
+    """A service that release 1.0.0 has changed temporarily, and its original spec."""
+    recorded = json.loads((FIXTURES / f"released/1.0.0/labels/{name}.json").read_text())
+    return {"ID": "id-web", "Spec": recorded["changed"]}, recorded["original"]
+
+
+@pytest.mark.parametrize("name", ["leaves", "scaled", "placing", "stacked", "held-global"])
+def test_a_temporary_change_is_not_brought_back(bring_back, store, scheduler, name):
+    service, original = archived_during(name)
+    store.add_service(service)
+    assert bring_back(objects=["service/web"])["changed"]
+    assert [each["Spec"] for each in scheduler.swarm.services] == [original]
+
+
+def test_a_service_that_replay_never_started_comes_back_without_replicas_and_says_so(bring_back, store, scheduler):
+    service = archived_during("held-replicated")[0]
+    store.add_service(service)
+    (entry,) = bring_back(objects=["service/web"])["objects"]
+    assert [each["Spec"] for each in scheduler.swarm.services] == [service["Spec"]]
+    assert ["0 replicas" in line for line in entry["substitutions"]] == [True]
+
+
+def test_a_service_with_an_unreadable_label_is_not_brought_back(bring_back, store, api):
+    store.add_service(api_service("web", "node.id==id-w1", labels={"quorate.swarm.hold": '{"version":2}'}))
+    result = bring_back(objects=["service/web"])
+    assert result["error"] == "refused" and "quorate.swarm.hold" in result["msg"] and not api.asked("POST")
+    assert "docker service update" not in result["msg"], "the service does not exist"

@@ -12,24 +12,12 @@ import pytest
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.objects.replay import (
-    HELD,
     former_specs,
-    held,
     node_settings,
     swarm_settings,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import NodeMap
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_node
-
-
-@pytest.mark.parametrize("mode", [{"Replicated": {"Replicas": 3}}, {"Global": {}}])
-def test_a_service_that_is_held_has_no_task(mode: dict[str, Any]) -> None:
-    spec = {"Name": "web", "Labels": {"a": "b"}, "Mode": mode, "TaskTemplate": {"Placement": {"Constraints": ["x==y"]}}}
-    found = held(spec)
-    assert found["Labels"] == {"a": "b", HELD: ""}
-    nowhere = found["TaskTemplate"]["Placement"]["Constraints"][1:]
-    assert found["Mode"] == {"Replicated": {"Replicas": 0}} or nowhere == [f"node.labels.{HELD}==never"]
-    assert spec["Mode"] == mode
 
 
 def test_a_node_gets_the_labels_and_the_availability_of_the_former_one() -> None:

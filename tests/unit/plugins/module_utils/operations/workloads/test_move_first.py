@@ -11,18 +11,19 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import TimedOut
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads.move_first import (
-    LEAVES,
-    anywhere_again,
-    kept_off,
-    move_first,
-)
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads.move_first import move_first
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, Fate, impact_of
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.draining_label import (
+    DRAINING,
+    with_draining,
+    without_draining,
+)
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_service, api_task
 from ansible_collections.quorate.swarm.tests.unit.plugins.conftest import Clock
 from ansible_collections.quorate.swarm.tests.unit.workloads import running, workloads
 
 START_FIRST = {"Order": "start-first", "Parallelism": 1}
+PLACING = '{"version":1,"replicas":2,"placement":{"Constraints":["node.id!=id-gone"]},"nodes":{}}'
 
 
 @pytest.mark.parametrize(
@@ -36,6 +37,8 @@ START_FIRST = {"Order": "start-first", "Parallelism": 1}
         ({"update_config": START_FIRST, "placement": {"MaxReplicas": 1}}, False),
         ({"update_config": START_FIRST, "placement": {"MaxReplicas": 2}}, True),
         ({"update_config": {"Order": "stop-first"}}, False),
+        ({"update_config": START_FIRST, "labels": {"quorate.swarm.leaves": "{}"}}, False),
+        ({"update_config": START_FIRST, "labels": {"quorate.swarm.placing": PLACING}}, False),
         ({}, False),
     ],
 )
@@ -54,10 +57,10 @@ def test_a_spec_is_afterwards_as_it_was(constraints: list[str]) -> None:
     if not constraints:
         del spec["TaskTemplate"]["Placement"]["Constraints"]
     before = copy.deepcopy(spec)
-    moved = kept_off(spec, ["id-w2", "id-w1"])
+    moved = with_draining(spec, ["id-w2", "id-w1"])
     assert moved["TaskTemplate"]["Placement"]["Constraints"] == [*constraints, "node.id!=id-w1", "node.id!=id-w2"]
-    assert kept_off(moved, ["id-w1", "id-w2"]) == moved
-    assert anywhere_again(moved) == before == spec == anywhere_again(spec)
+    assert with_draining(moved, ["id-w1", "id-w2"]) == moved
+    assert without_draining(moved) == before == spec == without_draining(spec)
 
 
 class Swarm:
@@ -117,9 +120,9 @@ def test_replacements_run_before_tasks_stop(clock: Clock) -> None:
     before = copy.deepcopy(swarm.service["Spec"])
     move_first(swarm, {"id-w1"}, ["id-web"], timeout=30)
     assert (swarm.nodes(), swarm.fewest) == (["id-w2", "id-w9"], 2)
-    assert anywhere_again(swarm.service["Spec"]) == swarm.service["Spec"]
+    assert without_draining(swarm.service["Spec"]) == swarm.service["Spec"]
     assert swarm.specs[-1] == swarm.specs[-2], "docker service rollback would bring the constraint back"
-    assert LEAVES not in swarm.service["Spec"]["Labels"]
+    assert DRAINING not in swarm.service["Spec"]["Labels"]
     assert swarm.service["Spec"]["UpdateConfig"] == before["UpdateConfig"]
 
 
@@ -128,13 +131,21 @@ def test_a_replacement_that_does_not_start_costs_no_task(clock: Clock) -> None:
     with pytest.raises(TimedOut, match="the replacements of web do not run after 30 s"):
         move_first(swarm, {"id-w1"}, ["id-web"], timeout=30)
     assert (swarm.nodes(), swarm.fewest) == (["id-w1", "id-w2"], 2)
-    assert LEAVES not in swarm.service["Spec"]["Labels"]
+    assert DRAINING not in swarm.service["Spec"]["Labels"]
 
 
-def test_what_a_killed_run_has_left_is_put_right(clock: Clock) -> None:
+def test_the_constraint_of_an_interrupted_drain_is_removed(clock: Clock) -> None:
     swarm: Any = Swarm("w2")
     before = copy.deepcopy(swarm.service["Spec"])
-    swarm.service["Spec"] = kept_off(swarm.service["Spec"], ["id-gone"])
+    swarm.service["Spec"] = with_draining(swarm.service["Spec"], ["id-gone"])
     move_first(swarm, {"id-w1"}, [], timeout=30)
     assert swarm.service["Spec"]["TaskTemplate"]["Placement"].get("Constraints", []) == []
     assert swarm.service["Spec"]["Labels"] == before["Labels"]
+
+
+@pytest.mark.parametrize("labels", [{DRAINING: "{}"}, {DRAINING: "id-gone", "quorate.swarm.placing": PLACING}])
+def test_a_leftover_that_cannot_be_undone_is_left_alone(labels: dict[str, str]) -> None:
+    swarm: Any = Swarm("w2")
+    swarm.service = api_service("web", "node.id!=id-gone", labels=labels)
+    move_first(swarm, {"id-w1"}, [], timeout=30)
+    assert not swarm.specs

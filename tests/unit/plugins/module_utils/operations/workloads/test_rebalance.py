@@ -12,11 +12,13 @@ import pytest
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads.rebalance import (
-    SCALED,
     choose,
     forced,
     patience,
     progress,
+)
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.scaled_label import (
+    SCALED,
     scaled_back,
     scaled_up,
 )
@@ -74,11 +76,9 @@ def test_scaled_up_and_back() -> None:
     assert scaled_back(up) == spec
 
 
-@pytest.mark.parametrize(("note", "replicas"), [("6/8", 10), ("nonsense", 8), ("", 8), ("/8", 8)])
-def test_what_somebody_else_has_scaled_stays(note: str, replicas: int) -> None:
-    spec = api_service("web", replicas=replicas, labels={SCALED: note})["Spec"]
-    back = scaled_back(spec)
-    assert (back["Mode"]["Replicated"]["Replicas"], back["Labels"]) == (replicas, {})
+def test_what_somebody_else_has_scaled_stays() -> None:
+    back = scaled_back(api_service("web", replicas=10, labels={SCALED: "6/8"})["Spec"])
+    assert (back["Mode"]["Replicated"]["Replicas"], back["Labels"]) == (10, {})
 
 
 def test_patience() -> None:

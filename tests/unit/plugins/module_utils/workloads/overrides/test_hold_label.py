@@ -34,9 +34,3 @@ def test_the_users_own_constraints_stay_also_when_a_hold_repeats_them(reviving):
     held = with_hold(with_hold(spec, hold), hold)
     assert Hold.of(held["Labels"]) == hold
     assert without_hold(held) == before == spec
-
-
-@pytest.mark.parametrize("label", ["", "[1]", '{"version":1}', '{"version":2,"node":"a","since":"b"}'])
-def test_an_unknown_format_is_left_alone(label):
-    spec = database("node.id==a", labels={HOLD: label})["Spec"]
-    assert without_hold(spec) == spec

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import constraints_of
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides import restoring_label as label
 from ansible_collections.quorate.swarm.tests.unit import workloads
@@ -30,7 +31,7 @@ def test_the_users_own_constraints_survive_repeated_runs():
     spec = database("node.id!=id-w1", "node.role==worker", labels={"team": "a"})["Spec"]
     before = copy.deepcopy(spec)
     twice = label.with_restoring(label.with_restoring(spec, "first", ["id-w1", "id-w2"]), "second", ["id-w1"])
-    assert label.constraints_of(twice) == ["node.id!=id-w1", "node.role==worker", "node.id!=id-w1"]
+    assert constraints_of(twice) == ["node.id!=id-w1", "node.role==worker", "node.id!=id-w1"]
     assert label.without_restoring(twice) == before == spec
 
 

@@ -1,0 +1,146 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Report the temporary changes that a running or interrupted operation has made to services."""
+
+from __future__ import annotations
+
+import collections
+import shlex
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Json, replicas_of
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import constraints_of
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.draining_label import (
+    DRAINING,
+    drained_nodes,
+    without_draining,
+)
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.hold_label import HOLD, Hold
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.parking_label import PARKED
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.placing_label import PLACING
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.record_label import (
+    UNREADABLE,
+    unreadable_remedy,
+)
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.registry import (
+    overrides_of,
+    unreadable_labels,
+)
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import (
+    RESTORING,
+    restored_point,
+)
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.scaled_label import SCALED, scaled_back
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.spec_edits import exclusions
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.unstarted_label import UNSTARTED
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import send_back_command
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings, module_command
+
+_CHANGE_LEFT = ("temporary_change_left", "warning")
+#: The labels whose findings have another ID and severity. Users accept findings and alert on them by ID.
+_OWN_IDS = {
+    HOLD: ("hold_left", "warning"),
+    PARKED: ("service_parked", "warning"),
+    RESTORING: ("data_restore_unfinished", "error"),
+}
+#: The remedy for a label is wrong while the service has one of these too, so only that one is reported.
+_WAITS_FOR = {
+    PLACING: {RESTORING},
+    DRAINING: {PARKED, PLACING},
+    SCALED: {PARKED, PLACING},
+    UNSTARTED: {PARKED, PLACING, RESTORING},
+}
+
+
+def check_temporary_changes(context: Context) -> Findings:
+    for service in context.workloads.services:
+        yield from _changes_of(service["Spec"])
+    yield from _holds(context)
+
+
+def _changes_of(spec: Json) -> Findings:
+    labels, unreadable = overrides_of(spec), unreadable_labels(spec)
+    for label in labels:
+        if label in unreadable:
+            what, remedy = f"the label {label} is unreadable: {UNREADABLE}", unreadable_remedy(spec, label)
+        elif label == HOLD or _WAITS_FOR.get(label, set()).intersection(labels):
+            continue
+        else:
+            what, remedy = _ADVICE[label](spec)
+        finding_id, severity = _OWN_IDS.get(label, _CHANGE_LEFT)
+        yield Finding(finding_id, severity, what, spec["Name"], remedy=remedy)
+
+
+def _holds(context: Context) -> Findings:
+    """One finding for each node, because its holds are released together."""
+    specs = [service["Spec"] for service in context.workloads.services]
+    labelled = [(f"service {spec['Name']}", spec.get("Labels")) for spec in specs]
+    labelled += [("the node itself", node.labels) for node in context.nodes]
+    by_node: dict[str, dict[str, Hold]] = collections.defaultdict(dict)
+    for name, labels in labelled:
+        hold = Hold.of(labels)
+        if hold is not None:
+            by_node[hold.node][name] = hold
+    for node_id, holds in sorted(by_node.items()):
+        since = min(hold.since for hold in holds.values())
+        what = f"an operation has held tasks on this node since {since} ({', '.join(sorted(holds))})"
+        release = module_command(context.swarm.host, "swarm_hold", f"node={node_id} state=absent")
+        remedy = f"If that operation was interrupted, run it again, or bring the node back and run: {release}"
+        yield Finding(*_OWN_IDS[HOLD], what, context.workloads.hostname(node_id), remedy=remedy)
+
+
+def _parked(spec: Json) -> tuple[str, str]:
+    what = "the service is parked after a restore or recovery, which can keep its tasks from starting"
+    return what, "Run quorate.swarm.bring_nodes_back"
+
+
+def _placing(spec: Json) -> tuple[str, str]:
+    what = "a run has begun to place its tasks, so the service is confined to some nodes and may lack replicas"
+    return what, f"If that run was interrupted, run it again, or run: {send_back_command(spec['Name'])}"
+
+
+def _restoring(spec: Json) -> tuple[str, str]:
+    what = "restore_data has stopped the service and has not finished, so its data may be half restored"
+    options = f"-e restore_data=service/{spec['Name']} -e swarm_recovery_point={shlex.quote(restored_point(spec))}"
+    return what, (
+        f"Unless it is still running, run it again: ansible-playbook quorate.swarm.restore_data {options}. "
+        "Or cancel it: ansible-playbook quorate.swarm.restore_data -e restore_data_cancel=true"
+    )
+
+
+def _draining(spec: Json) -> tuple[str, str]:
+    added, options = exclusions(drained_nodes(spec)), []
+    for constraint in added:
+        if constraint not in constraints_of(without_draining(spec)):  # the option would remove the user's copy too
+            options += ["--constraint-rm", constraint]
+    what = f"a drain has constrained the service temporarily ({', '.join(added)})"
+    return what, _undo_remedy(spec, DRAINING, options)
+
+
+def _scaled(spec: Json) -> tuple[str, str]:
+    replicas = replicas_of(scaled_back(spec))
+    what = f"a rebalance has scaled the service up temporarily; it has {replicas_of(spec)} replicas, and should have {replicas}"
+    return what, _undo_remedy(spec, SCALED, ["--replicas", str(replicas)])
+
+
+def _undo_remedy(spec: Json, label: str, options: t.Sequence[str]) -> str:
+    command = shlex.join(["docker", "service", "update", *options, "--label-rm", label, spec["Name"]])
+    return f"If that run was interrupted, run: {command}"
+
+
+def _unstarted(spec: Json) -> tuple[str, str]:
+    command = f"ansible-playbook quorate.swarm.replay -e swarm_archive=ARCHIVE -e replay_only=service/{spec['Name']}"
+    return "replay has created the service, and has not started it", f"Once its data is in place, run: {command}"
+
+
+#: For each label but that of holds, what is wrong with a service that has it, and the remedy.
+_ADVICE: dict[str, t.Callable[[Json], tuple[str, str]]] = {
+    PARKED: _parked,
+    PLACING: _placing,
+    RESTORING: _restoring,
+    DRAINING: _draining,
+    SCALED: _scaled,
+    UNSTARTED: _unstarted,
+}

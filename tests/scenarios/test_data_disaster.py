@@ -105,7 +105,7 @@ def test_five_hosts_are_lost(lab_factory: LabFactory, playbook: RunPlaybook, tmp
     "methods",
     [
         pytest.param({"sqlite": "pause"}, marks=pytest.mark.essential, id="sqlite"),
-        pytest.param({"sqlite": "dump", "postgresql": "pause"}, id="both"),
+        pytest.param({"sqlite": "dump", "postgresql": "pause"}, marks=pytest.mark.matrix, id="both"),
     ],
 )
 def test_the_only_host_is_lost(

@@ -302,6 +302,7 @@ def test_what_a_swarm_shows_seldom_is_named_too(lab_factory: LabFactory, playboo
         }
 
 
+@pytest.mark.matrix
 def test_a_newer_engine_is_judged_and_started_too(lab_factory: LabFactory, playbook: RunPlaybook) -> None:
     with lab_factory(managers=3, workers=0, engine="28.5") as lab:
         scene = Scene(lab, playbook)

@@ -205,7 +205,7 @@ def running(manager: Host, name: str) -> list[str]:
     )
 
 
-@pytest.mark.parametrize("version", ["20.10", "28.5"])
+@pytest.mark.parametrize("version", [pytest.param("20.10", marks=pytest.mark.matrix), "28.5"])
 def test_replacements_run_before_tasks_stop(lab_factory: LabFactory, module: RunModule, version: str) -> None:
     with lab_factory(managers=1, workers=3, engine=version) as lab:
         m1 = lab.hosts["m1"]

@@ -83,7 +83,7 @@ class Site:
 
 @pytest.fixture(
     scope="module",
-    params=[("20.10", False, True), ("28.5", True, False)],
+    params=[("20.10", False, True), pytest.param(("28.5", True, False), marks=pytest.mark.matrix)],
     ids=["20.10-plain-interrupted", "28.5-autolock"],
 )
 def site(

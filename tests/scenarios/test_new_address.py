@@ -56,8 +56,9 @@ class Site:
             unlock(self.manager, key)
 
 
-@pytest.fixture(params=[False, True], ids=["plain", "autolock"])
+@pytest.fixture
 def site(request: pytest.FixtureRequest, lab_factory: LabFactory, tmp_path: Path) -> Iterator[Site]:
+    """Its parameter says whether the swarm is autolocked."""
     with lab_factory(1, 1, form_swarm=False) as lab:
         m1, w1 = lab.host("m1"), lab.host("w1")
         m1.run(f"ip address add {OLD}/24 dev eth0")
@@ -120,6 +121,7 @@ def assert_moved(site: Site, playbook: RunPlaybook) -> None:
     assert ask(m2, "GET", f"/nodes/{site.node_ids['m1']}")["ManagerStatus"]["Addr"] == f"{m1.address}:2377"
 
 
+@pytest.mark.parametrize("site", [False, True], ids=["plain", "autolock"], indirect=True)
 def test_restore_in_another_subnet(site: Site, playbook: RunPlaybook) -> None:
     """Without autolock the run is killed once the manager leads, before the worker has been told. With it, it goes back in time."""
     point = {}
@@ -153,6 +155,9 @@ def test_restore_in_another_subnet(site: Site, playbook: RunPlaybook) -> None:
     assert_moved(site, playbook)
 
 
+@pytest.mark.parametrize(
+    "site", [pytest.param(False, marks=pytest.mark.matrix), True], ids=["plain", "autolock"], indirect=True
+)
 def test_move_after_the_listen_address_is_gone(site: Site, playbook: RunPlaybook) -> None:
     m1, inventory = site.manager, site.inventory()
     engine_off(m1)
@@ -218,6 +223,9 @@ def test_a_manager_behind_nat(
         assert ask(m2, "GET", f"/nodes/{node_id(m1)}")["ManagerStatus"]["Addr"] == f"{public}:2377"
 
 
+@pytest.mark.parametrize(
+    "site", [False, pytest.param(True, marks=pytest.mark.matrix)], ids=["plain", "autolock"], indirect=True
+)
 def test_the_survivor_of_a_lost_quorum_moves(site: Site, playbook: RunPlaybook) -> None:
     m1, lost = site.manager, site.lab.add("lost")
     lost.run("ip address add 172.29.0.12/24 dev eth0")

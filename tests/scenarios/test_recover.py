@@ -83,10 +83,10 @@ class Variant:
     "variant",
     [
         pytest.param(Variant(DEFAULT_ENGINE, 3, autolock=True), marks=pytest.mark.essential),
-        Variant("20.10", 3, autolock=True),
+        pytest.param(Variant("20.10", 3, autolock=True), marks=pytest.mark.matrix),
         Variant("20.10", 5, autolock=False),
-        Variant("28.5", 3, autolock=False),
-        Variant("28.5", 5, autolock=True),
+        pytest.param(Variant("28.5", 3, autolock=False), marks=pytest.mark.matrix),
+        pytest.param(Variant("28.5", 5, autolock=True), marks=pytest.mark.matrix),
     ],
     ids=str,
 )

@@ -44,7 +44,7 @@ STEPS = (
 )
 
 
-@pytest.fixture(scope="module", params=["20.10", "28.5"])
+@pytest.fixture(scope="module", params=[pytest.param("20.10", marks=pytest.mark.matrix), "28.5"])
 def lab(lab_factory: LabFactory, request: pytest.FixtureRequest) -> Lab:
     """Its tasks run on the workers, because a backup stops the engine of a manager."""
     lab = lab_factory(managers=3, workers=2, autolock=True, engine=request.param)

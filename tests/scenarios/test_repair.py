@@ -52,8 +52,21 @@ KINDS = {
 }
 
 
-@pytest.mark.parametrize("autolock", [False, True], ids=["open", "autolock"])
-@pytest.mark.parametrize("kind", KINDS)
+#: Every kind runs in the long tests, these with autolock. The matrix has the other combinations.
+WITH_AUTOLOCK = {"garbled_tail", "tasks_db_corrupt", "state_files_missing", "certificate_expired", "several"}
+DAMAGE_CASES = [
+    pytest.param(
+        kind,
+        autolock,
+        id=f"{kind}-{'autolock' if autolock else 'open'}",
+        marks=() if autolock == (kind in WITH_AUTOLOCK) else pytest.mark.matrix,
+    )
+    for kind in KINDS
+    for autolock in (False, True)
+]
+
+
+@pytest.mark.parametrize(("kind", "autolock"), DAMAGE_CASES)
 def test_each_kind_of_damage(lab_factory, playbook, kind, autolock):
     strike, boots, diagnosis = KINDS[kind]
     with lab_factory(1, 0, autolock) as lab:

@@ -38,6 +38,26 @@ ALONE = [
 ]
 MEMBER = ["replace the files", "restart", "after restart"]
 FAULTS = ["kill", "power cut"]
+#: The long tests have these, one for each state that a repair leaves on the disk. The matrix has all others.
+COVERING = {
+    ("protect the original", "power cut"),
+    ("boot the trial copy", "kill"),
+    ("swap the state directories", "kill"),
+    ("swap the state directories", "power cut"),
+    ("park services", "power cut"),
+    ("after park services", "kill"),
+    ("start the applications", "power cut"),
+    ("replace the files", "power cut"),
+    ("restart", "kill"),
+}
+
+
+def cases(points):
+    return [
+        pytest.param(point, fault, marks=() if (point, fault) in COVERING else pytest.mark.matrix)
+        for point in points
+        for fault in FAULTS
+    ]
 
 
 @pytest.fixture(scope="module")
@@ -68,11 +88,11 @@ def interrupt(playbook, host, point, fault):
 def test_every_step_of_a_repair_is_interrupted():
     files = [f"operations/repair/{name}" for name in ("repair", "protection", "trial", "alone", "in_place")]
     assert {point.name for point in steps_of(files)} <= {*ALONE, *MEMBER}
+    assert {point for point, fault in COVERING} <= {*ALONE, *MEMBER}
 
 
-@pytest.mark.parametrize("fault", FAULTS)
-@pytest.mark.parametrize("point", ALONE)
-def test_the_only_manager(engine, playbook, point, fault):
+@pytest.mark.parametrize(("point", "fault"), cases(ALONE))
+def test_an_interrupted_repair_of_the_only_manager_continues(engine, playbook, point, fault):
     with borrowed_lab(engine, disks=True) as lab:
         lab.up(1, 0, autolock=True)
         m1 = lab.hosts["m1"]
@@ -109,9 +129,8 @@ def test_a_power_cut_between_the_two_renames(lab_factory, playbook):
         application.check()
 
 
-@pytest.mark.parametrize("fault", FAULTS)
-@pytest.mark.parametrize("point", MEMBER)
-def test_a_member_of_a_quorum(engine, playbook, point, fault):
+@pytest.mark.parametrize(("point", "fault"), cases(MEMBER))
+def test_an_interrupted_repair_of_a_quorum_member_continues(engine, playbook, point, fault):
     with borrowed_lab(engine, disks=True) as lab:
         lab.up(3, 0)
         m1, dummy, m3 = prepared(lab, debug=False).hosts.values()

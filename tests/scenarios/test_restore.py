@@ -97,9 +97,9 @@ class Variant:
 
 VARIANTS = [
     pytest.param(Variant(DEFAULT_ENGINE, autolock=True, same_names=False), marks=pytest.mark.essential),
-    Variant("20.10", autolock=True, same_names=False),
+    pytest.param(Variant("20.10", autolock=True, same_names=False), marks=pytest.mark.matrix),
     Variant("28.5", autolock=True, same_names=True),
-    Variant("20.10", autolock=False, same_names=False),
+    pytest.param(Variant("20.10", autolock=False, same_names=False), marks=pytest.mark.matrix),
 ]
 
 

@@ -411,6 +411,7 @@ def test_autolock_is_switched_off_while_a_manager_is_down_and_on_again(
     only_the_newest_opens(lab, escrow)
 
 
+@pytest.mark.matrix
 def test_the_newest_engine(lab_factory: LabFactory, playbook: RunPlaybook, tmp_path: Path) -> None:
     escrow = Escrow(tmp_path)
     with lab_factory(managers=3, workers=0, autolock=True, engine="28.5") as newest:

@@ -101,6 +101,7 @@ def test_power_cut(lab: Lab, playbook: RunPlaybook) -> None:
     survive_a_power_cut(lab, playbook)
 
 
+@pytest.mark.matrix
 def test_power_cut_on_the_newest_engine(lab_factory: LabFactory, playbook: RunPlaybook) -> None:
     with lab_factory(managers=3, workers=0, autolock=True, engine="28.5") as newest:
         survive_a_power_cut(prepared(newest), playbook)

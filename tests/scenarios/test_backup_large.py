@@ -19,12 +19,14 @@ from helpers.runner import RunModule
 from quorate_lab import Host, Lab
 
 MEGABYTE = 1_000_000
-CONFIGS = 500 * MEGABYTE // LARGE_CONFIG + 1
+#: Twice the memory that a backup may use.
+STATE_SIZE = 200 * MEGABYTE
+CONFIGS = STATE_SIZE // LARGE_CONFIG + 1
 
 
 @pytest.fixture(scope="module")
 def lab(lab_factory: LabFactory) -> Lab:
-    """One manager with half a gigabyte of state that does not compress."""
+    """One manager with a large state that does not compress."""
     lab = lab_factory(managers=1, workers=0)
     grow(lab.hosts["m1"], CONFIGS)
     return lab
@@ -83,7 +85,7 @@ def measured(lab: Lab, module: RunModule) -> Measured:
 
 
 def test_it_is_large_and_whole(measured: Measured) -> None:
-    assert measured.size > 500 * MEGABYTE
+    assert measured.size > STATE_SIZE
     manifest = measured.result["manifest"]
     # the engine may remove the log before the snapshot at any time, so what was there before is no measure
     assert sum(facts["size"] for facts in manifest["files"].values()) > CONFIGS * LARGE_CONFIG

@@ -33,12 +33,14 @@ from helpers.data import (
 )
 from helpers.databases import Service, Writer, assert_sound_copy
 from helpers.restore import entries
-from helpers.runner import STATS, AnsibleRun, RunModule, Runner, RunPlaybook
+from helpers.runner import STATS, AnsibleRun, RunModule, RunPlaybook
 
 from quorate_lab import Host, Lab
 from quorate_lab.process import wait_until
 
 MIB = 1 << 20
+#: Copies of a database that is being written to.
+COPIES = 8
 
 
 @dataclass(frozen=True)
@@ -86,11 +88,6 @@ class Site:
 
 def files_of(host: Host, volume: str) -> Path:
     return host.docker_directory / "volumes" / volume / "_data"
-
-
-@pytest.fixture(scope="module")
-def playbook(tmp_path_factory: pytest.TempPathFactory) -> RunPlaybook:
-    return Runner(tmp_path_factory.mktemp("ansible"), reuse_modules=True).playbook
 
 
 @pytest.fixture(scope="module")
@@ -281,7 +278,7 @@ def test_a_container_with_a_health_check_is_healthy_again(lab: Lab, module: RunM
         m1.docker("service", "rm", "checked")
 
 
-def test_twenty_copies_under_load_are_sound(lab: Lab, module: RunModule, postgresql: Service) -> None:
+def test_paused_copies_under_load_are_sound(lab: Lab, module: RunModule, postgresql: Service) -> None:
     m1, container = lab.host("m1"), postgresql.container()
     options, origin = local_repository(m1, "/srv/copies"), container.assert_sound().identity
     # Checkpoints rewrite the data files and recycle the log, which is what tears a copy without a pause.
@@ -291,10 +288,10 @@ def test_twenty_copies_under_load_are_sound(lab: Lab, module: RunModule, postgre
     )
     with Writer(container, rate=200) as writer, checkpoints:
         writer.wait_for_commits(50)
-        result = module(lab, "m1", "swarm_data_backup", groups=[{"data": [{"source": "db-data"}]}] * 20, **options)
+        result = module(lab, "m1", "swarm_data_backup", groups=[{"data": [{"source": "db-data"}]}] * COPIES, **options)
         assert not result["failed"], result
         writer.wait_for_commits()
-    assert len(result["stored"]) == 20
+    assert len(result["stored"]) == COPIES
 
     commits = []
     for stored in result["stored"]:

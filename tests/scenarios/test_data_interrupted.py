@@ -23,7 +23,7 @@ from helpers.data import Point, Repository, failure_of, paused, programs_of, rep
 from helpers.databases import LABEL, Writer, assert_sound_copy, recipe_labels
 from helpers.interruption import interruption
 from helpers.restore import identity, local
-from helpers.runner import AnsibleRun, Runner, RunPlaybook, kill_ansible
+from helpers.runner import AnsibleRun, RunPlaybook, kill_ansible
 
 from quorate_lab import Host, Lab
 from quorate_lab.cgroup import processes
@@ -124,11 +124,6 @@ class Site:
         self.back_up()
         assert self.complete()[:-1] == before
         assert volumes(self.host) == ["db-data"]
-
-
-@pytest.fixture(scope="module")
-def playbook(tmp_path_factory: pytest.TempPathFactory) -> RunPlaybook:
-    return Runner(tmp_path_factory.mktemp("ansible"), reuse_modules=True).playbook
 
 
 @pytest.fixture(scope="class")

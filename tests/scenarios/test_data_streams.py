@@ -71,18 +71,23 @@ def restic(host: Host, options: dict[str, str], command: str) -> str:
     ).stdout
 
 
-def test_a_hundred_dumps_into_a_reader_that_stalls(lab: Lab, module: RunModule, options: dict[str, str]) -> None:
+@pytest.mark.parametrize("count", [20, pytest.param(100, marks=[pytest.mark.matrix, pytest.mark.timeout(2400)])])
+def test_dumps_into_a_reader_that_stalls_are_complete(
+    lab: Lab, module: RunModule, options: dict[str, str], count: int
+) -> None:
     """The engine drops output if a dump ends about 1.4 MB ahead of a reader that then stands still for 2 s."""
     m1, rng = lab.host("m1"), random.Random(45689)
     content = rng.randbytes(200_000_000)
     (m1.docker_directory / "volumes/db/_data/rows").write_bytes(content)
     (m1.disk / "root/reader.py").write_text(STALLING_READER)
     groups, checksums = [], {}
-    for number, size in enumerate([1000, len(content), *(int(1000 * 200_000 ** rng.random()) for _ in range(98))]):
+    for number, size in enumerate(
+        [1000, len(content), *(int(1000 * 200_000 ** rng.random()) for _ in range(count - 2))]
+    ):
         position = max(0, size - rng.randint(1_200_000, 2_000_000)) if rng.random() < 0.8 else rng.randrange(size)
         seconds = rng.uniform(2, 4) if size > 100_000 or rng.random() < 0.2 else 0
         line, source = f"{position} {seconds:.2f}", f"/srv/{number}"
-        (m1.disk / source[1:]).mkdir(parents=True)
+        (m1.disk / source[1:]).mkdir(parents=True, exist_ok=True)
         groups.append(dump_of(f"echo {line}; head -c {size} /data/rows", source))
         checksums[source] = hashlib.sha256(f"{line}\n".encode() + content[:size]).hexdigest()
 
@@ -96,7 +101,7 @@ def test_a_hundred_dumps_into_a_reader_that_stalls(lab: Lab, module: RunModule, 
     identical = [source for source, checksum in found.items() if checksum == checksums[source]]
     print(f"{len(identical)} identical, {len(found) - len(identical)} different, {len(groups) - len(found)} failed")
     assert identical == list(found)
-    assert not result["failed"] and len(identical) == 100, result.get("msg")
+    assert not result["failed"] and len(identical) == count, result.get("msg")
 
 
 def processes(host: Host) -> list[str]:

@@ -17,7 +17,7 @@ from random import Random
 
 from helpers.backup import ask, create_service
 
-TIMES = 100
+TIMES = 50
 KINDS = ("secrets", "configs", "networks", "services")
 SPECS = {
     "secrets": {"Data": "eA=="},

@@ -25,7 +25,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.raft import store
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.editor.rebuild import rebuild
 from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
 
-SEEDS, BOOTED_EVERY = 200, 10
+#: The long tests have the first seeds, and the matrix has all.
+FIRST_SEEDS, SEEDS, BOOTED_EVERY = 40, 200, 10
 
 
 class Store:
@@ -86,7 +87,7 @@ class Store:
         return offset
 
     def judge(self, seed, names, least, loss):
-        """Returns the outcome. C(loss) is None if none was reported."""
+        """Returns the outcome. *loss* is None if none was reported."""
         assert names == set(self.acknowledged[: len(names)]), f"seed {seed}: not a prefix"
         assert len(names) >= least, f"seed {seed}: intact entries were dropped"
         lost = self.acknowledged[len(names) :]
@@ -105,9 +106,11 @@ def intact(lab_factory, tmp_path_factory):
     shutil.rmtree(made.path)
 
 
-def test_every_result_is_a_prefix_or_a_refusal(intact):
+@pytest.mark.timeout(1800)
+@pytest.mark.parametrize("seeds", [FIRST_SEEDS, pytest.param(SEEDS, marks=pytest.mark.matrix)])
+def test_every_result_is_a_prefix_or_a_refusal(intact, seeds):
     outcomes, copy, target = Counter(), intact.path.with_name("damaged"), intact.path.with_name("rebuilt")
-    for seed in range(SEEDS):
+    for seed in range(seeds):
         least = intact.damaged(seed, copy)
         stored = StoredState(copy, [])
         target.mkdir()
@@ -125,7 +128,13 @@ def test_every_result_is_a_prefix_or_a_refusal(intact):
     assert len(outcomes) == 4
 
 
-@pytest.mark.parametrize("seed", range(0, SEEDS, BOOTED_EVERY))
+@pytest.mark.parametrize(
+    "seed",
+    [
+        pytest.param(seed, marks=() if seed < FIRST_SEEDS else pytest.mark.matrix)
+        for seed in range(0, SEEDS, BOOTED_EVERY)
+    ],
+)
 def test_an_engine_boots_the_result(intact, module, seed):
     host, copy = intact.host, intact.path.with_name(f"damaged-{seed}")
     engine_off(host)

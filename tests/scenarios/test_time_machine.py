@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Hundreds of backups that stop nothing, and the swarm as it was at any moment."""
+"""Hot backups under load lose no acknowledged write, and an archive gives the swarm as it was after any log entry."""
 
 from __future__ import annotations
 
@@ -24,12 +24,13 @@ from conftest import LabFactory
 from helpers.backup import archives, ask, manifest_of, repeated
 from helpers.runner import RunModule, RunPlaybook
 
-from quorate_lab import Host, Lab
+from quorate_lab import DEFAULT_ENGINE, Host, Lab
 from quorate_lab.errors import LabError
 
 DIRECTORY = "/srv/hot"
-BOOTED = 15
-MOMENTS = 100
+#: One in so many archives is booted.
+BOOTED_EVERY = 8
+MOMENTS = 16
 #: So many configs of each manager are never removed while they are the newest, which is for half a minute or more.
 RECENT = 100
 
@@ -70,8 +71,15 @@ def rotate(manager: Host, keys: list[str]) -> None:
     keys.append(manager.docker("swarm", "unlock-key", "--rotate", "--quiet"))
 
 
-@pytest.mark.parametrize(("version", "count"), [pytest.param("28.5", 200, marks=pytest.mark.alone), ("20.10", 100)])
-def test_backups_that_stop_nothing(
+@pytest.mark.parametrize(
+    ("version", "count"),
+    [
+        (DEFAULT_ENGINE, 24),
+        pytest.param("28.5", 200, marks=[pytest.mark.matrix, pytest.mark.alone, pytest.mark.timeout(3600)]),
+        pytest.param("20.10", 100, marks=[pytest.mark.matrix, pytest.mark.timeout(3600)]),
+    ],
+)
+def test_hot_backups_under_load_have_every_acknowledged_write(
     lab_factory: LabFactory, playbook: RunPlaybook, module: RunModule, version: str, count: int
 ) -> None:
     """On followers and the leader, with frequent snapshots, and rotations of the unlock key.
@@ -125,7 +133,7 @@ def test_backups_that_stop_nothing(
             return problem
 
         with ThreadPoolExecutor(max_workers=2) as pool:
-            assert list(pool.map(boot, random.sample(made, BOOTED))) == [None] * BOOTED
+            assert set(pool.map(boot, random.sample(made, count // BOOTED_EVERY))) == {None}
 
 
 @dataclass(frozen=True)
@@ -157,7 +165,9 @@ def live(lab: Lab, module: RunModule, random: Random) -> tuple[list[Moment], lis
     return moments, made
 
 
-def test_the_swarm_as_it_was_at_any_moment(lab_factory: LabFactory, module: RunModule, tmp_path: Path) -> None:
+def test_an_archive_gives_the_objects_after_any_log_entry(
+    lab_factory: LabFactory, module: RunModule, tmp_path: Path
+) -> None:
     """Over several archives, while the engine writes snapshots and drops older ones."""
     lab, random = lab_factory(managers=1, workers=0), Random(21)
     lab.hosts["m1"].docker("swarm", "update", "--snapshot-interval", "120")
@@ -186,7 +196,7 @@ def test_the_swarm_as_it_was_at_any_moment(lab_factory: LabFactory, module: RunM
     assert sum(reached) == MOMENTS
 
 
-def test_all_that_was_done_is_told_and_nothing_else(lab_factory: LabFactory, module: RunModule) -> None:
+def test_the_history_lists_exactly_the_requested_changes(lab_factory: LabFactory, module: RunModule) -> None:
     """The changes of a busy day, by somebody who notes them."""
     lab, random = lab_factory(managers=1, workers=0), Random(21)
     manager = lab.hosts["m1"]

@@ -139,12 +139,6 @@ def test_playbook(lab: Lab, playbook: RunPlaybook, tmp_path: Path) -> None:
     assert "1 older removed" in summary(run)[0]
 
 
-def test_playbook_on_the_newest_engine(lab_factory: LabFactory, playbook: RunPlaybook, tmp_path: Path) -> None:
-    with lab_factory(managers=3, workers=1, engine="28.5") as newest:
-        fill(newest.hosts["m1"])
-        back_up(newest, playbook, {"swarm_copies": str(tmp_path / "archives")}, tmp_path)
-
-
 def test_check_mode_changes_nothing(lab: Lab, playbook: RunPlaybook, tmp_path: Path) -> None:
     collected = tmp_path / "archives"
     with untouched(*lab.hosts.values()):

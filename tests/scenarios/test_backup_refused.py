@@ -60,17 +60,17 @@ def test_directory_that_is_a_file(lab: Lab, module: RunModule) -> None:
     assert "not a directory" in result["msg"]
 
 
-def test_nothing_to_keep(lab: Lab, module: RunModule) -> None:
+def test_keeping_no_archive_is_refused(lab: Lab, module: RunModule) -> None:
     assert "keep is 0" in refuse(lab, module, "m2", keep=0)["msg"]
 
 
-def test_worker(lab: Lab, module: RunModule) -> None:
+def test_a_worker_is_refused(lab: Lab, module: RunModule) -> None:
     result = refuse(lab, module, "w1")
     assert result["error"] == "not_a_manager"
     assert "it is a worker" in result["msg"]
 
 
-def test_state_directory_of_nobody(lab: Lab, module: RunModule) -> None:
+def test_a_state_directory_without_state_is_refused(lab: Lab, module: RunModule) -> None:
     result = refuse(lab, module, "m2", state_directory="/srv/nothing")
     assert result["error"] == "refused"
     assert "it contains no readable swarm state" in result["msg"]
@@ -116,7 +116,7 @@ def test_node_in_state_unknown(lab: Lab, module: RunModule) -> None:
     assert "wait_timeout" in result["msg"]
 
 
-def test_quorum_that_would_be_lost(lab: Lab, module: RunModule) -> None:
+def test_a_quorum_that_would_be_lost_or_is_lost_is_refused(lab: Lab, module: RunModule) -> None:
     wait_until_healthy(lab.hosts["m1"])
     dead, taken = [name for name, standing in sorted(nodes(lab.hosts["m1"]).items()) if standing == "reachable"]
     lab.hosts[dead].kill()
@@ -128,9 +128,6 @@ def test_quorum_that_would_be_lost(lab: Lab, module: RunModule) -> None:
         assert f"with {taken} (" in result["msg"]
         assert "down, 1 of 3 managers are reachable, 2 are needed" in result["msg"]
 
-
-def test_quorum_that_is_lost(lab: Lab, module: RunModule) -> None:
-    """The last manager of three; nothing is repaired afterwards."""
     alive = [host for host in lab.hosts.values() if host.name != "w1" and host.power() == "running"]
     alive[0].kill()
 

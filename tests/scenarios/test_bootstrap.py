@@ -153,7 +153,8 @@ def test_managers_are_drained_when_all_services_have_another_place(scene: Scene)
     scene.refused("drain_managers", "w1", "is not a manager", nodes=["w1"])
     m1.docker("service", "rm", "bound")
     (host,) = scene.entries("m2")
-    scene.done("drain_managers", nodes=[host["ID"]])
+    scene.run("drain_managers", nodes=[host["ID"]])
+    assert [scene.entries(name)[0]["Spec"]["Availability"] for name in ("m1", "m2")] == ["active", "drain"]
     run = scene.done("drain_managers")
     assert "these standalone containers will stay: plain" in text_of(run)
     listed = ask(m1, "GET", '/tasks?filters={"service":["web"],"desired-state":["running"]}')
@@ -178,7 +179,7 @@ def test_a_manager_that_is_there_is_removed(scene: Scene) -> None:
 
 
 def test_a_swarm_is_completed_again(scene: Scene) -> None:
-    scene.done("bootstrap", manager_count=3)
+    scene.run("bootstrap", manager_count=3)
     assert scene.entries("w2")[0]["Spec"]["Labels"] == {"zone": "c"}
     wait_until_healthy(scene.lab.hosts["m1"])
 
@@ -190,7 +191,7 @@ def test_a_manager_that_is_gone_is_removed_when_the_quorum_holds(scene: Scene) -
     numbers = "1 of 2 managers are reachable, 2 are needed"
     scene.refused("remove_node", numbers, node="m2", confirmed=True)
     scene.lab.rm("w2")
-    scene.done("remove_node", node=scene.entries("w2")[0]["ID"], confirmed=True)
+    scene.run("remove_node", node=scene.entries("w2")[0]["ID"], confirmed=True)
     assert nodes(m1) == {"m1": "leader", "m2": "reachable", "w1": "ready"}
 
 

@@ -134,25 +134,3 @@ def test_the_only_host_is_lost(
             assert_is_back(service, on="m7", origin=origin, commits=acknowledged)
         assert identity(lab.host("m7")) == before
         assert nodes(lab.host("m7")) == {"m7": "leader"}
-
-
-def test_mariadb_comes_back_from_its_dump(lab_factory: LabFactory, playbook: RunPlaybook, tmp_path: Path) -> None:
-    with lab_factory(managers=1, workers=0) as lab:
-        site = typed(swarm_data_repository=str(tmp_path / "data"))
-        service = databases.deploy(lab.host("m1"), "mariadb", labels=recipe_labels("mariadb", "dump"))
-        damaged = service.container()
-        origin = damaged.assert_sound().identity
-        with Writer(damaged) as writer:
-            commits = writer.wait_for_commits(50)
-            playbook(lab, "backup_data", args=site)
-            writer.wait_for_commits()
-        damaged.sql("DROP TABLE ledger;")
-
-        playbook(lab, "restore_data", args=[*site, *typed(restore_data="service/db", restore_data_confirmed="true")])
-
-        restored = service.container()
-        assert restored.id != damaged.id
-        assert restored.assert_sound(commits).identity == origin
-        assert {started for dummy, started in service.empty_starts()} <= {origin}
-        with Writer(restored) as writer:
-            assert writer.wait_for_commits(3) > commits

@@ -124,6 +124,9 @@ class Site:
         self.back_up()
         assert self.complete()[:-1] == before
         assert volumes(self.host) == ["db-data"]
+        for part in ("points", "volumes"):
+            self.repository.restic(part, "check", "--read-data")
+        self.assert_restorable(self.complete()[-1], directory / "next")
 
 
 @pytest.fixture(scope="class")
@@ -197,11 +200,6 @@ class TestBackup:
             wait_until(lambda: any(locks.iterdir()), timeout=60, what="the lock of restic")
             kill_ansible(site.inventory)
             assert result().rc == -signal.SIGKILL
-
-    def test_the_repositories_are_intact_after_all_that(self, site: Site, tmp_path: Path) -> None:
-        site.repository.restic("points", "check", "--read-data")
-        site.repository.restic("volumes", "check", "--read-data")
-        site.assert_restorable(site.complete()[-1], tmp_path)
 
 
 def test_a_killed_restore_continues(lab_factory: LabFactory, playbook: RunPlaybook, tmp_path: Path) -> None:

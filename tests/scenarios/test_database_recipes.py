@@ -107,6 +107,12 @@ def test_the_documented_stack_files(site):
     kinds = ("postgresql", "mariadb", "sqlite")
     services = [site.deploy_example(kind) for kind in kinds]
     assert_round_trip(site, services, [f"{kind}_data" for kind in kinds])
+    for service in services:
+        restored = service.container()
+        content = restored.assert_sound()
+        assert {started for dummy, started in service.empty_starts()} <= {content.identity}
+        with Writer(restored) as writer:
+            assert writer.wait_for_commits(3) > content.commits
 
 
 def test_the_layouts_of_postgresql(site):

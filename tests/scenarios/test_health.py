@@ -147,7 +147,7 @@ def test_everything_that_is_wrong_is_named_at_once(scene: Scene) -> None:
     }
 
 
-def test_an_even_number_and_an_engine_that_was_stopped(scene: Scene) -> None:
+def test_an_even_number_of_managers_is_a_warning(scene: Scene) -> None:
     manager, demoted = scene["m1"], node_id(scene["m3"])
     manager.docker("node", "demote", demoted)
     wait_until(lambda: "m3" not in (name for name, role in nodes(manager).items() if role in ("leader", "reachable")),
@@ -156,11 +156,6 @@ def test_an_even_number_and_an_engine_that_was_stopped(scene: Scene) -> None:
     assert found == {"even_managers": {cluster_id(manager)}}
     manager.docker("node", "promote", demoted)
     wait_until(lambda: nodes(manager).get("m3") == "reachable", timeout=60, what="m3 to be a member of the quorum")
-    wait_until_healthy(manager)
-    scene["m2"].ssh("systemctl stop docker.socket docker.service")
-    found = scene.found()
-    scene["m2"].ssh("systemctl start docker.service")
-    assert found == {"manager_unreachable": {"m2"}, "fault_tolerance_too_low": {cluster_id(manager)}}
     wait_until_healthy(manager)
 
 
@@ -345,9 +340,10 @@ def remedied(scene: Scene, remedy: str, **variables: Any) -> dict[str, set[str]]
     return {finding["id"]: {finding["object"]} for finding in swarm["findings"]}
 
 
-def test_an_engine_that_was_stopped_is_restarted(scene: Scene) -> None:
+def test_a_stopped_engine_is_found_and_restarted(scene: Scene) -> None:
     wait_until_healthy(scene["m1"])
     scene["m3"].ssh("systemctl stop docker.socket docker.service")
+    assert scene.found() == {"manager_unreachable": {"m3"}, "fault_tolerance_too_low": {cluster_id(scene["m1"])}}
     run, dummy = scene.run(fails=True, health_remedy="restart", handed_over=False)
     assert "m3 will be restarted." in " ".join(run.readable().split())
     assert remedied(scene, "restart") == {}

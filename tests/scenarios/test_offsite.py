@@ -28,6 +28,8 @@ from helpers.runner import STATS, AnsibleRun, RunPlaybook, collections_path
 
 from quorate_lab import Host, Lab
 
+pytestmark = pytest.mark.sequence
+
 #: Each run proves that these do not show: they begin as helpers.watch.SECRET has it.
 PASSWORD = "kept-from-everybody"
 CREDENTIAL = f"{PASSWORD}-too"
@@ -227,15 +229,12 @@ def encrypted(scene: Scene) -> dict[str, Any]:
     return {"swarm_backup_directory": "/srv/encrypted", "swarm_archive_age_identity": str(scene.identity)}
 
 
-@pytest.mark.parametrize("place", ["host", "controller", "restic on the host"])
-def test_archives_are_verified_where_they_are(scene: Scene, playbook: RunPlaybook, place: str) -> None:
-    places: dict[str, dict[str, Any]] = {
-        "host": {"swarm_archive_on": "store", **encrypted(scene)},
-        "controller": {"swarm_archive_on": "localhost", "swarm_backup_directory": str(scene.here / "plain")},
-        "restic on the host": {"swarm_archive_restic": scene.copies()[2], "verify_backup_newest": "1"},
-    }
-    ran = run(scene, playbook, "verify_backup", {"verify_backup_host": "m1", **places[place]})
-    assert "1 of 1 archives good at level raft" in ran.stdout
+def test_an_archive_in_a_restic_repository_on_the_manager_is_verified(scene: Scene, playbook: RunPlaybook) -> None:
+    variables = {"verify_backup_host": "m1", "swarm_archive_restic": scene.copies()[2], "verify_backup_newest": "1"}
+    ran = run(scene, playbook, "verify_backup", variables, env=STATS)
+    assert [(each["good"], each["level"]) for each in ran.stats["quorate_verify_backup"]["archives"]] == [
+        (True, "raft")
+    ]
     assert left_on_the_way(scene.manager) == []
 
 

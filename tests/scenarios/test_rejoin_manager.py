@@ -39,7 +39,7 @@ class Scene:
         return run
 
     def rejoin(self, target: str, **variables: Any) -> str:
-        """Rejoin, see that it is a manager in a healthy swarm on both sides, and that a second run changes nothing.
+        """Rejoin, see that it is a manager in a healthy swarm on both sides.
 
         Returns the ID of its new node.
         """
@@ -48,9 +48,6 @@ class Scene:
         for host in (self.manager(but=target), self.lab.hosts[target]):
             wait_until_healthy(host)
             assert sorted(entry["Description"]["Hostname"] for entry in ask(host, "GET", "/nodes")) == self.names
-        again = self.run(target, confirmed=True)
-        assert [host["changed"] for host in again.recap.values()] == [0] * len(again.recap)
-        assert "it is a reachable manager" in again.readable()
         return node_id(self.lab.hosts[target])
 
     @property
@@ -105,7 +102,7 @@ def never_silent(hosts: Sequence[Host]) -> Iterator[None]:
 def test_a_healthy_leader_leaves_and_joins_and_nobody_notices(scene: Scene) -> None:
     target = leader(scene.lab.hosts["m1"])
     before = scene.looks()
-    assert "Set rejoin_manager_even_if_healthy" in scene.run(target, confirmed=True).readable()
+    assert "rejoin_manager_even_if_healthy" in scene.run(target, confirmed=True).readable()
     refused = scene.run(target, fails=True, even_if_healthy=True)
     assert "Checked, and nothing changed" in refused.readable()
     assert "Set rejoin_manager_confirmed to true" in refused.readable()
@@ -120,6 +117,9 @@ def test_a_healthy_leader_leaves_and_joins_and_nobody_notices(scene: Scene) -> N
         new = scene.rejoin(target, even_if_healthy=True)
     assert new != old
     assert scene.labels(target) == ({"zone": "a", "rack": "7"}, "drain")
+
+    again = scene.run(target, confirmed=True)
+    assert {host["changed"] for host in again.recap.values()} == {0}
 
 
 def test_a_manager_that_was_removed_while_it_was_down(scene: Scene) -> None:

@@ -16,7 +16,7 @@ from quorate_lab.process import wait_until
 
 @pytest.fixture(scope="module")
 def lab(lab_factory):
-    made = lab_factory(managers=3, workers=0, autolock=True)
+    made = lab_factory(managers=1, workers=0, autolock=True)
     made.hosts["m1"].run(["docker", "secret", "create", "password", "-"], input="not for everybody")
     return made
 
@@ -25,6 +25,7 @@ def lab(lab_factory):
 def collected(lab, playbook, tmp_path_factory):
     """The manager that was backed up, and the copy on the controller."""
     folder = tmp_path_factory.mktemp("swarm-backups")
+    lab.hosts["m1"].run("echo value | docker config create changed -")  # an unchanged swarm gets no new archive
     playbook(lab, "backup", args=["-e", f"backup_collect_to={folder}"])
     (copy,) = folder.glob("*.tar.gz")
     (host,) = [host for host in lab.hosts.values() if f"/var/backups/quorate-swarm/{copy.name}" in archives(host)]

@@ -17,6 +17,11 @@ from quorate_lab.process import wait_until
 
 TASKS = 9
 CONFIRMED = "restore_data_confirmed=true"
+STEPS = (
+    "Stop the services that use the data",
+    "Set the current data aside, and move the restored data into place",
+    "Start the services on the nodes with their data",
+)
 
 
 @pytest.fixture(scope="module")
@@ -112,23 +117,16 @@ def test_a_stack_returns_to_an_earlier_point_and_other_services_are_left_alone(s
     assert markers.specs(manager) == specs
 
 
-@pytest.mark.parametrize(
-    "step",
-    [
-        "Stop the services that use the data",
-        "Set the current data aside, and move the restored data into place",
-        "Start the services on the nodes with their data",
-    ],
-)
-def test_an_interrupted_run_continues(site, first, step):
+def test_a_run_that_is_killed_before_each_step_continues(site, first):
     (original, point), manager, worker = first, site.lab.hosts["m1"], site.lab.hosts["w1"]
-    text = step.split()[0]
+    text = "interrupted"
     spoil(site, text)
     specs, typed = markers.specs(manager), ("restore_data=all", f"swarm_recovery_point={point}", CONFIRMED)
     earlier = set(volumes(worker, "agent.before-restore"))
 
-    killed = site.run("restore_data", *typed, check_rc=False, env=interruption("kill_before", QUORATE_KILL_BEFORE=step))
-    assert killed.rc < 0
+    for step in STEPS:
+        killed = interruption("kill_before", QUORATE_KILL_BEFORE=step)
+        assert site.run("restore_data", *typed, check_rc=False, env=killed).rc < 0, step
     site.run("restore_data", *typed)
 
     after = markers.tasks(site.lab, TASKS)

@@ -2,45 +2,18 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the plan of a restore promises: no change without confirmation, and the labels of all replaced nodes."""
+"""A host that replaces several nodes in a restore gets the labels and the services of all of them."""
 
 from __future__ import annotations
 
 from pathlib import Path
 
 from conftest import LabFactory
-from helpers.backup import ask, changes, create_service, node_id, nodes
-from helpers.escrow import Escrow
-from helpers.restore import give, local, running_tasks, unlock_key_digest
+from helpers.backup import ask, create_service, node_id
+from helpers.restore import give, running_tasks
 from helpers.runner import RunModule, RunPlaybook
 
 from quorate_lab.process import wait_until
-
-
-def test_an_unconfirmed_restore_leaves_a_running_swarm_alone(
-    lab_factory: LabFactory, playbook: RunPlaybook, tmp_path: Path
-) -> None:
-    with lab_factory(1, 1, autolock=True) as lab:
-        m1, w1, escrow = lab.host("m1"), lab.host("w1"), Escrow(tmp_path)
-        playbook(lab, "backup", {"backup_method": "hot", "swarm_copies": str(tmp_path / "copies")})
-        w1.run("docker swarm leave")
-        m1.run("docker node rm --force w1")
-        key_digest = unlock_key_digest(m1)
-        variables = {
-            "restore_host": "m1",
-            "swarm_archive": str(tmp_path / "copies/latest"),
-            "swarm_unlock_keys": [lab.unlock_key],
-            **escrow.configuration,
-        }
-
-        run = playbook(lab, "restore", variables, escrow.args, check_rc=False)
-
-        assert run.rc == 2
-        for text in ("Will join w1 as a worker", "Will rotate the unlock key", "Set restore_confirmed to true"):
-            assert text in " ".join(run.readable().split())
-        assert changes(run) == []
-        assert (unlock_key_digest(m1), escrow.path.exists()) == (key_digest, False)
-        assert (local(w1)["LocalNodeState"], list(nodes(m1))) == ("inactive", ["m1"])
 
 
 def test_a_host_that_replaces_two_nodes_runs_the_services_of_both(

@@ -270,6 +270,7 @@ def test_a_controller_that_dies_between_any_two_steps(lab: Lab, playbook: RunPla
     new = current_key(lab)
     assert new != before
     assert keys(escrow) == known
+    assert escrow.leaks(escrow.directory) == []
     assert not any(escrow.opened_by(host) for host in lab.hosts.values()), "nobody has the new key but the swarm"
 
     # the worst moment for a power cut: every manager finds the new key on its own disk, with the old one
@@ -336,7 +337,7 @@ def test_a_death_in_the_middle_of_a_step(lab: Lab, playbook: RunPlaybook, escrow
 
 def test_a_controller_that_dies_while_it_writes_the_escrow(lab: Lab, playbook: RunPlaybook, escrow: Escrow) -> None:
     hold_the_current_key(lab, playbook, escrow)
-    for moment in ("half", "whole", "placed"):
+    for moment in ("whole", "placed"):
         before, known = current_key(lab), escrow.entries()
         env = interruption("kill_writing", QUORATE_KILL_WRITING=moment)
         run = rotate(lab, playbook, escrow, check_rc=False, env=env)

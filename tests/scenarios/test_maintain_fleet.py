@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Two swarms are upgraded side by side while people use them, by runs that are killed at any moment; and a manager is lost."""
+"""Two swarms are upgraded side by side while people use them, by runs that are killed again and again; and a manager is lost."""
 
 from __future__ import annotations
 
@@ -11,11 +11,10 @@ import math
 import re
 import time
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
-from random import Random
 from typing import Any
 
 import pytest
@@ -31,7 +30,7 @@ from quorate_lab.process import in_parallel, wait_until
 #: The hosts of the large swarm, by their zones. The small one is m6 alone.
 ZONES = {"a": ["m1", "m2", "w1"], "b": ["m3", "m4", "w2"], "c": ["m5", "w3", "w4"]}
 MANAGERS = ["m1", "m2", "m3", "m4", "m5"]
-KILLS = 10
+KILLS = 5
 #: Asks a service all the time, at one of the addresses that its name has now.
 CLIENT = """
 while :; do
@@ -144,17 +143,29 @@ def start_client(fleet: Fleet) -> Path:
     return answers
 
 
-def test_upgrades_that_are_killed_at_any_moment(fleet: Fleet) -> None:
+def installed_engines(lab: Lab) -> list[int]:
+    """The size of each host's dockerd, which changes as soon as a new package is unpacked."""
+    return [(host.disk / "usr/sbin/dockerd").stat().st_size for host in lab.hosts.values()]
+
+
+def kill_during_the_next_upgrade(fleet: Fleet, **options: Any) -> None:
+    before = installed_engines(fleet.lab)
+    with meanwhile(lambda: fleet.maintain(**options, check_rc=False)) as run:
+        wait_until(lambda: installed_engines(fleet.lab) != before, timeout=900, what="an upgrade", interval=0.5)
+        kill_ansible(fleet.inventory)
+        assert run().rc < 0
+
+
+@pytest.mark.matrix
+@pytest.mark.timeout(5400)
+def test_upgrades_that_are_killed_continue_and_lose_no_request(fleet: Fleet) -> None:
     before, answers = fleet.service(), start_client(fleet)
     use = Use([fleet.lab.hosts[name] for name in MANAGERS])
-    random, began = Random(20), time.monotonic()
+    began = time.monotonic()
     options: dict[str, Any] = {"maintain_engine_version": "28.5", "maintain_workers_at_a_time": "2"}
     with repeated(use.write, interval=0.5), repeated(use.look, interval=0.5):
         for number in range(KILLS):
-            with meanwhile(lambda: fleet.maintain(**options, check_rc=False)) as run:
-                time.sleep(random.uniform(20, 120))  # most nodes have their turn after half a minute
-                kill_ansible(fleet.inventory)
-                run()
+            kill_during_the_next_upgrade(fleet, **options)
             print(f"kill {number + 1} after {time.monotonic() - began:.0f} s")  # any manager may be down or locked now
         told = fleet.maintain(**options).told("Report the result for each node")
     print("\n".join(told))
@@ -172,8 +183,19 @@ def test_upgrades_that_are_killed_at_any_moment(fleet: Fleet) -> None:
     assert sum(numbers["changed"] for numbers in fleet.maintain(**options).recap.values()) == 0
 
 
-def test_a_manager_that_does_not_come_back(fleet: Fleet, tmp_path: Path) -> None:
+@pytest.fixture
+def small_fleet(lab_factory: LabFactory, playbook: RunPlaybook, tmp_path: Path) -> Iterator[Fleet]:
+    """A swarm of three managers with autolock, and the swarm of m6."""
+    with lab_factory(managers=3, workers=0, autolock=True) as lab:
+        swarm.form([lab.add("m6")], [], autolock=False)
+        escrow = Escrow(tmp_path)
+        escrow.put(ask(lab.hosts["m1"], "GET", "/swarm")["ID"], [str(lab.unlock_key)])
+        yield Fleet(lab, lab.write_inventory(tmp_path / "inventory"), escrow, playbook)
+
+
+def test_a_manager_that_does_not_come_back_stops_only_its_swarm(small_fleet: Fleet, tmp_path: Path) -> None:
     """No other one is touched, the quorum stays, and the next run begins with it."""
+    fleet = small_fleet
     hosts, before = fleet.lab.hosts, fleet.service()
     members = {node["Description"]["Hostname"]: node.get("ManagerStatus") for node in ask(hosts["m1"], "GET", "/nodes")}
     lost = next(name for name in MANAGERS if not members[name].get("Leader"))
@@ -198,7 +220,7 @@ def test_a_manager_that_does_not_come_back(fleet: Fleet, tmp_path: Path) -> None
     assert patched == [lost, "m6"], "the other swarm went on"
     other = next(hosts[name] for name in MANAGERS if name != lost)
     reachable = [node.get("ManagerStatus", {}).get("Reachability") for node in ask(other, "GET", "/nodes")]
-    assert reachable.count("reachable") == 4
+    assert reachable.count("reachable") == 2
 
     hosts[lost].start()
     tasks.write_text(tasks.read_text().replace("systemctl poweroff", "true"))

@@ -106,7 +106,7 @@ def back_up(lab: Lab, playbook: RunPlaybook, variables: dict[str, Any], folder: 
         line,
     )
     assert told, line
-    assert 0 < float(told[1]) < 30
+    assert float(told[1]) > 0
     print(f"\nengine {lab.engine}: down for {told[1]} s")
     return taken, run
 

@@ -108,6 +108,5 @@ def test_nothing_but_the_copy_while_the_engine_is_down(measured: Measured) -> No
     assert steps["stop"] + steps["copy"] + steps["start"] == pytest.approx(measured.result["downtime"], abs=0.2)
     times = unit(measured.host, "docker.service", "InactiveEnterTimestampMonotonic", "InactiveExitTimestampMonotonic")
     stopped, started = (int(times[f"Inactive{event}TimestampMonotonic"]) / 1e6 for event in ("Enter", "Exit"))
-    assert started - stopped < steps["copy"] + 1
-    # to compress this takes many times as long as to copy it
-    assert steps["write and verify the archive"] > 3 * steps["copy"]
+    assert names.index("start") < names.index("write and verify the archive")
+    assert 0 < started - stopped <= measured.result["downtime"]

@@ -6,10 +6,11 @@
 
 from __future__ import annotations
 
+import time
+
 import pytest
 from conftest import LabFactory
 from helpers.backup import (
-    api_gaps,
     archives,
     engine_started,
     is_healthy,
@@ -19,6 +20,7 @@ from helpers.backup import (
     nodes,
     summary,
     traces,
+    unit,
     untouched,
     wait_until_healthy,
 )
@@ -51,6 +53,12 @@ def new_archive(host: Host, before: list[str]) -> str:
     return archive
 
 
+def elections_won(host: Host) -> list[float]:
+    """When the engine of *host* logged that it became the leader, on the clock of time.monotonic()."""
+    lines = host.run("journalctl --unit=docker --output=short-monotonic").stdout.splitlines()
+    return [float(line[1 : line.index("]")]) for line in lines if "became leader at term" in line]
+
+
 def assert_follower(lab: Lab, host: Host) -> None:
     """Fail the test unless *host* is a reachable follower in a healthy swarm."""
     for manager in lab.hosts.values():
@@ -70,13 +78,13 @@ def test_playbook_hands_the_leadership_over(lab: Lab, playbook: RunPlaybook, fir
     before, started = archives(first, DIRECTORY), {host.name: engine_started(host) for host in others(lab, first)}
     node = node_id(first)
     variables = {"backup_hosts": [first.name], "backup_method": "cold", "swarm_backup_directory": DIRECTORY}
-    with api_gaps(others(lab, first)) as gaps:
-        run = playbook(lab, "backup", variables)
-    longest = {name: gap.seconds for name, gap in gaps.items()}
-    answers = min(gap.answers for gap in gaps.values())
-    print(f"\nlongest time without an answer of the API: {max(longest.values()):.2f} s ({answers} answers)")
-    assert answers > 20
-    assert max(longest.values()) < 5, longest
+    began = time.monotonic()
+    run = playbook(lab, "backup", variables)
+
+    name = "ActiveExitTimestampMonotonic"
+    stopped = int(unit(first, "docker.service", name)[name]) / 1e6
+    elections = [moment for host in others(lab, first) for moment in elections_won(host)]
+    assert [moment for moment in elections if began < moment < stopped], "it was stopped while it was the leader"
     assert_follower(lab, first)
     assert node_id(first) == node
     assert manifest_of(first, new_archive(first, before))["node"]["id"] == node

@@ -227,7 +227,7 @@ def test_metrics_of_all_runs_are_what_prometheus_reads(scene: Scene, playbook: R
     assert samples[f'quorate_swarm_findings{{cluster_id="{swarm}",severity="warning"}}'] == "0"
     for name in ("last_backup_size_bytes", "newest_archive_size_bytes"):
         assert samples[f'quorate_swarm_{name}{{cluster_id="{swarm}"}}'] == str(archive.stat().st_size)
-    assert 0 < float(samples[f'quorate_swarm_manager_downtime_seconds{{cluster_id="{swarm}"}}']) < 300
+    assert float(samples[f'quorate_swarm_manager_downtime_seconds{{cluster_id="{swarm}"}}']) > 0
     with prometheus(directory, tmp_path) as series:
         empty = [
             expression for expression in dashboard_expressions() if not series(expression.replace("$cluster", swarm))

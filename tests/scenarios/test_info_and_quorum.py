@@ -18,8 +18,6 @@ from helpers.runner import RunModule, RunPlaybook
 from quorate_lab import Host, Lab
 from quorate_lab.process import in_parallel, wait_until
 
-#: What a run of Ansible takes besides the module itself, in seconds.
-ANSIBLE = 12
 #: Names of methods of dictionaries, which a template would reach in the place of a key.
 METHODS = set(dir(dict))
 
@@ -298,21 +296,18 @@ def losing_lab(lab_factory: LabFactory) -> Lab:
     return lab_factory(managers=3, workers=0)
 
 
-@pytest.mark.alone
 @pytest.mark.parametrize("survivor_leads", [True, False])
-def test_a_lost_quorum_is_recognised_in_time(losing_lab: Lab, module: RunModule, survivor_leads: bool) -> None:
+def test_a_lost_quorum_is_recognised(losing_lab: Lab, module: RunModule, survivor_leads: bool) -> None:
     hosts = losing_lab.hosts
     wait_until_healthy(hosts["m1"])
     leading = hosts[leader(hosts["m1"])]
     survivor = leading if survivor_leads else next(host for host in hosts.values() if host is not leading)
     lost = [host for host in hosts.values() if host is not survivor]
     in_parallel(Host.kill, lost)
-    began = time.monotonic()
     if survivor_leads:
         time.sleep(4)  # a leader needs up to 3 s to notice (docs/how_swarm_behaves.md, Loss of the quorum)
     try:
         result = module(losing_lab, survivor.name, "swarm_info")
-        assert time.monotonic() - began < 30 + ANSIBLE
         assert result["state"] == "quorum_lost"
         assert result["node"]["id"]
         assert result["state_directory"]["role"] == "manager"

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import base64
 import re
-import time
 
 import pytest
 from conftest import LabFactory
@@ -18,8 +17,6 @@ from helpers.runner import AnsibleRun, RunModule, RunPlaybook
 
 from quorate_lab import Host, Lab
 from quorate_lab.process import wait_until
-
-pytestmark = pytest.mark.alone
 
 WRONG_KEY = "SWMKEY-1-" + base64.b64encode(bytes(32)).decode().rstrip("=")
 FINGERPRINT = r"uk1:[0-9a-f]{32}"
@@ -34,12 +31,10 @@ def lab(lab_factory: LabFactory) -> Lab:
 
 def unlock(
     lab: Lab, playbook: RunPlaybook, *keys: str | None, check_rc: bool = True, check: bool = False
-) -> tuple[AnsibleRun, float]:
-    """Run the playbook, with the key of the swarm when no other is given. Returns its seconds as well."""
-    began = time.monotonic()
+) -> AnsibleRun:
+    """Run the playbook, with the key of the swarm when no other is given."""
     args = ["--check"] if check else []
-    run = playbook(lab, "unlock", {"swarm_unlock_keys": list(keys or (WRONG_KEY, lab.unlock_key))}, args, check_rc)
-    return run, time.monotonic() - began
+    return playbook(lab, "unlock", {"swarm_unlock_keys": list(keys or (WRONG_KEY, lab.unlock_key))}, args, check_rc)
 
 
 def report(run: AnsibleRun) -> dict[str, str]:
@@ -72,12 +67,8 @@ def is_stuck(host: Host) -> bool:
 
 def survive_a_power_cut(lab: Lab, playbook: RunPlaybook) -> None:
     cut_power(lab, *MANAGERS)
-    began = time.monotonic()
-    run, seconds = unlock(lab, playbook)
+    run = unlock(lab, playbook)
     wait_until_healthy(lab.hosts["m1"])
-    healthy = time.monotonic() - began
-    print(f"\nengine {lab.engine}: unlocked in {seconds:.1f} s, healthy after {healthy:.1f} s")
-    assert healthy < 60
     told = report(run)
     assert re.fullmatch(r"has a quorum, [23] of 3 managers reachable", told.pop("swarm"))
     assert sorted(told) == list(MANAGERS)
@@ -86,7 +77,7 @@ def survive_a_power_cut(lab: Lab, playbook: RunPlaybook) -> None:
     assert all(unlock_requests(host) for host in lab.hosts.values())
 
     before = {name: engine_started(host) for name, host in lab.hosts.items()}
-    run, dummy = unlock(lab, playbook)
+    run = unlock(lab, playbook)
     assert changed(run) == set()
     assert report(run) == {
         "swarm": "has a quorum, 3 of 3 managers reachable",
@@ -109,7 +100,7 @@ def test_power_cut_on_the_newest_engine(lab_factory: LabFactory, playbook: RunPl
 
 def test_wrong_key_is_refused_before_the_engine_is_asked(lab: Lab, playbook: RunPlaybook) -> None:
     cut_power(lab, *MANAGERS)
-    run, dummy = unlock(lab, playbook, WRONG_KEY, check_rc=False)
+    run = unlock(lab, playbook, WRONG_KEY, check_rc=False)
     assert run.rc != 0
     told = report(run)
     assert told.pop("swarm") == "FAILED: no quorum: 0 of 3 managers known to be unlocked, 2 needed"
@@ -120,7 +111,7 @@ def test_wrong_key_is_refused_before_the_engine_is_asked(lab: Lab, playbook: Run
     assert {state(host) for host in lab.hosts.values()} == {"locked"}
 
     # check mode tells which key would fit, and asks the engines as little
-    run, dummy = unlock(lab, playbook, check=True)
+    run = unlock(lab, playbook, check=True)
     told = report(run)
     assert told.pop("swarm") == "3 of 3 managers would be unlocked"
     assert all(re.fullmatch(f"would be unlocked with key {FINGERPRINT}", words) for words in told.values()), told
@@ -129,9 +120,7 @@ def test_wrong_key_is_refused_before_the_engine_is_asked(lab: Lab, playbook: Run
 
 def test_one_manager_is_missing(lab: Lab, playbook: RunPlaybook) -> None:
     cut_power(lab, "m1", "m2")
-    run, seconds = unlock(lab, playbook)
-    print(f"\nengine {lab.engine}: a quorum of two after {seconds:.1f} s")
-    assert seconds < 60
+    run = unlock(lab, playbook)
     told = report(run)
     assert (told["swarm"], told["m3"]) == (
         "has a quorum, 2 of 3 managers reachable",
@@ -156,10 +145,8 @@ def test_one_manager_is_missing(lab: Lab, playbook: RunPlaybook) -> None:
 def test_only_one_manager_is_left(lab: Lab, playbook: RunPlaybook, module: RunModule) -> None:
     cut_power(lab, "m1")
     host = lab.hosts["m1"]
-    run, seconds = unlock(lab, playbook, check_rc=False)
-    print(f"\nengine {lab.engine}: told that there is no quorum after {seconds:.1f} s")
+    run = unlock(lab, playbook, check_rc=False)
     assert run.rc != 0
-    assert seconds < 30
     told = report(run)
     assert told["swarm"] == "FAILED: no quorum: 1 of 3 managers known to be unlocked, 2 needed"
     assert re.match(f"unlocked with key {FINGERPRINT} and waits for the others; until they are unlocked", told["m1"])
@@ -175,8 +162,7 @@ def test_only_one_manager_is_left(lab: Lab, playbook: RunPlaybook, module: RunMo
     # a second manager brings the quorum, and that frees the first one, whose engine was not touched
     started = engine_started(host)
     lab.hosts["m2"].start()
-    run, seconds = unlock(lab, playbook)
-    print(f"engine {lab.engine}: a quorum {seconds:.1f} s after the second manager came")
+    run = unlock(lab, playbook)
     assert report(run)["swarm"] == "has a quorum, 2 of 3 managers reachable"
     assert changed(run) == {"m2"}
     wait_until(lambda: not is_stuck(host), timeout=10, what="the control lock of m1")

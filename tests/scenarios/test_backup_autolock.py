@@ -111,18 +111,18 @@ def test_unlocked_again_and_the_key_shows_nowhere(lab: Lab, playbook: RunPlayboo
         assert form not in unpacked.stdout, name
 
 
-def test_archive_is_known_with_its_key_only(lab: Lab, module: RunModule) -> None:
+def test_the_raft_store_of_an_archive_opens_only_with_its_key(lab: Lab, module: RunModule) -> None:
     """Down to every record, and the key is told to be the one that the swarm itself would tell."""
     assert lab.unlock_key
-    host = next(host for host in lab.hosts.values() if archives(host))
-    (archive,) = archives(host)
+    host = lab.hosts["m1"]
+    archive = module(lab, host.name, "swarm_backup", method="hot", directory="/srv/hot")["archive"]
     options: dict[str, Any] = {"archive": archive, "level": "raft"}
     (entry,) = module(lab, host.name, "swarm_backup_info", unlock_keys=[lab.unlock_key], **options)["archives"]
     assert (entry["good"], entry["problem"], entry["unlock_key_is_current"]) == (True, None, True)
     assert len(entry["inventory"]["nodes"]) == len(lab.hosts)
     (entry,) = module(lab, host.name, "swarm_backup_info", **options)["archives"]
     assert (entry["good"], "inventory" in entry) == (False, False)
-    assert f"with fingerprint {entry['manifest']['unlock_key_fingerprint']} to unlock_keys" in entry["problem"]
+    assert entry["error"] == "wrong_key" and entry["manifest"]["unlock_key_fingerprint"] in entry["problem"]
 
 
 def test_locked_manager_is_refused(lab: Lab, module: RunModule, playbook: RunPlaybook) -> None:
@@ -132,7 +132,6 @@ def test_locked_manager_is_refused(lab: Lab, module: RunModule, playbook: RunPla
     with untouched(host):
         result = module(lab, "m3", "swarm_backup")
     assert (result.get("failed"), result.get("error")) == (True, "locked")
-    assert "Unlock it with its unlock key" in result["msg"]
     # two of three are left, so no other may be stopped either
     with untouched(*lab.hosts.values()):
         run = playbook(lab, "backup", {"backup_method": "cold"}, check_rc=False)

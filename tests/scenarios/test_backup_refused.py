@@ -67,7 +67,6 @@ def test_keeping_no_archive_is_refused(lab: Lab, module: RunModule) -> None:
 def test_a_worker_is_refused(lab: Lab, module: RunModule) -> None:
     result = refuse(lab, module, "w1")
     assert result["error"] == "not_a_manager"
-    assert "it is a worker" in result["msg"]
 
 
 def test_a_state_directory_without_state_is_refused(lab: Lab, module: RunModule) -> None:

@@ -171,7 +171,7 @@ def test_the_only_worker_is_not_removed_from_under_a_service(scene: Scene) -> No
 def test_a_manager_that_is_there_is_removed(scene: Scene) -> None:
     before = scene.looks()
     run = scene.run("remove_node", fails=True, node="w2")
-    assert "Checked, and nothing changed" in text_of(run)
+    assert run.needs_confirmation
     assert scene.looks() == before
     scene.done("remove_node", node="w2", confirmed=True)
     assert scene.entries("w2") == []

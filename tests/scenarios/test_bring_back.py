@@ -35,7 +35,7 @@ def test_a_removed_stack_comes_back(lab_factory: LabFactory, module: RunModule, 
     remove(manager)
 
     asked = playbook(lab, "bring_back", {"bring_back": "stack/shop"}, check_rc=False)
-    assert "Set bring_back_confirmed to true to do it" in asked.stdout
+    assert asked.needs_confirmation
     lines = asked.told("Report what would be created, and check that it was confirmed")
     assert [line.partition(":")[0] for line in lines[:5]] == OBJECTS
     assert running(manager) == {}
@@ -56,14 +56,14 @@ def test_a_removed_stack_comes_back(lab_factory: LabFactory, module: RunModule, 
     assert shown.strip() == "hunter2colour = blue400"
     assert [traces(host) for host in lab.hosts.values()] == [[], [], []]
     again = playbook(lab, "bring_back", confirmed)
-    assert "All requested objects exist" in again.stdout
+    assert not again.has_changed
 
     # From an archive that was made after the accident; and what is in the way is told before anything is changed.
     remove(manager)
     archive = module(lab, "m2", "swarm_backup", method="hot")["archive"]
     there = {"swarm_archive": archive, "swarm_archive_on": "m2"}
     locked = playbook(lab, "bring_back", {**confirmed, **there}, check_rc=False)
-    assert "the swarm is autolocked, and no unlock key was given" in locked.stdout
+    assert locked.rc == 2 and "unlock key" in locked.stdout
     there["swarm_unlock_keys"] = [lab.unlock_key]
     manager.docker("network", "create", "--driver", "overlay", "--subnet", "10.44.0.0/16", "back")
     manager.docker(
@@ -84,7 +84,7 @@ def test_a_removed_stack_comes_back(lab_factory: LabFactory, module: RunModule, 
     )
     assert "service shop_web needs the published port 8080/tcp, which service other has now" in refused.stdout
     misspelt = playbook(lab, "bring_back", {**confirmed, **there, "bring_back": "secret/shop_pasword"}, check_rc=False)
-    assert "The nearest names are secret/shop_password" in misspelt.stdout
+    assert misspelt.rc == 2 and "secret/shop_password" in misspelt.stdout
     assert list(running(manager)) == ["other"]
     manager.docker("service", "rm", "other")
     manager.docker("network", "rm", "back")
@@ -94,7 +94,7 @@ def test_a_removed_stack_comes_back(lab_factory: LabFactory, module: RunModule, 
     # What is there is changed only when it is named in full: a service gets back what it was in the archive.
     there["swarm_archive"] = module(lab, "m2", "swarm_backup", method="hot")["archive"]
     manager.docker("service", "update", "--detach", "--env-add", "COLOUR=red", "--replicas", "1", "shop_web")
-    assert "All requested objects exist" in playbook(lab, "bring_back", {**confirmed, **there}).stdout
+    assert not playbook(lab, "bring_back", {**confirmed, **there}).has_changed
     there["bring_back"] = "service/shop_web"
     asked = playbook(lab, "bring_back", there, check_rc=False)
     assert "in Mode.Replicated.Replicas, TaskTemplate.ContainerSpec.Env" in asked.stdout

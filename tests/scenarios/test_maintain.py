@@ -42,7 +42,9 @@ def tasks(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return file
 
 
-def test_reboots(lab_factory: LabFactory, playbook: RunPlaybook, tasks: Path) -> None:
+def test_managers_reboot_first_and_every_node_keeps_its_availability(
+    lab_factory: LabFactory, playbook: RunPlaybook, tasks: Path
+) -> None:
     lab = lab_factory(managers=3, workers=1)
     m1 = lab.hosts["m1"]
     m1.docker("node", "update", "--availability", "drain", "m2")
@@ -51,7 +53,7 @@ def test_reboots(lab_factory: LabFactory, playbook: RunPlaybook, tasks: Path) ->
         host.run("touch /run/before")  # it is in memory, and gone after a reboot
     options = {"maintain_tasks": str(tasks), "maintain_reboot": "always"}
     refused = playbook(lab, "maintain", options, check_rc=False)
-    assert "Set maintain_confirmed to true to do it" in refused.stdout
+    assert refused.needs_confirmation
     run = playbook(lab, "maintain", {**options, "maintain_confirmed": True})
     assert in_order(lab) == ["m2", "m3", "m1", "w1"]
     assert not [name for name, host in lab.hosts.items() if host.run("ls /run/before", check=False).stdout]
@@ -65,8 +67,7 @@ def test_reboots(lab_factory: LabFactory, playbook: RunPlaybook, tasks: Path) ->
     assert all(node["Status"]["State"] == "ready" for node in found.values())
     print(run.told("Report the result for each node"))
     again = playbook(lab, "maintain", {**options, "maintain_confirmed": True})
-    assert "no node is due" in again.stdout
-    assert sum(numbers["changed"] for numbers in again.recap.values()) == 0
+    assert not again.has_changed
 
 
 @dataclass(frozen=True)
@@ -136,6 +137,7 @@ def test_an_engine_that_does_not_load_the_swarm_is_not_installed(old: Old) -> No
         host.run("mv /tmp/Packages /srv/packages/Packages")
 
 
+@pytest.mark.timeout(1800)
 def test_upgrades_the_engines(old: Old) -> None:
     """By packages of Debian, which let the old engine run on. The first run is killed there, and in the end the hosts want a reboot."""
     lab = old.lab

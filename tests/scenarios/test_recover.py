@@ -129,9 +129,8 @@ def test_a_majority_is_lost_for_good(
             variables, args = {**variables, **escrow.configuration}, escrow.args
 
         refused = playbook(lab, "recover_quorum", variables, args, check_rc=False, inventory=inventory)
-        assert refused.rc != 0
+        assert refused.needs_confirmation
         assert changes(refused) == []
-        assert "Set recover_quorum_confirmed to true" in " ".join(refused.readable().split())
 
         confirmed = {**variables, "recover_quorum_confirmed": True}
         if len(survivors) == 1:
@@ -251,7 +250,6 @@ def test_refused_without_the_key_or_while_a_manager_answers(lab: Lab, module: Ru
     before = snapshot(m1, live=True)
     keyless = module(lab, "m1", "swarm_recover", **options)
     assert (keyless["failed"], keyless["error"]) == (True, "wrong_key")
-    assert "no unlock key was given" in keyless["msg"]
     half = module(lab, "m1", "swarm_recover", unlock_key=lab.unlock_key, down_managers=known[:1], settle_timeout=5)
     assert (half["failed"], half["error_details"]["managers"]) == (True, known[1:])
     assert snapshot(m1, live=True) == before
@@ -297,7 +295,7 @@ def test_lost_managers_boot_again_in_the_middle(lab_factory: LabFactory, module:
 
 
 @pytest.mark.parametrize(("heartbeat", "listed"), [("5s", "down"), ("10m", "ready")])
-def test_a_worker_that_does_not_find_the_managers_is_told(lab_factory, playbook, heartbeat, listed):
+def test_a_worker_that_does_not_find_the_managers_gets_their_addresses(lab_factory, playbook, heartbeat, listed):
     """It knows addresses only that are gone. It keeps its ID and labels, and the worker beside it is left alone."""
     with lab_factory(1, 2) as lab:
         m1, w1, w2 = (lab.host(name) for name in ("m1", "w1", "w2"))

@@ -99,13 +99,12 @@ def never_silent(hosts: Sequence[Host]) -> Iterator[None]:
     assert len(answers) > 20 * len(hosts)
 
 
-def test_a_healthy_leader_leaves_and_joins_and_nobody_notices(scene: Scene) -> None:
+def test_a_healthy_leader_rejoins_without_an_api_outage(scene: Scene) -> None:
     target = leader(scene.lab.hosts["m1"])
     before = scene.looks()
     assert "rejoin_manager_even_if_healthy" in scene.run(target, confirmed=True).readable()
     refused = scene.run(target, fails=True, even_if_healthy=True)
-    assert "Checked, and nothing changed" in refused.readable()
-    assert "Set rejoin_manager_confirmed to true" in refused.readable()
+    assert refused.needs_confirmation
     planned = scene.run(target, "--check", even_if_healthy=True)
     assert "its state will be deleted or quarantined" in planned.readable()
     assert sum(host["changed"] for host in planned.recap.values()) > 0
@@ -132,7 +131,7 @@ def test_a_manager_that_was_removed_while_it_was_down(scene: Scene) -> None:
     scene.rejoin("m3")
 
 
-def test_a_host_that_was_installed_again_and_a_quorum_that_would_not_hold(scene: Scene) -> None:
+def test_a_reinstalled_manager_rejoins_and_no_other_may_leave_before(scene: Scene) -> None:
     lab = scene.lab
     scene.label("m3", "zone=c")
     address = lab.hosts["m3"].address
@@ -193,7 +192,7 @@ def test_a_host_that_does_not_reach_the_managers_is_not_taken_out(scene: Scene) 
     wait_until_healthy(scene.lab.hosts["m1"], timeout=300)
 
 
-def test_a_copied_state_directory(scene: Scene) -> None:
+def test_a_copied_state_directory_is_refused(scene: Scene) -> None:
     lab = scene.lab
     copy = lab.add("x1")
     try:

@@ -84,8 +84,7 @@ def test_the_restore_checks_first_and_restores_when_confirmed(lab, collected, pl
     key = {"restore_unlock_key": lab.unlock_key}
     typed = ["-e", f"restore_host={host.name}", "-e", f"restore_archive={copy}"]
     run = playbook(lab, "restore", key, typed, check_rc=False)
-    assert run.rc == 2
-    assert "Set restore_confirmed" in run.stdout
+    assert run.needs_confirmation
     assert host.docker("info", "-f", "{{.Swarm.LocalNodeState}}").strip() == "inactive"
     playbook(lab, "restore", key, [*typed, "-e", "restore_confirmed=true"])
     assert identity(host) == before

@@ -160,7 +160,7 @@ def test_the_first_run_changes_nothing_and_a_third_finds_nothing(lab_factory, pl
         first = playbook(lab, "repair", keys(lab), check_rc=False)
 
         assert without_key.rc != 0 and "swarm_unlock_keys" in without_key.stdout
-        assert first.rc != 0 and "Set repair_confirmed to true" in " ".join(first.stdout.split())
+        assert first.needs_confirmation
         assert any("The swarm is kept up to raft entry" in line for line in first.told("Plan the repair"))
         assert entries(state(m1)) == before
         playbook(lab, "repair", keys(lab), CONFIRMED)

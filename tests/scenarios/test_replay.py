@@ -50,7 +50,7 @@ def test_a_swarm_is_moved(lab_factory: LabFactory, module: RunModule, playbook: 
     other.docker("swarm", "update", "--task-history-limit", "7")
     given: dict[str, Any] = {"swarm_archive": str(archive), "swarm_unlock_keys": [old.unlock_key]}
     asked = playbook(new, "replay", given, check_rc=False)
-    assert "Set replay_confirmed to true to do it" in " ".join(asked.stdout.split())
+    assert asked.needs_confirmation
     assert running(other) == {}
 
     given["replay_confirmed"] = True
@@ -67,7 +67,7 @@ def test_a_swarm_is_moved(lab_factory: LabFactory, module: RunModule, playbook: 
     assert running(other) == tasks
     assert fields(specs(other)) == fields(before)
     again = playbook(new, "replay", {**given, "replay_start": True})
-    assert "Nothing to do" in again.stdout
+    assert not again.has_changed
     assert "service once: LEFT OUT" in again.stdout
     assert "setting AutoLockManagers: LEFT OUT" in again.stdout
     assert "but differs" not in again.stdout

@@ -74,7 +74,7 @@ def test_nothing_changes_without_confirmation_or_when_a_check_fails(site, first,
         assert run.rc != 0
         return " ".join(run.stdout.split())
 
-    assert "Set restore_data_confirmed to true" in refused("restore_data=stack/shop")
+    assert site.run("restore_data", "restore_data=stack/shop", check_rc=False).needs_confirmation
     assert site.run("restore_data", "restore_data=stack/shop", CONFIRMED, "--check").rc == 0
     wrong = json.dumps({"swarm_data_repository": {"directory": str(site.repository), "password": "mistaken"}})
     assert "wrong password" in refused("restore_data=stack/shop", CONFIRMED, wrong)

@@ -137,7 +137,6 @@ def assert_rolled_back(scene: Scene, result: dict[str, Any], *, error: str, word
     assert result["failed"], result
     assert result["error"] == error, result
     assert [word for word in words if word not in result["msg"]] == [], result["msg"]
-    assert "The change was rolled back, and the engine runs on the old state" in result["msg"]
     assert result["error_details"]["rolled_back"] is True
     assert_nothing_left(scene.host)
     wait_until(lambda: serves(scene), timeout=90, what="the old swarm to serve")

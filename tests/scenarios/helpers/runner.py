@@ -60,6 +60,16 @@ class AnsibleRun:
         told = self.stdout.rpartition("CUSTOM STATS: ")[2].partition("RUN: ")[2]
         return dict(json.JSONDecoder().raw_decode(told)[0]) if told else {}
 
+    @property
+    def needs_confirmation(self) -> bool:
+        """Whether the run ended at a plan that has passed all checks and was not confirmed."""
+        return self.rc == 2 and re.search(r'\bconfirmation_required"?: true', self.stdout) is not None
+
+    @property
+    def has_changed(self) -> bool:
+        """Whether a task has reported a change on any host."""
+        return any(numbers["changed"] for numbers in self.recap.values())
+
     def told(self, task: str) -> list[str]:
         """The lines that a plan printed when a task with this name ran last."""
         text = self.stdout.rpartition(f"{task}]")[2]

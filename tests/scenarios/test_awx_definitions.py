@@ -23,6 +23,7 @@ EXAMPLE = Path(__file__).resolve().parents[2] / "docs" / "examples" / "awx"
 KEPT = Path(__file__).resolve().parents[2] / "build" / "awx"
 #: The last release of the package ansible that has awx.awx, 24.6.1, and takes the ansible-core of the tests.
 WHEEL = "ansible==12.3.0"
+SETTINGS = yaml.safe_load((EXAMPLE / "controller" / "settings.yml").read_text())
 SECRETS = {
     "SWARM_SSH_KEY": "a private key of the tests",
     "SWARM_VAULT_PASSWORD": "a vault password of the tests",
@@ -79,7 +80,7 @@ def declared(collections: Path) -> Iterator[tuple[str, Controller]]:
 def test_job_templates_with_their_surveys_and_credentials(declared: tuple[str, Controller]) -> None:
     controller = declared[1]
     templates = controller.named("job_templates")
-    assert len(templates) == 13
+    assert set(templates) == {each["name"] for each in SETTINGS["swarm_job_templates"]}
     surveys = yaml.safe_load((EXAMPLE / "controller" / "surveys.yml").read_text())["swarm_surveys"]
     credentials = {entry["id"]: name for name, entry in controller.named("credentials").items()}
     for name, template in templates.items():
@@ -171,7 +172,7 @@ def test_the_inventory_gets_its_hosts_from_the_project(declared):
 def test_schedules(declared: tuple[str, Controller]) -> None:
     controller = declared[1]
     schedules = controller.named("schedules")
-    assert len(schedules) == 5
+    assert set(schedules) == {each["name"] for each in SETTINGS["swarm_schedules"]}
     assert {name for name, schedule in schedules.items() if schedule.get("enabled") is False} == {
         "Swarm data backup every night",
         "Swarm data verification every Sunday",

@@ -18,6 +18,8 @@ from helpers.runner import AnsibleRun, RunPlaybook
 
 from quorate_lab import Host, Lab
 
+pytestmark = pytest.mark.sequence
+
 DIRECTORY = "/srv/archives"
 
 

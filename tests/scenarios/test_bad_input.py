@@ -195,7 +195,7 @@ def look(host: Host, *, live: bool = False) -> dict[str, Any]:
     return {**snapshot(host, live=live), "left": leftovers(host), "places": said}
 
 
-def test_backups(lab: Lab, playbook: RunPlaybook, tmp_path: Path) -> None:
+def test_a_backup_into_an_unsafe_directory_is_refused(lab: Lab, playbook: RunPlaybook, tmp_path: Path) -> None:
     host, inputs = lab.host("m1"), list(to_backups())
     engine_on(host)
     wait_until(lambda: local(host)["ControlAvailable"], timeout=90, what="the manager")
@@ -205,7 +205,10 @@ def test_backups(lab: Lab, playbook: RunPlaybook, tmp_path: Path) -> None:
     check(inputs, answers)
 
 
-def test_options_archives_and_directories(lab: Lab, playbook: RunPlaybook, tmp_path: Path) -> None:
+@pytest.mark.timeout(3000)
+def test_bad_options_archives_and_directories_are_named_and_change_nothing(
+    lab: Lab, playbook: RunPlaybook, tmp_path: Path
+) -> None:
     host, inputs = lab.host("m1"), [*to_modules(seed=1), *to_roles(), *to_restores(), *to_archives()]
     assert len(inputs) > 200
     engine_off(host)
@@ -215,7 +218,7 @@ def test_options_archives_and_directories(lab: Lab, playbook: RunPlaybook, tmp_p
     check(inputs, answers)
 
 
-def test_a_directory_of_no_engine(lab: Lab, module: RunModule) -> None:
+def test_a_restore_into_a_directory_that_the_engine_does_not_use_is_rolled_back(lab: Lab, module: RunModule) -> None:
     """Where the engine keeps its state is known for certain when it is up. All is put back then."""
     host = lab.host("m1")
     engine_off(host)

@@ -18,6 +18,8 @@ from helpers.runner import STATS, RunPlaybook
 
 from quorate_lab import Lab
 
+pytestmark = pytest.mark.sequence
+
 COUNT = 6
 VARIABLES = {"backup_allow_control_plane_outage": True}
 

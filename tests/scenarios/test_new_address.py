@@ -183,6 +183,8 @@ def test_a_manager_behind_nat(
         def forward(*hosts: Host) -> Path:
             for host in hosts:
                 host.run(f"iptables -t nat -I OUTPUT -d {public} -j DNAT --to {lab.host('m1').address}")
+                if host.name == "m1":  # VXLAN drops a packet from another address than the advertised one
+                    host.run(f"iptables -t nat -I POSTROUTING -p udp --dport 4789 -j SNAT --to {public}")
             inventory = tmp_path / "inventory"
             declared = "swarm_advertise_address="
             inventory.write_text(

@@ -22,6 +22,8 @@ from helpers.runner import STATS, AnsibleRun, RunPlaybook
 from quorate_lab import Host, Lab
 from quorate_lab.process import wait_until
 
+pytestmark = pytest.mark.sequence
+
 STATE = "/var/lib/docker/swarm"
 STOP = "systemctl stop docker.socket docker.service; systemctl reset-failed"
 PLAYBOOK = re.compile(r"ansible-playbook quorate\.swarm\.(\w+)((?: -e \w+=[^\s\"]*[^\s.\"])*)")

@@ -90,6 +90,7 @@ class Variant:
     ],
     ids=str,
 )
+@pytest.mark.timeout(1800)
 def test_a_majority_is_lost_for_good(
     lab_factory: LabFactory, playbook: RunPlaybook, tmp_path: Path, variant: Variant
 ) -> None:

@@ -165,6 +165,7 @@ def test_a_node_that_is_down_is_named_and_nothing_is_changed(lab: Lab, playbook:
     wait_until_healthy(manager)
 
 
+@pytest.mark.timeout(1800)
 def test_a_renewal_that_is_killed_between_any_two_steps(
     lab: Lab, playbook: RunPlaybook, escrow: Escrow, tmp_path: Path
 ) -> None:

@@ -87,7 +87,14 @@ def crontab(host: Host, user: str = "root") -> str:
     return host.run(f"crontab -u {user} -l 2>/dev/null || true").stdout
 
 
-def test_timer(lab: Lab, host: Host, playbook: RunPlaybook) -> None:
+@pytest.fixture
+def scheduled(lab: Lab, host: Host, playbook: RunPlaybook) -> None:
+    """The usual timer, whose service has not run: five starts in ten seconds are too many for systemd."""
+    schedule(lab, playbook)
+    host.run("systemctl reset-failed; rm -f /run/quorate/called /run/quorate/notified; : > /run/quorate/then")
+
+
+def test_a_timer_is_installed_once_and_passes_its_arguments_on(lab: Lab, host: Host, playbook: RunPlaybook) -> None:
     predicted = schedule(lab, playbook, ["--check", "--diff"])
     lock = "Create the lock file"
     units_written = ["Write the units"] * 2
@@ -116,16 +123,18 @@ def test_timer(lab: Lab, host: Host, playbook: RunPlaybook) -> None:
     ]
 
 
-def test_a_changed_time_is_the_one_that_counts(lab: Lab, host: Host, playbook: RunPlaybook) -> None:
+@pytest.mark.usefixtures("scheduled")
+def test_a_changed_calendar_takes_effect(lab: Lab, host: Host, playbook: RunPlaybook) -> None:
     assert changes(schedule(lab, playbook, calendar="*-*-* 03:30:00")) == ["Write the units", "Start the timer"]
     assert " 03:30:00 " in unit(host, f"{NAME}.timer", "NextElapseUSecRealtime")["NextElapseUSecRealtime"]
     # and it does begin by itself
     schedule(lab, playbook, calendar="*-*-* *:*:0/2", user="nobody")
     wait_until(lambda: "user nobody" in called(host), timeout=20, what="a run by the timer")
-    schedule(lab, playbook)
+    host.run(["systemctl", "stop", f"{NAME}.timer", f"{NAME}.service"])
 
 
-def test_a_run_that_fails_starts_the_unit_of_the_user(lab: Lab, host: Host, playbook: RunPlaybook) -> None:
+@pytest.mark.usefixtures("scheduled")
+def test_a_failed_run_starts_the_on_failure_unit(lab: Lab, host: Host, playbook: RunPlaybook) -> None:
     host.run(["tee", "/run/quorate/then"], input="exit 3\n")
     assert host.run(["systemctl", "start", f"{NAME}.service"], check=False).returncode != 0
     wait_until(
@@ -136,16 +145,15 @@ def test_a_run_that_fails_starts_the_unit_of_the_user(lab: Lab, host: Host, play
     host.run(["tee", "/run/quorate/then"], input="")
 
 
+@pytest.mark.usefixtures("scheduled")
 def test_runs_with_one_inventory_do_not_overlap(lab: Lab, host: Host, playbook: RunPlaybook) -> None:
-    # five starts in ten seconds are too many for systemd, and the timer of another test has begun some
-    host.run(["systemctl", "reset-failed", f"{NAME}.service"])
-    called(host)
     # who may only read the inventory stops nothing
-    host.run(["systemd-run", "--unit=by-others", "--uid=nobody", "flock", INVENTORY, "sleep", "60"])
+    host.run(["systemd-run", "--unit=by-others", "--uid=nobody", "flock", INVENTORY, "sleep", "1d"])
     host.run(["systemctl", "start", f"{NAME}.service"])
     assert "quorate.swarm.backup" in called(host)
+    host.run(["systemctl", "stop", "by-others.service"])
     assert host.run(["setpriv", "--reuid=nobody", "flock", LOCK, "true"], check=False).returncode != 0
-    host.run(["systemd-run", "--unit=by-hand", "flock", LOCK, "sleep", "60"])
+    host.run(["systemd-run", "--unit=by-hand", "flock", LOCK, "sleep", "1d"])
     host.run(["systemctl", "start", "--no-block", f"{NAME}.service"])
     time.sleep(2)
     assert called(host) == ""
@@ -175,7 +183,7 @@ def test_runs_with_one_inventory_do_not_overlap(lab: Lab, host: Host, playbook: 
         ({"name": "../evil"}, "../evil is not a valid unit name"),
     ],
 )
-def test_what_cannot_work_is_refused(
+def test_invalid_options_are_refused_and_change_no_unit(
     lab: Lab, host: Host, playbook: RunPlaybook, given: dict[str, Any], words: str
 ) -> None:
     before = host.run(f"cat {UNITS}/{NAME}.* || true").stdout
@@ -185,8 +193,8 @@ def test_what_cannot_work_is_refused(
     assert host.run(f"cat {UNITS}/{NAME}.* || true").stdout == before
 
 
+@pytest.mark.usefixtures("scheduled")
 def test_cron_and_removal(lab: Lab, host: Host, playbook: RunPlaybook) -> None:
-    schedule(lab, playbook)
     given: dict[str, Any] = {"calendar": "30 2 * * mon-fri"}
     predicted = schedule(lab, playbook, ["--check"], **given)
     assert "Write the cron job" in changes(predicted)
@@ -220,7 +228,6 @@ def test_a_released_schedule_keeps_its_options_and_its_lock(lab: Lab, host: Host
     released = Path(__file__).parents[1] / "unit/fixtures/released/1396835/schedule" / service
     host.run(["tee", f"{UNITS}/{service}"], input=released.read_text())
     host.run(["tee", "/etc/quorate/environment"], input="ANSIBLE_FORKS=7\n")
-    host.run(["systemctl", "stop", "by-others.service"], check=False)
     variables = {
         "schedule_host": "m1",
         "schedule_inventory": INVENTORY,

@@ -79,7 +79,7 @@ def test_address_of_another_network_is_refused(lab: Lab, module: RunModule) -> N
     assert not has(lab.host("n1"), "198.51.100.7")
 
 
-def test_lent_once_and_taken_back(lab: Lab, host: Host, free: str, module: RunModule) -> None:
+def test_an_address_is_added_and_removed_idempotently(lab: Lab, host: Host, free: str, module: RunModule) -> None:
     found = module(lab, "n1", "swarm_address", check_mode=True, address=free)
     assert found["changed"] and not has(host, free)
     given = module(lab, "n1", "swarm_address", address=free)
@@ -93,14 +93,18 @@ def test_lent_once_and_taken_back(lab: Lab, host: Host, free: str, module: RunMo
     assert not module(lab, "n1", "swarm_address", address=free, state="absent")["changed"]
 
 
-def test_host_gives_it_back_when_no_manager_needs_it(lab: Lab, host: Host, free: str, module: RunModule) -> None:
+def test_the_host_removes_the_address_when_no_manager_needs_it(
+    lab: Lab, host: Host, free: str, module: RunModule
+) -> None:
     """The run is dead by then."""
     assert module(lab, "n1", "swarm_address", address=free, hold_timeout=4)["changed"]
     wait_until(lambda: not has(host, free), timeout=30, what="the host to give the address back")
     wait_until(lambda: keeper(host) == "", timeout=10, what="the end of the service")
 
 
-def test_host_keeps_it_while_a_manager_needs_it(lab: Lab, host: Host, free: str, module: RunModule) -> None:
+def test_the_host_keeps_the_address_while_a_manager_needs_it(
+    lab: Lab, host: Host, free: str, module: RunModule
+) -> None:
     host.run(["tee", MANAGERS], input=json.dumps([{"node_id": "x", "addr": f"{free}:2377"}], separators=(",", ":")))
     module(lab, "n1", "swarm_address", address=free, hold_timeout=4)
     has_looked = f"systemctl status '{KEEPER}*' | grep -q 'sleep 30'"
@@ -112,7 +116,7 @@ def test_host_keeps_it_while_a_manager_needs_it(lab: Lab, host: Host, free: str,
     wait_until(lambda: not has(host, free), timeout=60, what="the host to give the address back")
 
 
-def test_address_of_its_own_stays(lab: Lab, host: Host, free: str, module: RunModule) -> None:
+def test_a_permanent_address_is_never_removed(lab: Lab, host: Host, free: str, module: RunModule) -> None:
     host.run(["ip", "address", "add", f"{free}/24", "dev", "eth0"])
     for state in ("present", "absent"):
         result = module(lab, "n1", "swarm_address", address=free, state=state)

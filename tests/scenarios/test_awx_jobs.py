@@ -123,7 +123,7 @@ def test_nightly_workflow(lab: Lab, tmp_path: Path) -> None:
     assert sorted(awx.artifacts) == ["quorate_backup", "quorate_health", "quorate_report", "quorate_verify_backup"]
 
 
-def test_people_are_told_why_the_workflow_failed(lab: Lab, tmp_path: Path) -> None:
+def test_the_notification_has_the_failures_of_health(lab: Lab, tmp_path: Path) -> None:
     """The survey lets the job fail for a swarm that stands the loss of no manager, and for one without a backup."""
     awx = Awx(lab, tmp_path)
     awx.job(1, "health", fails=True)
@@ -136,7 +136,7 @@ def test_people_are_told_why_the_workflow_failed(lab: Lab, tmp_path: Path) -> No
     assert url not in printed
 
 
-def test_people_are_told_of_a_copy_that_failed(lab: Lab, tmp_path: Path) -> None:
+def test_the_notification_names_a_failed_copy(lab: Lab, tmp_path: Path) -> None:
     awx = Awx(lab, tmp_path)
     copies = [{"repository": "/srv/not-there", "password": "kept-from-everybody"}]
     awx.job(1, "backup", fails=True, backup_allow_control_plane_outage="true", swarm_copies=copies)

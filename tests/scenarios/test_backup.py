@@ -166,7 +166,7 @@ def test_hot_backup_does_not_stop_the_engine(lab: Lab, module: RunModule) -> Non
     assert listed["manifest"]["method"] == "hot"
 
 
-def test_listing(lab: Lab, module: RunModule) -> None:
+def test_a_listing_is_newest_first_and_names_damaged_archives(lab: Lab, module: RunModule) -> None:
     """Newest first, and what is wrong with each."""
     host = lab.hosts["m3"]
     directory = "/srv/listed"
@@ -203,7 +203,7 @@ def test_listing(lab: Lab, module: RunModule) -> None:
     assert [path for path, problem in listing(level="manifest").items() if problem] == [foreign]
 
 
-def test_what_is_in_an_archive_is_told_where_no_swarm_is(lab: Lab, module: RunModule) -> None:
+def test_a_worker_reads_the_inventory_of_an_archive(lab: Lab, module: RunModule) -> None:
     """Of a backup and of a tar file made by hand of the same manager, both on a host that is no manager."""
     host, other = lab.hosts["m3"], lab.hosts["w1"]
     result = module(lab, "m3", "swarm_backup", method="hot", directory="/srv/told")

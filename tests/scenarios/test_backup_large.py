@@ -84,7 +84,7 @@ def measured(lab: Lab, module: RunModule) -> Measured:
     return found
 
 
-def test_it_is_large_and_whole(measured: Measured) -> None:
+def test_the_archive_of_a_large_swarm_is_complete(measured: Measured) -> None:
     assert measured.size > STATE_SIZE
     manifest = measured.result["manifest"]
     # the engine may remove the log before the snapshot at any time, so what was there before is no measure
@@ -96,7 +96,7 @@ def test_it_is_large_and_whole(measured: Measured) -> None:
     assert is_healthy(measured.host)
 
 
-def test_little_memory(measured: Measured) -> None:
+def test_the_module_uses_less_memory_than_the_state_has(measured: Measured) -> None:
     # the interpreter alone takes some; less means that nothing was measured
     assert 10 * MEGABYTE < measured.peak < 100 * MEGABYTE
 

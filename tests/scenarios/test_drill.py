@@ -199,7 +199,7 @@ def assert_came_back(scene: Scene, found: dict[str, Any], host: Host, *, key: st
 
 
 @pytest.mark.parametrize(("archive", "key"), [("locked", "proven"), ("open", "not_needed")])
-def test_it_comes_back_beside_the_running_swarm_it_is_of(
+def test_a_drill_beside_the_running_swarm_changes_nothing(
     scene: Scene, module: RunModule, archive: str, key: str
 ) -> None:
     with unnoticed(scene.manager) as seen:
@@ -211,7 +211,7 @@ def test_it_comes_back_beside_the_running_swarm_it_is_of(
     wait_until(lambda: nodes(scene.manager) == standings, timeout=90, what="the swarm as it was")
 
 
-def test_playbook_lets_all_archives_come_back_on_another_host(scene: Scene, playbook: RunPlaybook) -> None:
+def test_the_playbook_drills_every_archive_on_another_host(scene: Scene, playbook: RunPlaybook) -> None:
     """With a newer engine. One is of a manager that joined, one is not what it says; all the others are verified all the same."""
     directory = scene.archives / "named"
     directory.mkdir()
@@ -269,7 +269,7 @@ def test_playbook_lets_all_archives_come_back_on_another_host(scene: Scene, play
     ("keys", "why"),
     [([], "no unlock key was given"), (["SWMKEY-1-" + "A" * 43], "none of these keys matches")],
 )
-def test_what_does_not_open_is_not_started(scene: Scene, module: RunModule, keys: list[str], why: str) -> None:
+def test_no_engine_starts_without_the_right_key(scene: Scene, module: RunModule, keys: list[str], why: str) -> None:
     with unnoticed(scene.spare) as seen:
         found = drill(scene, module, scene.spare, "locked", unlock_keys=keys)
     assert (found["good"], found["error"]) == (False, "wrong_key")

@@ -74,7 +74,7 @@ def keys(outcome: list[dict[str, str]]) -> list[str]:
     return [entry["key"] for entry in outcome]
 
 
-def test_keys_go_in_with_their_history_and_come_out(runner: Runner, escrow: Escrow) -> None:
+def test_keys_are_stored_and_read_with_their_history(runner: Runner, escrow: Escrow) -> None:
     outcomes = use(runner, escrow, {}, put(KEYS[0]), put(KEYS[1], KEYS[0]), {"cluster_id": "x" * 25})
     assert outcomes[0] == outcomes[3] == []
     assert outcomes[2] == escrow.entries()
@@ -93,7 +93,7 @@ def test_keys_go_in_with_their_history_and_come_out(runner: Runner, escrow: Escr
     assert escrow.leaks(escrow.directory) == []
 
 
-def test_what_is_wrong_is_told_and_nothing_is_changed(runner: Runner, escrow: Escrow) -> None:
+def test_bad_keys_and_settings_are_refused_and_change_nothing(runner: Runner, escrow: Escrow) -> None:
     use(runner, escrow, put(KEYS[0]))
     before = escrow.path.read_bytes()
     reasons = use(runner, escrow, put("SWMKEY-1-oops"), {**put(KEYS[1]), "cluster_id": "red"}, {"keys": KEYS})

@@ -50,7 +50,7 @@ def stops(lab: Lab, archive: str) -> tuple[float, float]:
     return boot + stopped, float(host.run(["stat", "--format=%.Z", archive]).stdout)
 
 
-def test_all_at_the_same_time_with_a_line_for_each(fleet: list[Lab], inventory: Path, playbook: RunPlaybook) -> None:
+def test_all_swarms_are_backed_up_in_parallel(fleet: list[Lab], inventory: Path, playbook: RunPlaybook) -> None:
     run = playbook(fleet[0], "backup", VARIABLES, inventory=inventory, env=STATS)
     result = run.stats["quorate_backup"]
     assert (result["good"], result["retry"]) == (True, [])
@@ -68,7 +68,9 @@ def test_all_at_the_same_time_with_a_line_for_each(fleet: list[Lab], inventory: 
     print(f"{COUNT} swarms: engine down for {[swarm['downtime'] for swarm in result['swarms']]} s")
 
 
-def test_what_fails_is_named_and_repeated_alone(fleet: list[Lab], inventory: Path, playbook: RunPlaybook) -> None:
+def test_failed_swarms_are_named_and_can_be_repeated_alone(
+    fleet: list[Lab], inventory: Path, playbook: RunPlaybook
+) -> None:
     """A directory that cannot be made, and an engine that is down: two of six."""
     before = made(fleet)
     sick, off = fleet[1].hosts["m1"], fleet[4].hosts["m1"]

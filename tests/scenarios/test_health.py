@@ -159,7 +159,7 @@ def test_an_even_number_of_managers_is_a_warning(scene: Scene) -> None:
     wait_until_healthy(manager)
 
 
-def test_a_locked_manager_and_a_key_that_nobody_keeps(scene: Scene, tmp_path: Path) -> None:
+def test_a_locked_manager_and_a_key_outside_the_escrow_are_found(scene: Scene, tmp_path: Path) -> None:
     manager, locked = scene["m1"], scene["m3"]
     escrow = Escrow(tmp_path)
     manager.docker("swarm", "update", "--autolock=true")
@@ -179,7 +179,7 @@ def test_a_locked_manager_and_a_key_that_nobody_keeps(scene: Scene, tmp_path: Pa
     manager.docker("swarm", "update", "--autolock=false")
 
 
-def test_an_election_is_no_lost_quorum_and_a_lost_quorum_is_one(scene: Scene) -> None:
+def test_an_election_and_a_lost_quorum_are_distinguished(scene: Scene) -> None:
     first = leader(scene["m1"])
     swarm = cluster_id(scene["m1"])
     scene[first].kill()
@@ -246,7 +246,7 @@ def dashboard_expressions() -> list[str]:
     return expressions
 
 
-def test_every_alert_rings_when_it_should() -> None:
+def test_the_alert_rules_pass_their_promtool_tests() -> None:
     rules = Path(__file__).resolve().parents[1] / "metrics" / "alerts_test.yml"
     promtool(["test", "rules", str(rules)])
 
@@ -257,7 +257,9 @@ def promtool(args: list[str], text: str = "") -> None:
     assert (run.returncode, run.stderr) == (0, ""), run.stdout + run.stderr
 
 
-def test_what_a_swarm_shows_seldom_is_named_too(lab_factory: LabFactory, playbook: RunPlaybook, tmp_path: Path) -> None:
+def test_old_backups_mixed_engines_copied_state_and_a_ca_rotation_are_found(
+    lab_factory: LabFactory, playbook: RunPlaybook, tmp_path: Path
+) -> None:
     """Its backup is old, a node has a newer engine, a state directory was copied, the root CA is being replaced."""
     with lab_factory(managers=1, workers=1) as lab:
         manager, worker = lab.host("m1"), lab.host("w1")
@@ -298,7 +300,7 @@ def test_what_a_swarm_shows_seldom_is_named_too(lab_factory: LabFactory, playboo
 
 
 @pytest.mark.matrix
-def test_a_newer_engine_is_judged_and_started_too(lab_factory: LabFactory, playbook: RunPlaybook) -> None:
+def test_findings_and_the_restart_remedy_on_the_newest_engine(lab_factory: LabFactory, playbook: RunPlaybook) -> None:
     with lab_factory(managers=3, workers=0, engine="28.5") as lab:
         scene = Scene(lab, playbook)
         wait_until_healthy(scene["m1"])

@@ -310,7 +310,7 @@ class TestLoneManager:
             == "Start the engines: ansible m1 --become -m quorate.swarm.swarm_engine -a 'state=started'"
         )
 
-    def test_a_failure_that_is_not_the_swarms(self, lone: Scene) -> None:
+    def test_a_bad_daemon_configuration_is_not_reported_as_swarm_damage(self, lone: Scene) -> None:
         lone["m1"].run("""cd /etc/docker; cp -a . /var/tmp/etc; echo '{"storage-driver": "none"}' > daemon.json""")
         try:
             damage.try_to_start(lone["m1"])

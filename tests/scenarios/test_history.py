@@ -14,7 +14,9 @@ from helpers.backup import create_service, traces
 from helpers.runner import RunModule, RunPlaybook
 
 
-def test_what_was_done_is_told(lab_factory: LabFactory, module: RunModule, playbook: RunPlaybook) -> None:
+def test_changes_are_listed_and_the_swarm_returns_to_before_one(
+    lab_factory: LabFactory, module: RunModule, playbook: RunPlaybook
+) -> None:
     lab = lab_factory(managers=1, workers=0, autolock=True)
     manager = lab.hosts["m1"]
     manager.run("printf hunter2 | docker secret create password -")
@@ -86,7 +88,9 @@ def test_what_was_done_is_told(lab_factory: LabFactory, module: RunModule, playb
     assert manager.docker("swarm", "unlock-key", "--quiet").strip() == lab.unlock_key
 
 
-def test_every_change_shows_and_no_password(lab_factory: LabFactory, module: RunModule, playbook: RunPlaybook) -> None:
+def test_every_changed_field_is_listed_without_secrets(
+    lab_factory: LabFactory, module: RunModule, playbook: RunPlaybook
+) -> None:
     lab = lab_factory(managers=1, workers=0)
     manager = lab.hosts["m1"]
     manager.run("docker service create -d --no-resolve-image --name dns --replicas 0 -p 53:53 -p 53:53/udp busybox")

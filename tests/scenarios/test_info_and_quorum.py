@@ -106,7 +106,7 @@ def test_what_a_manager_shows(lab: Lab, module: RunModule) -> None:
 
 
 @pytest.mark.parametrize(("name", "role", "key"), [("m1", "manager", "sealed"), ("w1", "worker", "open")])
-def test_the_disk(lab: Lab, module: RunModule, name: str, role: str, key: str) -> None:
+def test_the_state_directory_is_described(lab: Lab, module: RunModule, name: str, role: str, key: str) -> None:
     result = module(lab, name, "swarm_info", gather=["disk"])
     disk, host = result["state_directory"], lab.hosts[name]
     cluster = ask(lab.hosts["m1"], "GET", "/swarm")["ID"]
@@ -245,7 +245,7 @@ def test_a_good_quorum_passes(lab: Lab, module: RunModule) -> None:
     assert result["verdict"] == {"ok": True, "reasons": []}
 
 
-def test_every_reason_is_told(lab: Lab, module: RunModule) -> None:
+def test_a_refusal_lists_every_reason(lab: Lab, module: RunModule) -> None:
     for name, zone in {"m1": "a", "m2": "b", "m3": "b", "w1": "c"}.items():
         module(lab, "m1", "swarm_node", node=name, labels={"zone": zone})
     failed = module(

@@ -13,7 +13,7 @@ from helpers.backup import ask, meanwhile, node_id
 from quorate_lab.process import wait_until
 
 
-def test_it_is_not_fenced_and_the_wait_ends_without_the_dead_manager(lab_factory, playbook, tmp_path):
+def test_a_late_worker_keeps_its_node_and_no_dead_manager_is_awaited(lab_factory, playbook, tmp_path):
     lab = lab_factory(managers=2, workers=1)
     worker, results = lab.hosts["w1"], tmp_path / "results"
     worker_id, first, second = node_id(worker), lab.hosts["m1"].address, lab.hosts["m2"].address

@@ -159,7 +159,9 @@ def test_a_drain_waits_for_the_tasks_and_leaves_containers(
         manager.docker("node", "update", "--availability", "active", manager.name)
 
 
-def test_a_drain_without_another_place(lab: Lab, module: RunModule, manager: Host, web: str) -> None:
+def test_a_drain_that_would_strand_tasks_is_refused_or_undone(
+    lab: Lab, module: RunModule, manager: Host, web: str
+) -> None:
     """It is refused; where only the time shows that it does not come true, it is undone."""
     others = [name for name in ("m1", "m2", "m3") if name != manager.name]
     drain: dict[str, Any] = {"node": manager.name, "availability": "drain", "wait_timeout": 4}
@@ -268,7 +270,7 @@ def test_a_manager_that_is_gone_is_removed(
     wait_until_healthy(manager)
 
 
-def test_force_goes_where_nothing_else_does(lab: Lab, module: RunModule, manager: Host, outsider: Host) -> None:
+def test_a_locked_manager_leaves_only_with_force(lab: Lab, module: RunModule, manager: Host, outsider: Host) -> None:
     joined = module(lab, "x1", "swarm_member", state="manager", **way_in(manager, "manager"))
     outsider.run("systemctl restart docker.service")
     for options in ({"state": "worker"}, {"state": "manager", "init": True}):

@@ -110,7 +110,7 @@ def left_on_the_way(host: Host) -> list[Path]:
     return [path for home in ("/root", "/home/*") for path in host.disk.glob(f"{home[1:]}/.ansible/tmp/*/swarm_*")]
 
 
-def test_each_place_has_the_archive_and_keeps_what_it_shall(scene: Scene, playbook: RunPlaybook) -> None:
+def test_each_destination_gets_the_archive_and_applies_its_retention(scene: Scene, playbook: RunPlaybook) -> None:
     first = run(scene, playbook, "backup", {**ALONE, "swarm_copies": scene.copies()})
     (line,) = summary(first)
     assert "copied to /srv/encrypted on store and " in line
@@ -214,7 +214,7 @@ def test_a_storage_host_that_is_down_is_a_copy_that_failed(scene: Scene, playboo
         [{"host": "nowhere", "directory": "/srv/a"}],
     ],
 )
-def test_copies_that_make_no_sense_are_refused_before_anything_is_done(
+def test_invalid_destinations_are_refused_before_the_backup(
     scene: Scene, playbook: RunPlaybook, copies: list[dict[str, Any]]
 ) -> None:
     before = archives(scene.manager)
@@ -238,7 +238,7 @@ def test_an_archive_in_a_restic_repository_on_the_manager_is_verified(scene: Sce
     assert left_on_the_way(scene.manager) == []
 
 
-def test_an_archive_that_cannot_be_brought_is_not_good_and_the_others_are_verified(
+def test_an_archive_that_cannot_be_fetched_fails_and_the_others_are_verified(
     scene: Scene, playbook: RunPlaybook
 ) -> None:
     directory = on(scene.store, "/srv/encrypted")

@@ -101,7 +101,7 @@ def outcomes(result: dict[str, Any]) -> dict[str, str]:
     return {entry["name"]: entry["outcome"] for entry in result["services"]}
 
 
-def test_check_mode_tells_and_changes_nothing(lab: Lab, playbook: RunPlaybook, module: RunModule) -> None:
+def test_check_mode_predicts_the_moves_and_changes_nothing(lab: Lab, playbook: RunPlaybook, module: RunModule) -> None:
     before = identities(lab, *SERVICES)
     result = module(lab, "m1", "swarm_rebalance", check_mode=True, services=["*"])
     assert result["changed"], result
@@ -137,7 +137,7 @@ def test_it_stops_at_a_failed_update(lab: Lab, playbook: RunPlaybook) -> None:
     lab.hosts["m1"].docker("service", "rm", "broken")
 
 
-def test_restart(lab: Lab, playbook: RunPlaybook) -> None:
+def test_the_restart_method_spreads_only_uneven_services(lab: Lab, playbook: RunPlaybook) -> None:
     untouched = identities(lab, "shop", "pinned", "api", "agent")
     with fewest_tasks(lab, "web") as counts:
         run = playbook(lab, "rebalance", {"rebalance_services": ["web", "api", "agent"]}, ["--diff"])
@@ -155,7 +155,7 @@ def test_restart(lab: Lab, playbook: RunPlaybook) -> None:
     assert identities(lab, "web") == after
 
 
-def test_scale(lab: Lab, module: RunModule) -> None:
+def test_the_scale_method_keeps_the_replicas_running_and_survives_a_kill(lab: Lab, module: RunModule) -> None:
     # killed while the service is scaled up: the note stays, and the next run makes it good
     with meanwhile(lambda: module(lab, "m1", "swarm_rebalance", services=["shop"], method="scale")) as result:
         wait_until(lambda: SCALED in spec(lab, "shop")["Labels"], timeout=120, what="shop scaled up", interval=0.05)

@@ -204,7 +204,7 @@ def test_older_archive_replaces_a_healthy_swarm(scene: Scene, module: RunModule)
     wait_until(lambda: len(running_tasks(scene.host, scene.node)) == 1, timeout=90, what="the service to run again")
 
 
-def test_fresh_host_is_fresh_again(scene: Scene, module: RunModule, tmp_path: Path) -> None:
+def test_a_failed_restore_leaves_a_fresh_host_empty(scene: Scene, module: RunModule, tmp_path: Path) -> None:
     """The last test here: the swarm is lost, and its restore on a fresh host fails."""
     scene.lab.rm(scene.host.name)
     fresh = scene.lab.add("fresh", address=scene.host.address)

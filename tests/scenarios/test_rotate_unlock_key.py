@@ -302,7 +302,7 @@ def test_a_controller_that_dies_between_any_two_steps(lab: Lab, playbook: RunPla
     only_the_newest_opens(lab, escrow)
 
 
-def test_a_death_in_the_middle_of_a_step(lab: Lab, playbook: RunPlaybook, escrow: Escrow) -> None:
+def test_the_new_key_survives_a_kill_of_controller_and_module(lab: Lab, playbook: RunPlaybook, escrow: Escrow) -> None:
     """The controller and the module that changes the key die together, at the same moment; and all managers a moment later."""
     before = current_key(lab)
     run_rotation = partial(rotate, lab, playbook, escrow, check_rc=False)

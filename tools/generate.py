@@ -26,7 +26,7 @@ from generate_options import options_source
 
 ROOT = Path(__file__).parent.parent
 WRITTEN = "--- # written from meta/argument_specs.yml by make generate\n"
-HEAD = "| variable | default | what it is |\n| --- | --- | --- |\n"
+HEAD = "| variable | default | summary of `ansible-doc -t role` |\n| --- | --- | --- |\n"
 DEFECTS_HEAD = (
     "| name | severity | engines | what happens, and what to do | source |\n| --- | --- | --- | --- | --- |\n"
 )
@@ -59,15 +59,24 @@ def value_of(option: dict[str, Any]) -> str:
 
 
 def table(options: dict[str, dict[str, Any]]) -> str:
-    """The table of the README: each variable with its default and what it is."""
+    """The table of the README: each variable with its default and its summary. ansible-doc has the details."""
     rows = ""
     for name, option in options.items():
         shown = "required" if option.get("required") else f"`{value_of(option)}`" if "default" in option else ""
-        text = option["description"]
-        words = " ".join((text if isinstance(text, str) else " ".join(text)).split())
-        words = MARKUP.sub(r"`\1`", words).replace("|", "\\|")
-        rows += f"| `{name}` | {shown} | {words} |\n"
+        rows += f"| `{name}` | {shown} | {summary(option)} |\n"
     return HEAD + rows
+
+
+def summary(option: dict[str, Any]) -> str:
+    """The first sentence of an option's description, and the choices if that does not name them all."""
+    description = option["description"]
+    text = description if isinstance(description, str) else description[0]
+    text = MARKUP.sub(r"`\1`", " ".join(text.split())).replace("|", "\\|")
+    sentence = re.split(r"(?<=\.)(?<!^Deprecated\.) ", text)[0]
+    choices = [f"`{choice}`" for choice in option.get("choices", ())]
+    if all(choice in sentence for choice in choices):
+        return sentence
+    return f"{sentence} Choices: {', '.join(choices)}."
 
 
 def defects() -> str:

@@ -15,13 +15,12 @@ import pytest
 import yaml
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import HOST_VARIABLES
+from ansible_collections.quorate.swarm.tests.unit.source_strings import UNKNOWN, strings_in
 
 ROOT = Path(__file__).parents[2]
 PLAYBOOKS = {path.stem for path in (ROOT / "playbooks").glob("*.yml")}
 ROLES = {path.name for path in (ROOT / "roles").iterdir()}
 MODULES = {path.stem for path in (ROOT / "plugins/modules").glob("*.py")}
-#: Stands for the part of a message that is known only at run time.
-UNKNOWN = "{}"
 COMMAND = re.compile(r"(ansible-playbook )?quorate\.swarm\.(\w+)((?:(?: with)? -e \S+| \{\})*)")
 VERB = re.compile(r"\b(?:[Rr]un|[Ss]ee|playbook|with|and|or|then|first)\b:? quorate\.swarm\.(\w+)(?![\w=-]|\.\w)")
 
@@ -37,25 +36,6 @@ def options_of(role: str) -> dict[str, Any]:
     if role == "swarm":
         options.update({name: {} for name in HOST_VARIABLES})
     return options
-
-
-def text_of(node: ast.AST, constants: dict[str, str]) -> str:
-    if isinstance(node, ast.JoinedStr):
-        return "".join(text_of(part, constants) for part in node.values)
-    if isinstance(node, ast.FormattedValue) and isinstance(node.value, ast.Name):
-        return constants.get(node.value.id, UNKNOWN)
-    return node.value if isinstance(node, ast.Constant) and isinstance(node.value, str) else UNKNOWN
-
-
-def strings_in(node: ast.AST, constants: dict[str, str]) -> Iterator[str]:
-    """The strings of a module without its docstrings, with the strings that were assigned before filled in."""
-    if isinstance(node, (ast.JoinedStr, ast.Constant)):
-        yield text_of(node, constants)
-    elif not (isinstance(node, ast.Expr) and isinstance(node.value, ast.Constant)):
-        for child in ast.iter_child_nodes(node):
-            yield from strings_in(child, constants)
-    if isinstance(node, ast.Assign) and isinstance(node.targets[0], ast.Name):
-        constants[node.targets[0].id] = text_of(node.value, constants)
 
 
 def mistakes_in(text: str) -> Iterator[str]:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The runbooks have to have a page for each playbook, with the same parts. No page names an option that does not exist."""
+"""Each playbook has one runbook and is listed in the contents. No page names a playbook or option that does not exist."""
 
 from __future__ import annotations
 
@@ -19,15 +19,8 @@ PLAYBOOKS = sorted(path.stem for path in (COLLECTION / "playbooks").glob("*.yml"
 ROLES = sorted(path.name for path in (COLLECTION / "roles").iterdir() if path.is_dir())
 #: Pages for those who run the playbooks.
 PAGES = [COLLECTION / "README.md", *RUNBOOKS, *sorted(DOCS.glob("*.md")), *sorted(COLLECTION.glob("roles/*/README.md"))]
-PARTS = [
-    "What you see",
-    "What it means",
-    "The command",
-    "What it does",
-    "How long",
-    "What can go wrong",
-    "How to check",
-]
+#: A role's README links to its runbook like this.
+RUNBOOK_LINK = re.compile(r"\[runbook\]\(\.\./\.\./docs/runbooks/(\w+\.md)")
 
 
 def ids(path: Path) -> str:
@@ -54,18 +47,30 @@ def known_variables() -> set[str]:
 
 
 @pytest.mark.parametrize("path", RUNBOOKS, ids=ids)
-def test_every_runbook_has_the_same_parts(path: Path) -> None:
-    text = path.read_text(encoding="utf-8")
-    assert re.findall(r"^## (.*)", text, re.MULTILINE) == PARTS
-    assert [part for part in re.split(r"^## .*\n", text, flags=re.MULTILINE)[1:] if len(part.split()) < 2] == []
+def test_a_runbook_says_when_to_use_it_before_its_first_command(path: Path) -> None:
+    introduction, fence, dummy = path.read_text(encoding="utf-8").partition("```console\n")
+    assert fence
+    assert re.match(r"# .+\n\n[^#\n]", introduction)
+
+
+@pytest.mark.parametrize("path", RUNBOOKS, ids=ids)
+def test_tables_of_errors_are_headed_so_that_their_quotations_are_tested(path: Path) -> None:
+    heads = re.findall(r"^\| (.+?) \| what to do \|$", path.read_text(encoding="utf-8"), re.MULTILINE | re.IGNORECASE)
+    assert set(heads) <= {"message"}
 
 
 @pytest.mark.parametrize("playbook", PLAYBOOKS)
-def test_every_playbook_has_a_runbook(playbook: str) -> None:
-    commands = [
-        re.search(r"## The command\n(.*?)\n## ", path.read_text(encoding="utf-8"), re.DOTALL) for path in RUNBOOKS
-    ]
-    assert any(found and re.search(rf"quorate\.swarm\.{playbook}\b", found[1]) for found in commands)
+def test_a_role_links_to_the_runbook_that_has_its_command_and_links_back(playbook: str) -> None:
+    (name,) = RUNBOOK_LINK.findall((COLLECTION / "roles" / playbook / "README.md").read_text(encoding="utf-8"))
+    runbook = (DOCS / "runbooks" / name).read_text(encoding="utf-8")
+    assert re.search(rf"^ansible-playbook .*quorate\.swarm\.{playbook}\b", runbook, re.MULTILINE)
+    assert f"](../../roles/{playbook}/README.md)" in runbook
+
+
+def test_the_contents_name_every_playbook_and_module() -> None:
+    named = set(re.findall(r"`(\w+)`", (DOCS / "contents.md").read_text(encoding="utf-8")))
+    modules = {path.stem for path in (COLLECTION / "plugins/modules").glob("swarm_*.py")}
+    assert {*PLAYBOOKS, *modules} - named == set()
 
 
 @pytest.mark.parametrize("path", PAGES, ids=ids)

@@ -1,0 +1,34 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read the strings that Python source can print, without running it."""
+
+from __future__ import annotations
+
+import ast
+from typing import Iterator
+
+#: Stands for the part of a message that is known only at run time.
+UNKNOWN = "{}"
+
+
+def text_of(node: ast.AST, constants: dict[str, str]) -> str:
+    if isinstance(node, ast.JoinedStr):
+        return "".join(text_of(part, constants) for part in node.values)
+    if isinstance(node, ast.FormattedValue) and isinstance(node.value, ast.Name):
+        return constants.get(node.value.id, UNKNOWN)
+    return node.value if isinstance(node, ast.Constant) and isinstance(node.value, str) else UNKNOWN
+
+
+def strings_in(node: ast.AST, constants: dict[str, str]) -> Iterator[str]:
+    """The strings of a module without its docstrings, with the strings that were assigned before filled in."""
+    if isinstance(node, (ast.JoinedStr, ast.Constant)):
+        yield text_of(node, constants)
+        for part in ast.iter_child_nodes(node):
+            if isinstance(part, ast.FormattedValue):
+                yield from strings_in(part.value, constants)
+    elif not (isinstance(node, ast.Expr) and isinstance(node.value, ast.Constant)):
+        for child in ast.iter_child_nodes(node):
+            yield from strings_in(child, constants)
+    if isinstance(node, ast.Assign) and isinstance(node.targets[0], ast.Name):
+        constants[node.targets[0].id] = text_of(node.value, constants)

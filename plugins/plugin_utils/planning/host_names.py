@@ -5,11 +5,13 @@
 
 from __future__ import annotations
 
-import fnmatch
 import re
 import typing as t
 
+from ansible.inventory.manager import split_host_pattern
+
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.host_patterns import inventory_of
 
 
 def matching(typed: t.Iterable[str], known: t.Collection[str]) -> list[str]:
@@ -32,18 +34,18 @@ def hosts_named(typed: t.Iterable[str], infos: HostInfos) -> list[str]:
 
 
 def expand(patterns: t.Iterable[str], hosts: t.Collection[str], groups: t.Mapping[str, t.Sequence[str]]) -> list[str]:
-    """Expand names, groups and wildcards, combined with ':', ':&' and ':!' as in a play. What matches nothing stays as typed."""
+    """Expand Ansible's host patterns. A term that selects nothing stays as typed, so that the caller can refuse it.
 
-    def members(term: str) -> list[str]:
-        if term in hosts:
-            return [term]
-        return list(groups.get(term) or fnmatch.filter(hosts, term) or matching([term], hosts))
+    Unlike in a play, a wildcard matches only the given hosts and no group, and the case of a host's name does not matter.
+    """
+    terms = [_respelled(term, [*hosts, *groups]) for term in split_host_pattern(list(patterns))]
+    names = {term.lstrip("&!").partition("[")[0] for term in terms}
+    inventory = inventory_of({name: groups[name] for name in names if name in groups}, hosts)
+    unmatched = [term for term in terms if term[0] not in "&!" and not inventory.get_hosts(term)]
+    return [*(host.name for host in inventory.get_hosts(terms)), *unmatched]
 
-    terms = [term for pattern in patterns for term in ([pattern] if pattern in hosts else pattern.split(":")) if term]
-    chosen = [host for term in terms if term[0] not in "&!" for host in members(term)]
-    for term in terms:
-        if term[0] == "&":
-            chosen = [host for host in chosen if host in members(term[1:])]
-        elif term[0] == "!":
-            chosen = [host for host in chosen if host not in members(term[1:])]
-    return list(dict.fromkeys(chosen))
+
+def _respelled(term: str, known: t.Collection[str]) -> str:
+    name = term.lstrip("&!")
+    operator = term[: len(term) - len(name)]
+    return operator + matching([name], known)[0]

@@ -18,6 +18,7 @@ from ansible.vars.manager import VariableManager
 
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.host_patterns import inventory_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 _MANAGERS, _WORKERS = "swarm_managers_group", "swarm_workers_group"
@@ -67,12 +68,7 @@ class HostChoice:
     @functools.cached_property
     def _matcher(self) -> InventoryManager:
         """The current hosts and groups, including those from add_host, for Ansible's own pattern matching."""
-        inventory = InventoryManager(self.loader, parse=False)
-        for group, hosts in self._groups.items():
-            name = inventory.add_group(group)
-            for host in hosts:
-                inventory.add_host(host, name)
-        return inventory
+        return inventory_of(self._groups)
 
     def _matching(self, pattern: str) -> list[str]:
         is_name = re.fullmatch(r"[\w-]*", pattern)

@@ -8,6 +8,9 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names
 
+MANAGERS = ["m1", "m2", "m3", "a1"]
+GROUPS = {"all": [*MANAGERS, "w1"], "east": ["m1", "m2"], "machines": ["w1"], "empty": []}
+
 
 @pytest.mark.parametrize(
     ("typed", "expected"),
@@ -26,7 +29,28 @@ def test_spelling(typed, expected):
 
 @pytest.mark.parametrize(
     ("pattern", "expected"),
-    [("m3:M1", "m3 m1"), ("m*", "m1 m2 m3"), ("east", "m1 m2"), ("m*:!east", "m3"), ("m2:m3:&east", "m2"), ("x", "x")],
+    [
+        ("m3:M1", "m3 m1"),
+        ("m*", "m1 m2 m3"),
+        ("east", "m1 m2"),
+        ("m*:!east", "m3"),
+        ("m*:!M2", "m1 m3"),
+        ("m2:m3:&east", "m2"),
+        ("east[1]", "m2"),
+        ("~m[13]", "m1 m3"),
+        ("m1:22", "m1"),
+        ("all:!m1", "m2 m3 a1 w1"),
+    ],
 )
-def test_patterns(pattern, expected):
-    assert host_names.expand([pattern], ["m1", "m2", "m3"], {"east": ["m1", "m2"]}) == expected.split()
+def test_patterns_are_those_of_a_play(pattern, expected):
+    assert host_names.expand([pattern], MANAGERS, GROUPS) == expected.split()
+
+
+@pytest.mark.parametrize("unknown", ["x", "x*", "w1", "empty"])
+def test_what_matches_no_host_stays_as_typed(unknown):
+    assert host_names.expand(["m1", unknown], MANAGERS, GROUPS) == ["m1", unknown]
+
+
+@pytest.mark.parametrize(("patterns", "expected"), [(["a*"], ["a1"]), (["!m1"], []), ([], [])])
+def test_a_group_is_selected_only_by_its_full_name(patterns, expected):
+    assert host_names.expand(patterns, MANAGERS, GROUPS) == expected

@@ -59,6 +59,8 @@ SHARED_CODE = (
     "tests/unit/fixtures/",
     "tools/requirements/",
 )
+#: The matrix runs these itself, with programs that it installs.
+OWN_MATRIX_CELLS = ("tests/scenarios/test_docker_sdk.py", "tests/scenarios/test_secrets.py")
 #: The variables that select other programs for the tests.
 SETTINGS = ("QUORATE_ENGINE", "QUORATE_ANSIBLE")
 #: Seconds for one test with its fixtures, unless it has the marker "timeout".
@@ -94,9 +96,9 @@ def fingerprints(root: Path, paths: Iterable[str], settings: Mapping[str, str]) 
 
 
 def collect(files: Sequence[str], marks: str) -> list[str]:
-    """Return the long tests in the files that match the expression of markers. Raises StepFailed for a broken file."""
+    """Return the tests in the files that match the expression of markers. Raises StepFailed for a broken file."""
     try:
-        output = run(*PYTEST, "--collect-only", "-q", "-m", f"not essential and not matrix and {marks}", *files)
+        output = run(*PYTEST, "--collect-only", "-q", "-m", marks, *files)
     except StepFailed as failed:
         if str(failed).endswith("exit status 5\n"):  # no test matches
             return []
@@ -148,6 +150,7 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("shards", nargs="*", metavar="SHARD", help=f"default: all of {', '.join(SHARDS)}")
     parser.add_argument("--list", action="store_true", help="print the names of the shards, one per line")
     parser.add_argument("--summary", action="store_true", help="print the stored results, and run nothing")
+    parser.add_argument("--matrix", action="store_true", help='run the further variants instead, marked "matrix"')
     repeat = parser.add_mutually_exclusive_group()
     repeat.add_argument("--again", action="store_true", help="also run the tests that have passed")
     repeat.add_argument("--keep-passed", action="store_true", help="also accept a pass with earlier code")
@@ -172,9 +175,10 @@ def main() -> int:
     settings = {name: os.environ[name] for name in SETTINGS if name in os.environ}
     code = fingerprints(ROOT, tree_files(ROOT), settings)
     shard_files = {name: files_of(name) for name in options.shards or SHARDS}
-    files = [file for listed in shard_files.values() for file in listed]
-    alone = collect(files, "alone")
-    tests = [*collect(files, "not alone"), *alone]
+    files = [file for listed in shard_files.values() for file in listed if file not in OWN_MATRIX_CELLS]
+    tier = "matrix" if options.matrix else "not essential and not matrix"
+    alone = collect(files, f"{tier} and alone")
+    tests = [*collect(files, f"{tier} and not alone"), *alone]
 
     def left_of(tests: Sequence[str]) -> list[str]:
         results = load_results(RESULTS)
@@ -187,7 +191,7 @@ def main() -> int:
         if options.again:
             due = tests
         else:
-            due = with_sequences(left_of(tests), tests, collect(files, "sequence"))
+            due = with_sequences(left_of(tests), tests, collect(files, f"{tier} and sequence"))
         digests = [f"--code={file}={code[file]}" for file in files]
         # The tests mostly wait, for elections, tasks and time-outs.
         parallel = [f"--numprocesses={options.jobs}", "--dist=loadfile", "--no-loadscope-reorder"]

@@ -24,7 +24,19 @@ from quorate_lab import Lab, engine_under_test
 from quorate_lab.slots import borrowed_lab
 
 #: Files that take the longest. They begin first, or a run would wait for them at its end with nothing else to do.
-LONGEST = ("test_time_machine", "test_recover", "test_move", "test_maintain_fleet", "test_maintain")
+LONGEST = (
+    "test_health",
+    "test_health_causes",
+    "test_maintain",
+    "test_move",
+    "test_new_address",
+    "test_realistic_members",
+    "test_realistic_restore",
+    "test_recover",
+    "test_repair",
+    "test_repair_interrupted",
+    "test_rotate_unlock_key",
+)
 
 
 def pytest_configure(config: pytest.Config) -> None:

@@ -125,7 +125,18 @@ def test_every_result_is_a_prefix_or_a_refusal(intact, seeds):
         shutil.rmtree(copy)
         shutil.rmtree(target)
     print(dict(outcomes))
-    assert len(outcomes) == 4
+    assert outcomes.keys() >= {"nothing lost", "middle lost", "end lost"}
+    assert outcomes["refused"] or seeds == FIRST_SEEDS  # it is rare, and has a test of its own
+
+
+def test_a_store_without_its_snapshot_and_first_segment_is_refused(intact, module):
+    host = intact.host
+    engine_off(host)
+    host.run("rm -rf /var/lib/docker/swarm /var/lib/docker/swarm.*")
+    subprocess.run(["cp", "-a", intact.path, state(host)], check=True)
+    for path in (segments(state(host))[0], *state(host).glob("raft/snap*/*.snap")):
+        path.unlink()
+    assert module(host.lab, host.name, "swarm_repair", allow_dropping_committed=True).get("error") == "refused"
 
 
 @pytest.mark.parametrize(

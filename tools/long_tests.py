@@ -28,7 +28,7 @@ RESULTS = BUILD / "long"
 DIRECTORIES = ("tests/lab", "tests/scenarios")
 #: The test files of each shard, as patterns for NAME in test_NAME.py. A shard should take at most 15 minutes.
 SHARDS = {
-    "lab": "lab long_tests faults soak* dnf docker_sdk secrets engine prepare bad_input typed_input summary",
+    "lab": "lab long_tests faults soak* dnf docker_sdk secrets engine prepare bad_input typed_input",
     "backup": "backup* fleet retention_series realistic_backup",
     "copies": "quick_start offsite* schedule awx_* existing_repo released_repo",
     "data-backup": "data_backup data_completeness data_evidence data_interrupted data_pause data_repository data_streams",

@@ -320,7 +320,7 @@ class TestLoneManager:
         assert "failed to start daemon" in finding["what"]
         assert "repair" not in finding["remedy"]
 
-    @pytest.mark.parametrize("is_raft_address", [True, False])
+    @pytest.mark.parametrize("is_raft_address", [pytest.param(True, marks=pytest.mark.matrix), False])
     def test_a_listen_address_that_is_gone(self, lone: Scene, is_raft_address: bool) -> None:
         manager = lone["m1"]
         gone = f"{manager.address.rpartition('.')[0]}.201"

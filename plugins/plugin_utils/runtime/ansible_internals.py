@@ -192,7 +192,11 @@ def interrupted_when(condition: t.Callable[[], bool]) -> t.Iterator[None]:
 
 
 def _clients(interruption: BaseException) -> t.Iterator[subprocess.Popen[bytes]]:
-    """The ssh client that the connection plugin was waiting for. Only its interrupted frames still refer to it."""
+    """Yield the process, such as ssh, that the connection plugin was waiting for.
+
+    Ansible keeps it in a local variable only, and leaves it running after an exception. The list of child processes is no
+    substitute: it has the tunnel and the repository server too, and does not give the pipes, whose closing ends sudo.
+    """
     for frame, dummy in traceback.walk_tb(interruption.__traceback__):
         for value in list(frame.f_locals.values()):
             if isinstance(value, subprocess.Popen):

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Brings an archive from the controller to a host; documented as the module of the same name."""
+"""Transfers an archive from the controller to a host; documented as the module of the same name."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies impor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import guarded
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ansible_internals import keep_remote_tmp
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.become import stay_user
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.become import disable_become_on_controller
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import stage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import module_options
 
@@ -34,7 +34,7 @@ class ActionModule(ActionBase):
 
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:
         result: Json = super().run(tmp, task_vars)
-        stay_user(self, task_vars)
+        disable_become_on_controller(self, task_vars)
         settings = CompatSettings.of(self, task_vars)
         options = module_options("archive_copy", self._task.args, settings)
         archive, identity = options.pop("archive"), options.pop("age_identity", "")

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Brings an archive from its host to the controller; documented as the module of the same name.
+"""Transfers an archive from its host to the controller; documented as the module of the same name.
 
 Ansible's own fetch reads a file into the memory of both sides, several times over, when it becomes root. So the module, as root,
 gives the file to whoever logs in, and the connection streams it.
@@ -30,18 +30,18 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings impo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ansible_internals import keep_remote_tmp
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.become import stay_user
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.become import disable_become_on_controller
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import stage
 
 Json = t.Dict[str, t.Any]
 
 
 class ActionModule(ActionBase):
-    """Runs the module, and fetches what it hands out."""
+    """Runs the module, and fetches the file that it has prepared."""
 
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:
         result: Json = super().run(tmp, task_vars)
-        stay_user(self, task_vars)
+        disable_become_on_controller(self, task_vars)
         options = dict(self._task.args)
         here = self._task.delegate_to or task_vars["inventory_hostname"]
         to, archive = options.pop("to", ""), unquoted(options.get("archive"))
@@ -78,7 +78,7 @@ class ActionModule(ActionBase):
         return {**result, **answer, **encode(dataclasses.replace(found, path=path, remote_src=stays_on_host))}
 
     def _fetched(self, path: str, checksum: str) -> str:
-        """Bring a file to the controller, once for all its copies. Returns its path there."""
+        """Transfer a file to the controller, once for all its copies. Returns its path there."""
         here = os.path.join(stage(checksum), os.path.basename(path))
         if not os.path.exists(here):
             self._connection.fetch_file(path, f"{here}.partial")
@@ -86,7 +86,7 @@ class ActionModule(ActionBase):
         return here
 
     def _with_place(self, options: Json, archive: str, task_vars: t.Any) -> Json:
-        """Add where the archives are: in an entry of swarm_copies, or else in the site's repository or directory."""
+        """Add where the archives are: in an entry of swarm_copies, or else in swarm_archive_restic or swarm_backup_directory."""
         settings, options = CompatSettings.of(self, task_vars), dict(options)
         if "place" in options:
             options.update(source_options(entry_at(settings.get("swarm_copies"), options.pop("place"))))

@@ -21,7 +21,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation i
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import Escrow
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrowed_call import EscrowedCall
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.become import stay_user
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.become import disable_become_on_controller
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import (
     KEY_OPTIONS,
     as_typed,
@@ -43,7 +43,7 @@ class ModuleAction(ansible_internals.QuickPackingAction):
 
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:
         common: Json = super().run(tmp, task_vars)
-        stay_user(self, task_vars)
+        disable_become_on_controller(self, task_vars)
         try:
             settings = self._settings(task_vars)
             result = guarded(self._task, settings, functools.partial(self._run_with_settings, settings, task_vars))

@@ -14,7 +14,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import enco
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, WrongKey, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import Entry, Escrow, without_keys
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import KEY_OPTIONS, SITE_OPTIONS
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import KEY_OPTIONS, SHARED_OPTIONS
 
 Json = t.Dict[str, t.Any]
 
@@ -89,7 +89,7 @@ class EscrowedCall:
             register_secret(entry.key)
         if self.module == "backup":
             return {**options, "escrowed_fingerprints": [entry.fingerprint for entry in entries]}
-        if self.module in SITE_OPTIONS["unlock_keys"][1]:
+        if self.module in SHARED_OPTIONS["unlock_keys"][1]:
             given = options.get("unlock_keys") or []
             return {**options, "unlock_keys": given + [entry.key for entry in entries]}
         return options

@@ -8,7 +8,7 @@ from __future__ import annotations
 import typing as t
 
 
-def stay_user(plugin: t.Any, task_vars: t.Any) -> None:
+def disable_become_on_controller(plugin: t.Any, task_vars: t.Any) -> None:
     """Run a task that another host delegates to the controller without become: a job runner cannot become root."""
     if plugin._task.delegate_to == "localhost" != task_vars["inventory_hostname"]:
         plugin._connection.set_become_plugin(None)

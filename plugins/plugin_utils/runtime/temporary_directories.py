@@ -15,13 +15,13 @@ from ansible import constants as C
 
 
 def stage(name: str = "") -> str:
-    """Make a folder on the controller for an archive on its way, or find the one of that name. Ansible removes it in the end."""
-    # What a killed run has left is removed after a day, because another run may be at work in it.
-    for left in glob.glob(os.path.join(os.path.dirname(C.DEFAULT_LOCAL_TMP), "ansible-local-*", "quorate-swarm-*")):
-        if os.path.getmtime(left) < time.time() - 86400:
-            shutil.rmtree(left, ignore_errors=True)
+    """Create a temporary directory, or reuse the one with this name. Ansible removes it when the run ends."""
+    # Remove the directories of killed runs only after a day, because a newer one may belong to a running job.
+    for leftover in glob.glob(os.path.join(os.path.dirname(C.DEFAULT_LOCAL_TMP), "ansible-local-*", "quorate-swarm-*")):
+        if os.path.getmtime(leftover) < time.time() - 86400:
+            shutil.rmtree(leftover, ignore_errors=True)
     if not name:
         return tempfile.mkdtemp(prefix="quorate-swarm-", dir=C.DEFAULT_LOCAL_TMP)
-    folder = os.path.join(C.DEFAULT_LOCAL_TMP, f"quorate-swarm-{name}")
-    os.makedirs(folder, mode=0o700, exist_ok=True)
-    return folder
+    directory = os.path.join(C.DEFAULT_LOCAL_TMP, f"quorate-swarm-{name}")
+    os.makedirs(directory, mode=0o700, exist_ok=True)
+    return directory

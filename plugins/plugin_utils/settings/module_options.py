@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Completes the options of a module from the settings of the site, and names them as variables in its errors."""
+"""Completes the options of a module from the shared settings, and names them as variables in its errors."""
 
 from __future__ import annotations
 
@@ -19,8 +19,8 @@ KEY_OPTIONS = ("unlock_keys", "known_keys")
 _WITH_VOLUMES = frozenset(
     "backup bring_back hold maintenance move node rebalance recover repair restore unlock unpark".split()
 )
-#: Options of modules that a site sets once: the variable, and the modules that have the option.
-SITE_OPTIONS: dict[str, tuple[str, frozenset[str]]] = {
+#: Options of modules that one shared variable sets: the variable, and the modules that have the option.
+SHARED_OPTIONS: dict[str, tuple[str, frozenset[str]]] = {
     "service_name": (
         "swarm_engine_service",
         frozenset(
@@ -56,14 +56,14 @@ SITE_OPTIONS: dict[str, tuple[str, frozenset[str]]] = {
 
 
 def module_options(module: str, arguments: t.Mapping[str, t.Any], settings: Settings) -> dict[str, t.Any]:
-    """Return the arguments of a task for the module swarm_MODULE, with the site's settings where the task has none.
+    """Return the arguments of a task for the module swarm_MODULE, with the shared settings where the task has none.
 
     Unlock keys become a list with one key per item, because Ansible masks only whole values as the module got them.
     """
     options = dict(arguments)
     if "unlock_key" in options:
         options["unlock_keys"] = [options.pop("unlock_key"), options.get("unlock_keys")]
-    for option, (variable, modules) in SITE_OPTIONS.items():
+    for option, (variable, modules) in SHARED_OPTIONS.items():
         if option == "directory" and options.get("archive"):
             continue  # unused then, and it may be a relative path on the controller
         if module in modules and option not in options and settings.is_given(variable):
@@ -79,9 +79,9 @@ def module_options(module: str, arguments: t.Mapping[str, t.Any], settings: Sett
 
 
 def as_typed(text: str, role: str) -> str:
-    """Name options in what a module says as variables of its role: replace_state is restore_replace_state."""
-    names = {option: variable for option, (variable, dummy) in SITE_OPTIONS.items()}
+    """Replace the options in a module's message by the role's variables, as replace_state by restore_replace_state."""
+    names = {option: variable for option, (variable, dummy) in SHARED_OPTIONS.items()}
     names.update({name[len(role) + 1 :]: name for name in options_of(role)} if role != SITE else {})
-    # One word alone, such as archive, is mostly no option.
+    # A single word, such as archive, is usually not meant as an option.
     words = sorted((name for name in names if "_" in name), key=len, reverse=True)
     return re.sub(rf"(?<![\w.])({'|'.join(words)})s?\b", lambda match: names[match[1]], text)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the modules of the collection get from the site and its escrow, and how a host ends that does not answer."""
+"""The shared settings and escrowed keys that modules get, and the time limit for a frozen host."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from ansible_collections.quorate.swarm.plugins.action import swarm_info
 from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls import module_action
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys import escrow as escrows
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import SITE_OPTIONS
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import SHARED_OPTIONS
 from ansible_collections.quorate.swarm.tests.unit.documented import MODULES, options_of
 
 COLLECTION = Path(__file__).resolve().parents[4]
@@ -106,7 +106,7 @@ def test_a_host_that_answers_is_not_touched() -> None:
 
 
 @pytest.mark.parametrize("seconds", ["many", "1.5", 1 << 40, [1]])
-def test_a_time_that_makes_no_sense_is_left_to_the_module(seconds: Any) -> None:
+def test_an_invalid_timeout_is_left_to_the_module(seconds: Any) -> None:
     assert Runner("swarm_info", {"settle_timeout": seconds}, dict).run(task_vars={}) == {"settle_timeout": seconds}
 
 
@@ -119,7 +119,7 @@ def test_nobody_becomes_root_on_the_controller_for_another_host() -> None:
         assert become == [None] * without
 
 
-def test_what_the_site_has_set_counts_where_the_task_says_nothing() -> None:
+def test_shared_settings_fill_the_options_that_a_task_omits() -> None:
     variables = {"swarm_engine_service": "podman", "swarm_wait_timeout": "300", "swarm_dead_man_timeout": 0}
     plugin = Runner("swarm_member", {"wait_timeout": 5}, dict)
     assert plugin.run(task_vars=variables) == {"wait_timeout": 5, "service_name": "podman"}
@@ -130,13 +130,13 @@ def test_what_the_site_has_set_counts_where_the_task_says_nothing() -> None:
     assert Runner("swarm_quorum", {}, dict).run(task_vars=variables) == {}
 
 
-def test_the_site_sets_options_that_the_modules_have() -> None:
+def test_shared_options_list_exactly_the_modules_that_have_them() -> None:
     options: dict[str, set[str]] = {}
     for module in MODULES:
         for option, about in options_of(module).items():
-            if option in SITE_OPTIONS and (option != "directory" or about.get("default")):
+            if option in SHARED_OPTIONS and (option != "directory" or about.get("default")):
                 options.setdefault(option, set()).add(module.removeprefix("swarm_"))
-    assert options == {option: modules for option, (dummy, modules) in SITE_OPTIONS.items()}
+    assert options == {option: modules for option, (dummy, modules) in SHARED_OPTIONS.items()}
 
 
 def test_a_failure_names_what_the_operator_types() -> None:
@@ -222,7 +222,7 @@ def test_a_key_that_is_used_again_is_no_longer_retired(site: dict[str, Any]) -> 
     assert [key for key, retired in held(site).items() if not retired] == KEYS[:1]
 
 
-def test_a_new_key_that_cannot_be_kept_is_told(site: dict[str, Any]) -> None:
+def test_a_new_key_that_cannot_be_stored_fails_the_task(site: dict[str, Any]) -> None:
     options = {"escrow_cluster_id": CLUSTER, "rotate": True}
     answer = Runner("swarm_unlock_key", options, Swarm(site, *NEW, fails_after=True)).run(task_vars=site)
     assert (answer["failed"], answer["error"]) == (True, "bad_escrow")

@@ -24,6 +24,7 @@ action_groups:
     - swarm_history
     - swarm_hold
     - swarm_info
+    - swarm_join_token_info
     - swarm_maintenance
     - swarm_member
     - swarm_move
@@ -80,6 +81,8 @@ plugin_routing:
     swarm_history:
       action_plugin: quorate.swarm.swarm_info
     swarm_hold:
+      action_plugin: quorate.swarm.swarm_info
+    swarm_join_token_info:
       action_plugin: quorate.swarm.swarm_info
     swarm_maintenance:
       action_plugin: quorate.swarm.swarm_info

@@ -18,8 +18,8 @@ CURRENT_FILTERS = {"fault_tolerance", "majority", "manager_layout", "swarm_query
 DEPRECATED_MODULES = {"swarm_restic_archive", "swarm_restic_fetch", "swarm_unlock_key_escrow"}
 INTERNAL_MODULES = {
     f"swarm_{name}"
-    for name in """data_adopt data_services data_verify escrow_mirror gossip handlers plan reconnect recovery_point
-    send_back storage_info unpark worker_identity""".split()
+    for name in """data_adopt data_services data_verify escrow_mirror gossip handlers join_token_info plan reconnect
+    recovery_point send_back storage_info unpark worker_identity""".split()
 }
 DEPRECATED_ROLES = {"fetch_archive", "membership", "metrics", "unlock_key_escrow"}
 DEPRECATED_ENTRY_POINTS = {("copy_archive", "copies"), ("rotate_unlock_key", "delegated")}

@@ -20,7 +20,7 @@ from simulated.gossip import swarm_gossip
 from simulated.history import swarm_history
 from simulated.info import swarm_info, swarm_quorum
 from simulated.keys import swarm_ca, swarm_unlock, swarm_unlock_key
-from simulated.member import swarm_address, swarm_member, swarm_node
+from simulated.member import swarm_address, swarm_join_token_info, swarm_member, swarm_node
 from simulated.move import swarm_move, swarm_reconnect
 from simulated.nodes import swarm_maintenance, swarm_rebalance
 from simulated.recover import swarm_recover, swarm_storage_info, swarm_unpark
@@ -46,6 +46,7 @@ MODULES: dict[str, Callable[[Call], Json]] = {
             swarm_history,
             swarm_hold,
             swarm_info,
+            swarm_join_token_info,
             swarm_maintenance,
             swarm_member,
             swarm_move,

@@ -21,7 +21,15 @@ Json = t.Dict[str, t.Any]
 
 #: These modules only read, or write a report. Any other one counts as changing a host, a swarm or a store.
 UNGUARDED = frozenset(
-    {"swarm_backup_info", "swarm_history", "swarm_info", "swarm_metrics", "swarm_quorum", "swarm_storage_info"}
+    {
+        "swarm_backup_info",
+        "swarm_history",
+        "swarm_info",
+        "swarm_join_token_info",
+        "swarm_metrics",
+        "swarm_quorum",
+        "swarm_storage_info",
+    }
 )
 
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Simulated swarm_member, swarm_address and swarm_node."""
+"""Simulated swarm_join_token_info, swarm_member, swarm_address and swarm_node."""
 
 from __future__ import annotations
 
@@ -12,11 +12,17 @@ from simulated_swarm import FIRST_ROOT_CA, Json
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.results.address import AddressResult
+from ansible_collections.quorate.swarm.plugins.module_utils.results.join_token import JoinTokenResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.member import MemberResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.node import NodeDrain, NodeResult, NodeSummary
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from simulated.call import Call, Failed
 from simulated.facts import new_key, nodes_of
+
+
+def swarm_join_token_info(call: Call) -> Json:
+    call.require_manager()
+    return encode(JoinTokenResult(f"SWMTKN-1-{call.options['role']}-{call.host['cluster']}"))
 
 
 def swarm_member(call: Call) -> Json:

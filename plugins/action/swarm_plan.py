@@ -16,12 +16,17 @@ from ansible.plugins.action import ActionBase
 from ansible.template import Templar
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
-from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import phases as applications
-from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat import delegation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat import delegation, planners
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import present
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import NO_ANSWER, Json, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import (
+    NO_ANSWER,
+    Json,
+    MissingInput,
+    Play,
+    RawResult,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import PlannerPhase, Scope, short_name
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import HOST_VARIABLES, SITE, options_of
@@ -36,6 +41,7 @@ ARGUMENTS: Json = {
     "seen": {"type": "list", "elements": "str", "default": []},
 }
 PLANS = "ansible_collections.quorate.swarm.plugins.plugin_utils.plans"
+COMPAT = "ansible_collections.quorate.swarm.plugins.plugin_utils.compat"
 
 
 class ActionModule(ActionBase):
@@ -47,18 +53,18 @@ class ActionModule(ActionBase):
         result: Json = super().run(tmp, task_vars)
         dummy, args = self.validate_argument_spec(argument_spec=ARGUMENTS)
         operation = args["operation"]
-        plans = importlib.import_module(f"{PLANS}.{operation}")
+        phase = find_phase(operation, args["phase"])
         settings = CompatSettings.of(self, task_vars)
         try:
             check_extra_vars(settings)
         except AnsibleLookupError as error:
             return {**result, "failed": True, "msg": str(error)}
         settings.warn_of_old_names()
+        if args["seen"]:
+            settings.warn("The option seen of swarm_plan is deprecated. Each phase declares the results that it reads.")
         try:
-            of_phase = getattr(plans, "SETTINGS_OF_PHASE", {}).get(args["phase"], ())
-            options = _options(operation, (*getattr(plans, "SETTINGS", ()), *of_phase), settings)
-            play = self._play(args, options, settings)
-            plan: Plan = _decide(plans, args["phase"], play)
+            play = self._play(args, phase, settings)
+            plan = phase.decide(play)
         except SwarmError as error:
             return {**result, **failure(error)}
         shown = present(operation, plan, play, no_log=bool(self._task.no_log))
@@ -66,43 +72,50 @@ class ActionModule(ActionBase):
             self._display.display(line)
         return {**result, **shown.result}
 
-    def _play(self, args: Json, options: Json, settings: Settings) -> Play:
+    def _play(self, args: Json, phase: PlannerPhase, settings: Settings) -> Play:
         operation, task_vars = args["operation"], settings.variables
-        hosts = described = task_vars["ansible_play_hosts_all"]
+        options = _options(operation, phase.settings, settings)
         delegates = delegation.requested(operation, task_vars)
-        if args["phase"].startswith("host_"):  # each host decides for itself
-            hosts = described = [task_vars["inventory_hostname"]]
-        elif args["phase"].startswith(
-            "delegated_"
-        ):  # one host acts for its swarm, and reaches the others by delegation
-            hosts = [task_vars["inventory_hostname"]]
-            described = [*hosts, *task_vars["groups"].get(options["swarm_managers_group"], ())]
-        elif delegates:
-            hosts = described = task_vars["ansible_play_batch"]
-        elif not self._task.run_once or len(task_vars["ansible_play_batch"]) < len(task_vars["ansible_play_hosts"]):
-            raise AnsibleActionFail(
-                f"Could not plan {operation}: a plan is made for all hosts of a play at once. Remove serial from this play; "
-                "a task of your own needs run_once."
-            )
+        hosts = self._hosts(operation, phase.scope, task_vars, has_delegates=bool(delegates))
+        described = [*hosts, *delegates]
+        if phase.scope is Scope.DELEGATING_HOST:
+            described += task_vars["groups"].get(options["swarm_managers_group"], ())
         # As they are: what a host has said is data, and never a template.
-        variables = {host: ansible_internals.raw_host_variables(task_vars, host) for host in (*described, *delegates)}
+        variables = {host: ansible_internals.raw_host_variables(task_vars, host) for host in described}
         warn_of_misspellings(settings, set(task_vars).union(*variables.values()))
-        said = {}
-        for name in args["seen"]:
-            answers = {host: variables[host].get(name, NO_ANSWER) for host in hosts}
-            short = name.removeprefix("__").removeprefix(f"{operation}_").removeprefix(f"{SITE}_")
-            answers.update(delegation.answers(short, (variables[host] for host in hosts), delegates))
-            said[short] = {host: answer for host, answer in answers.items() if not answer.get("skipped")}
-        return delegation.DelegatedPlay(
+        of_hosts = {host: variables[host] for host in hosts}
+        if args["seen"]:  # it replaces the declaration, and what it leaves out reads as skipped
+            names, ignored = args["seen"], None
+        else:
+            names, ignored = phase.inputs, {short_name(operation, name) for name in phase.ignored}
+            if missing := [name for name in phase.required if all(name not in each for each in of_hosts.values())]:
+                raise MissingInput(f"run the phase {args['phase']} of {operation}", missing)
+        return Play(
             hosts=[*hosts, *delegates],
             delegates=delegates,
             groups=task_vars["groups"],
             options=options,
-            said=said,
+            said={short_name(operation, name): _results(operation, name, of_hosts, delegates) for name in names},
+            ignored=ignored,
             variables={host: self._of_inventory(known, settings) for host, known in variables.items()},
             check=bool(self._task.check_mode),
             now=time.time(),
         )
+
+    def _hosts(
+        self, operation: str, scope: Scope, task_vars: t.Mapping[str, t.Any], *, has_delegates: bool
+    ) -> list[str]:
+        """The hosts whose results the phase reads."""
+        if scope is not Scope.PLAY:
+            return [task_vars["inventory_hostname"]]
+        if has_delegates:
+            return list(task_vars["ansible_play_batch"])
+        if not self._task.run_once or len(task_vars["ansible_play_batch"]) < len(task_vars["ansible_play_hosts"]):
+            raise AnsibleActionFail(
+                f"Could not plan {operation}: a plan is made for all hosts of a play at once. Remove serial from this play; "
+                "a task of your own needs run_once."
+            )
+        return list(task_vars["ansible_play_hosts_all"])
 
     def _of_inventory(self, known: Json, settings: Settings) -> Json:
         """What the inventory says of a host."""
@@ -111,12 +124,23 @@ class ActionModule(ActionBase):
         return {name: of_host.get(name) for name in HOST_VARIABLES if of_host.is_given(name)}
 
 
-def _decide(plans: t.Any, phase: str, play: Play) -> Plan:
-    """Run a phase of an operation's planner, or of the check of the applications that all operations share."""
-    if not phase.startswith("applications"):
-        return t.cast(Plan, getattr(plans, phase)(play))
-    expected = plans.expected_applications(play) if hasattr(plans, "expected_applications") else Expected()
-    return applications.decide(phase, play, expected)
+def find_phase(operation: str, name: str) -> PlannerPhase:
+    """Import the planner of an operation, and return one of its phases."""
+    deprecated = planners.MODULES.get((operation, name))
+    module = importlib.import_module(f"{COMPAT}.{deprecated}" if deprecated else f"{PLANS}.{operation}")
+    phases: dict[str, PlannerPhase] = module.PLANNER.phases
+    if name not in phases:
+        raise AnsibleActionFail(f"Could not plan {operation}: it has no phase {name}. Use one of {', '.join(phases)}.")
+    return phases[name]
+
+
+def _results(
+    operation: str, name: str, variables: t.Mapping[str, Json], delegates: t.Sequence[str]
+) -> dict[str, RawResult]:
+    """The result that each host has registered under a name, without the hosts that skipped the task."""
+    results = {host: known.get(name, NO_ANSWER) for host, known in variables.items()}
+    results.update(delegation.answers(short_name(operation, name), variables.values(), delegates))
+    return {host: result for host, result in results.items() if not result.get("skipped")}
 
 
 def _options(operation: str, site_entry_points: t.Sequence[str], settings: Settings) -> Json:

@@ -33,7 +33,9 @@ options:
     type: str
     default: plan
   seen:
-    description: Names of the registered results that the decision needs, from all hosts.
+    description:
+      - Deprecated. Each phase declares the registered results that it reads, and fails if a required one is missing.
+      - Names of registered results that the phase reads instead, from all hosts. Any other result counts as skipped.
     type: list
     elements: str
     default: []
@@ -43,13 +45,12 @@ EXAMPLES = r"""
 - name: Find out the state of every manager
   quorate.swarm.swarm_info:
     gather: [nodes, identity, containers]
-  register: drain_managers_info
+  register: __drain_managers_info
   ignore_unreachable: true
 
 - name: Decide which managers are drained, and who does it
   quorate.swarm.swarm_plan:
     operation: drain_managers
-    seen: [drain_managers_info]
   register: drain_managers_plan
   run_once: true
 """

@@ -284,6 +284,7 @@ class Run:
         wanted = hosts[:1] if once and "block" not in task else hosts
         chosen = [host for host in wanted if self.holds(task.get("when", True), self._scoped(host, scope))]
         if "block" in task:
+            self._skip(task, [host for host in wanted if host not in chosen])
             if chosen:
                 self._block(task, scope, chosen)
             return
@@ -316,6 +317,15 @@ class Run:
                 for other in hosts if once else [host]:
                     self.failures[other] = f"{task['name']}: {result.get('msg')}"
                     self.left = [left for left in self.left if left != other]
+
+    def _skip(self, block: Json, hosts: list[str]) -> None:
+        """The tasks of a block inherit its condition, and register that they were skipped."""
+        for task in (*block["block"], *block.get("always", ())):
+            if "block" in task:
+                self._skip(task, hosts)
+            elif "register" in task:
+                for host in hosts:
+                    self.known[host][task["register"]] = {"skipped": True, "changed": False}
 
     def _block(self, task: Json, scope: Json, hosts: list[str]) -> None:
         before = dict(self.failures)

@@ -20,6 +20,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check i
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, PlannerPhase
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import describe_states, swarms_of
 
 #: Seconds that the applications get to recover, unless swarm_wait_timeout is set.
@@ -66,20 +67,48 @@ class ApplicationsPlan(Plan):
     broken: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: the failures, by cluster ID
 
 
-def decide(phase: str, play: Play, expected: Expected) -> ApplicationsPlan:
-    """Judge the applications. The first phase asks for a wait instead if anything fails or has only just started."""
+def add_application_check(
+    planner: Planner,
+    expect: t.Callable[[Play], Expected] = lambda play: Expected(),
+    *,
+    required: t.Sequence[str],
+    optional: t.Sequence[str] = (),
+    names: tuple[str, str] = ("applications", "applications_again"),
+) -> None:
+    """Give a planner the two phases of the check: one before the wait, and one after it.
+
+    Args:
+        expect: Says what the operation promises beyond making nothing worse.
+        required: The operation's first result of swarm_info, and the results that `expect` reads.
+        names: The names of the two phases.
+    """
+
+    def before_wait(play: Play) -> ApplicationsPlan:
+        return decide(play, expect(play), may_wait=True)
+
+    def after_wait(play: Play) -> ApplicationsPlan:
+        return decide(play, expect(play), may_wait=False)
+
+    inputs = [*required, "__swarm_now_running"]
+    planner.add(names[0], PlannerPhase(before_wait, inputs, optional))
+    planner.add(names[1], PlannerPhase(after_wait, [*inputs, "__swarm_applications"], optional))
+
+
+def decide(play: Play, expected: Expected, *, may_wait: bool) -> ApplicationsPlan:
+    """Judge the applications or, if anything fails or has only just started, ask for a wait."""
     if play.check:
         return ApplicationsPlan()
     infos = play.host_infos("now_running")
     if expected.hosts is not None:  # the results of the other hosts are left from an earlier check
         infos = {host: infos[host] for host in expected.hosts if host in infos}
-    before, now = _observations(play, play.host_infos(expected.before), expected), _observations(play, infos, expected)
+    before = _observations(play, play.host_infos(expected.before), expected) if expected.before else {}
+    now = _observations(play, infos, expected)
     comparisons = {
         cluster_id: Comparison(seen, _if_visible(before.get(cluster_id)), expected)
         for cluster_id, seen in now.items()
         if _if_visible(seen)
     }
-    if phase == "applications":
+    if may_wait:
         waits = {str(each.now.swarm.host): wait for each in comparisons.values() if (wait := _wait_for(each))}
         if waits:
             seconds = play.site.swarm_wait_timeout or _PATIENCE

@@ -1,22 +1,25 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Lets the rotation's planner serve the entry point C(delegated), in which one host loops over the managers."""
+"""Lets the rotation's planner serve the entry point "delegated", in which one host loops over the managers."""
 
 from __future__ import annotations
 
 import dataclasses
+import functools
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, PlannerPhase, Scope
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import swarms_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import rotate_unlock_key
 
 _LOOP_VARIABLE = "__rotate_unlock_key_host"
 #: The registered JSON of a task, by host.
 _Registered = t.Mapping[str, t.Mapping[str, t.Any]]
 
 
-def delegated(phase: t.Callable[[Play], Plan]) -> t.Callable[[Play], Plan]:
+def _delegated(phase: PlannerPhase) -> PlannerPhase:
     """Return a phase that plans as if all managers of the calling host's swarm were in the play. It sets no statistics."""
 
     def decide(play: Play) -> Plan:
@@ -25,12 +28,23 @@ def delegated(phase: t.Callable[[Play], Plan]) -> t.Callable[[Play], Plan]:
         own = [swarm.infos for swarm in swarms_of(spread.infos) if caller in swarm.infos]
         infos = own[0] if own else {caller: spread.infos[caller]}
         registered = {**spread.said, "info": {host: info.raw for host, info in infos.items()}}
-        plan = phase(dataclasses.replace(play, hosts=list(infos), said=registered))
+        plan = phase.decide(dataclasses.replace(play, hosts=list(infos), said=registered))
         return dataclasses.replace(plan, stats=None)
 
-    return decide
+    return dataclasses.replace(phase, decide=decide, scope=Scope.DELEGATING_HOST)
 
 
 def _by_host(answers: _Registered) -> _Registered:
     items = [item for answer in answers.values() for item in answer.get("results", ())]
     return {item[_LOOP_VARIABLE]: item for item in items} if items else answers
+
+
+_PHASES = rotate_unlock_key.PLANNER.phases
+# After a restore, the escrow has unretired keys of the lost swarm. They do not indicate an interrupted rotation.
+_CHANGE = dataclasses.replace(_PHASES["change"], decide=functools.partial(rotate_unlock_key.change, resume=False))
+
+PLANNER = Planner()
+PLANNER.add("delegated_plan", _delegated(_PHASES["plan"]))
+PLANNER.add("delegated_change", _delegated(_CHANGE))
+PLANNER.add("delegated_retire", _delegated(_PHASES["retire"]))
+PLANNER.add("delegated_report", _delegated(_PHASES["report"]))

@@ -9,7 +9,6 @@ registers __swarm_NAME_delegated. Planners see both alike.
 
 from __future__ import annotations
 
-import dataclasses
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json, Play
@@ -18,16 +17,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import
 _OPERATIONS = frozenset({"bring_nodes_back", "membership", "move_manager", "recover_quorum", "restore"})
 
 
-@dataclasses.dataclass
-class DelegatedPlay(Play):
-    """A play whose hosts include delegates."""
-
-    delegates: t.Sequence[str] = ()
-
-
 def delegates_of(play: Play) -> t.Sequence[str]:
     """The hosts that run no tasks of their own."""
-    return play.delegates if isinstance(play, DelegatedPlay) else ()
+    return play.delegates
 
 
 def requested(operation: str, task_vars: t.Mapping[str, t.Any]) -> list[str]:

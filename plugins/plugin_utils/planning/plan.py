@@ -9,6 +9,7 @@ import dataclasses
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import BadResult, decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.swarm import SwarmOptions
@@ -23,6 +24,21 @@ RawResult = t.Mapping[str, t.Any]
 NO_ANSWER: RawResult = {"unreachable": True}
 #: Stands in for the result of a host that is not part of the run.
 LEFT_OUT: RawResult = {"failed": True, "msg": "it is excluded from this run, for example by --limit"}
+
+
+class MissingInput(SwarmError):
+    """No host has registered a result that a phase requires."""
+
+    def __init__(self, attempted: str, names: t.Sequence[str]) -> None:
+        remedy = "Run the role from its first task, and skip none by tags. If you did, report this as a defect"
+        super().__init__(attempted, f"no task has registered {', '.join(names)}", remedy)
+
+
+class UndeclaredInput(SwarmError):
+    """A phase reads a result that is not among its inputs."""
+
+    def __init__(self, name: str) -> None:
+        super().__init__(f"read the result {name}", "the phase does not declare it", "Report this as a defect")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -55,6 +71,9 @@ class Play:
     partial: bool = False  #: whether results may lack fields, because they were written by hand
     #: For each host, other names and addresses by which a swarm may know it. By default they come from the inventory.
     aliases: t.Mapping[str, t.Sequence[str]] | None = None
+    #: The results that are not given, but may be read as skipped. Reading any other is an error. None allows all.
+    ignored: t.Collection[str] | None = None
+    delegates: t.Sequence[str] = ()  #: those of the hosts that run no tasks, and are reached by delegation
 
     def __post_init__(self) -> None:
         self._outcomes: dict[tuple[str, type], dict[str, Outcome[t.Any]]] = {}
@@ -86,18 +105,23 @@ class Play:
         """Whether this phase was given a registered result, even if every host skipped its task."""
         return name in self.said
 
+    def _results(self, name: str) -> t.Mapping[str, RawResult]:
+        if name not in self.said and self.ignored is not None and name not in self.ignored:
+            raise UndeclaredInput(name)
+        return self.said.get(name, {})
+
     def outcomes(self, name: str, kind: type[T]) -> t.Mapping[str, Outcome[T]]:
         """Return a registered result for each host that did not skip the task."""
         if (name, kind) not in self._outcomes:
             self._outcomes[name, kind] = {
                 host: Outcome(kind, registered, f"{host}.{name}", partial=self.partial)
-                for host, registered in self.said.get(name, {}).items()
+                for host, registered in self._results(name).items()
             }
         return self._outcomes[name, kind]
 
     def outcome(self, name: str, kind: type[T], host: str | None = None) -> Outcome[T]:
         """Return the result on one host, or that of a task with C(run_once). It is C(skipped) if none is registered."""
-        registered = self.said.get(name, {})
+        registered = self._results(name)
         for candidate in registered if host is None else [host]:
             if registered.get(candidate, NO_ANSWER) != NO_ANSWER:
                 return self.outcomes(name, kind)[candidate]
@@ -117,7 +141,7 @@ class Play:
         if name not in self._host_infos:
             self._host_infos[name] = {
                 host: HostInfo(raw, self._aliases_of(host), path=f"{host}.{name}", partial=self.partial)
-                for host, raw in self.said.get(name, {}).items()
+                for host, raw in self._results(name).items()
             }
         return self._host_infos[name]
 
@@ -153,7 +177,9 @@ class Play:
 
     def latest(self, group: str) -> dict[str, HostInfo]:
         """Return the newest result of swarm_info (C(later), else C(info)) for all inventory hosts in such a group."""
-        newest = {**self.infos, **self.host_infos("later")}
+        newest = dict(self.infos)
+        if self.has_result("later"):
+            newest.update(self.host_infos("later"))
         hosts = self.groups.get(self.options[group], ())
         return {host: newest[host] if host in newest else HostInfo(LEFT_OUT, self._aliases_of(host)) for host in hosts}
 

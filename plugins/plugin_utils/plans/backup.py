@@ -13,7 +13,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup import BackupResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.steps import total_seconds
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
-from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import ApplicationsPlan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import (
+    ApplicationsPlan,
+    add_application_check,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import Destination, copy_plan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copy_outcomes import (
     copy_results,
@@ -36,11 +39,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info i
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.backup import BackupOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import report_swarms
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm, strays, swarms_of
 
-#: The entry points of the role swarm whose settings this planner needs in addition to the common ones.
-SETTINGS = ("copy",)
+PLANNER = Planner(settings=["copy"])
 
 
 @dataclasses.dataclass(frozen=True)
@@ -62,6 +65,7 @@ class BackupPlan(Plan):
     copies: list[Destination]
 
 
+@PLANNER.phase(required=["__backup_info"])
 def plan(play: Play) -> BackupPlan:
     """Select the manager and the method for each swarm."""
     may_stop_leader = play.check or play.options_for(BackupOptions).leader == "stop"
@@ -108,6 +112,13 @@ def expected_applications(play: Play) -> Expected:
     return Expected(swarms=[planned.steps[host] for host, method in planned.methods.items() if method == "cold"])
 
 
+add_application_check(PLANNER, expected_applications, required=["__backup_info", "__backup_plan"])
+
+
+@PLANNER.phase(
+    required=["__backup_info", "__backup_handed_over", "__backup_made"],
+    optional=["swarm_copies_taken", "swarm_copies_made", "__swarm_applications"],
+)
 def report(play: Play) -> BackupReport:
     """Report the backup and the copies of each swarm, and the hosts to which a retry can be limited."""
     infos, choices = _managers(play), _choices(play)

@@ -14,7 +14,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_backup import DataBackupResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
-from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import ApplicationsPlan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import (
+    ApplicationsPlan,
+    add_application_check,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.data_snapshots import DATA_TAG, SEALING_TAG
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import point_directory
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import (
@@ -34,6 +37,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics impor
     point_metrics,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Scope
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import (
     Swarm,
     describe_states,
@@ -41,7 +45,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms impo
     swarms_of,
 )
 
-SETTINGS = ("data",)
+PLANNER = Planner(settings=["data"])
 _METHODS = {"pause": "paused copy", "dump": "dump", "live": "LIVE copy, which may be inconsistent"}
 
 
@@ -134,11 +138,13 @@ def _opened_points(play: Play) -> list[NewPoint]:
     return [each for each in points if each.manager in planned.managers and opened[each.manager].succeeded]
 
 
+@PLANNER.phase(scope=Scope.HOST)
 def host_settings(play: Play) -> HostSettings:
     """Report the variables of one host."""
     return HostSettings.of(play)
 
 
+@PLANNER.phase(required=["__backup_data_info", "__backup_data_settings"])
 def plan(play: Play) -> BackupDataPlan:
     """Decide what each node stores."""
     run = this_run("backup_data", play.infos)
@@ -187,6 +193,7 @@ def _unmatched(points: t.Sequence[NewPoint]) -> list[str]:
     return [problem for problem, is_matched in matches.items() if not is_matched]
 
 
+@PLANNER.phase(required=["__backup_data_info", "__backup_data_settings", "__backup_data_plan", "__backup_data_opened"])
 def transfers(play: Play) -> TransfersPlan:
     """Give each node its work, now that the repository tells which data continues which."""
     decided = TransfersPlan()
@@ -208,6 +215,17 @@ def _group_steps(point: NewPoint, node_id: str) -> t.Iterator[GroupStep]:
         yield GroupStep(group.method, data, group.task, group.dump, group.targets)
 
 
+@PLANNER.phase(
+    required=[
+        "__backup_data_info",
+        "__backup_data_settings",
+        "__backup_data_plan",
+        "__backup_data_opened",
+        "__backup_data_archived",
+        "__backup_data_fetched",
+        "__backup_data_saved",
+    ]
+)
 def manifests(play: Play) -> ManifestsPlan:
     """Tie what the nodes have stored to the archive of their swarm."""
     return ManifestsPlan(steps={point.manager: point.manifest() for point in _opened_points(play)})
@@ -218,6 +236,20 @@ def expected_applications(play: Play) -> Expected:
     return Expected(swarms=list(play.required("plan", BackupDataPlan).managers.values()))
 
 
+add_application_check(PLANNER, expected_applications, required=["__backup_data_info", "__backup_data_plan"])
+
+
+@PLANNER.phase(
+    required=[
+        "__backup_data_info",
+        "__backup_data_settings",
+        "__backup_data_plan",
+        "__backup_data_opened",
+        "__backup_data_saved",
+        "__backup_data_stored",
+        "__swarm_applications",
+    ]
+)
 def report(play: Play) -> BackupDataReport:
     """Report the recovery point of each swarm. Anything that is selected and not in it fails the run."""
     planned = play.required("plan", BackupDataPlan)

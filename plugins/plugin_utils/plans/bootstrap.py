@@ -17,6 +17,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settin
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import changed_spec, spec_of
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining, node_changes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.manager_addresses import addresses_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.manager_selection import select_managers
@@ -31,12 +32,16 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding im
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.bootstrap import BootstrapOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import quorum_line
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import (
     SITE_PREFIX,
     shared_volumes,
     workloads_of,
 )
+
+PLANNER = Planner()
+add_application_check(PLANNER, required=["__bootstrap_info"])
 
 
 @dataclasses.dataclass(frozen=True)
@@ -70,6 +75,7 @@ class BootstrapPlan(Plan):
     shared: dict[str, list[str]]  #: the shared volumes, by node ID
 
 
+@PLANNER.phase(required=["__bootstrap_info"], ignored=["__swarm_later"])
 def plan(play: Play) -> BootstrapPlan:
     """Decide which host creates the swarm, which hosts join, and how the nodes are configured."""
     infos = play.infos
@@ -107,6 +113,7 @@ def plan(play: Play) -> BootstrapPlan:
     )
 
 
+@PLANNER.phase(required=["__bootstrap_plan", "__swarm_now"])
 def finish(play: Play) -> FinishPlan:
     """Set the roles, labels and availability that differ from the inventory."""
     planned, infos = play.required("plan", BootstrapPlan), play.host_infos("now")
@@ -116,6 +123,10 @@ def finish(play: Play) -> FinishPlan:
     return FinishPlan(host=planned.first.host, nodes=updates)
 
 
+@PLANNER.phase(
+    required=["__bootstrap_plan", "__swarm_now", "__swarm_changed", "__swarm_end"],
+    optional=["__swarm_joined", "__swarm_replaced", "__swarm_released"],
+)
 def report(play: Play) -> Plan:
     """Report the hosts that have not joined, and the manager layout."""
     end = delegated_info(play, "end")

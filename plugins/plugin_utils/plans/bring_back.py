@@ -7,22 +7,29 @@ from __future__ import annotations
 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.bring_back import BringBackResult, Entry
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.bring_back import BringBackOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import recreation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.recreation import Preview, RecreationPlan, name_of
 
+PLANNER = Planner()
 
+
+@PLANNER.phase(required=["__swarm_info"])
 def plan(play: Play) -> RecreationPlan:
     """Choose the manager that creates the objects."""
     return recreation.choose_manager(play, f"bring back {', '.join(play.options_for(BringBackOptions).bring_back)}")
 
 
+@PLANNER.phase(required=["__swarm_info"])
 def choose(play: Play) -> RecreationPlan:
     """The choice does not depend on the archive, so it is the whole plan."""
     return plan(play)
 
 
+@PLANNER.phase(required=["__swarm_plan", "__swarm_found"], optional=["__swarm_archive_taken", "swarm_archive_here"])
 def ask(play: Play) -> Preview:
     """List what will be created, and ask for confirmation."""
     outcome = recreation.dry_run(play)
@@ -65,6 +72,7 @@ def _intent(found: BringBackResult) -> str:
     return " ".join([*sentences, *recreation.unfinished_work(found)])
 
 
+@PLANNER.phase(required=["__swarm_plan", "__swarm_made"], optional=["__swarm_archive_taken"])
 def report(play: Play) -> Plan:
     """Report what was created, and what differs from the original."""
     outcome = recreation.manager_outcome(play, "made")
@@ -80,3 +88,8 @@ def report(play: Play) -> Plan:
 
 def expected_applications(play: Play) -> Expected:
     return recreation.expected_applications(play)
+
+
+add_application_check(
+    PLANNER, expected_applications, required=["__swarm_info", "__swarm_plan", "__swarm_found", "__swarm_made"]
+)

@@ -27,7 +27,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_re
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.network import KEYS_DIFFER, PEER_MISSING
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat import delegation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining, node_changes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.manager_addresses import is_cut_off, manager_addresses
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names
@@ -36,6 +36,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.bri
     BringNodesBackOptions,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import SITE_PREFIX, workloads_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import (
     Swarm,
@@ -68,10 +69,12 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases impo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import report_rejoins
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import Baseline
 
+PLANNER = Planner()
 #: Seconds in which a reachable manager also registers as a node.
 _REGISTRATION_TIMEOUT = 20
 
 
+@PLANNER.phase(required=["__swarm_info"])
 def wake(play: Play) -> WakePlan:
     """Start stopped engines, unlock locked managers, and wait for managers to reconnect."""
     options, infos = play.options_for(BringNodesBackOptions), play.everybody()
@@ -114,6 +117,7 @@ def _reconnecting(infos: HostInfos, node_ids: t.Container[str]) -> str:
     return f"{', '.join(host for host, info in infos.items() if info.node_id in node_ids) or 'nodes'} to reconnect"
 
 
+@PLANNER.phase(required=["__swarm_info", "__swarm_later"])
 def managers(play: Play) -> ManagersPlan:
     """Join the missing managers one at a time, and remove the node entries of lost ones.
 
@@ -159,6 +163,7 @@ def _is_constrained_to(workloads: Workloads, node: Node) -> bool:
     )
 
 
+@PLANNER.phase(required=["__swarm_info", "__swarm_later"], optional=["__swarm_joined"])
 def wait(play: Play) -> WaitPlan:
     """Choose the nodes that get time to reconnect, and the workers that first have to be told where the managers are."""
     options, swarm = play.options_for(BringNodesBackOptions), _target_swarm(play)
@@ -220,6 +225,10 @@ def _reconnect_timeout(play: Play, *, has_workers: bool) -> int:
     return seconds
 
 
+@PLANNER.phase(
+    required=["__swarm_info", "__swarm_later", "__swarm_managers", "__swarm_wait", "__swarm_back"],
+    optional=["__swarm_reconnected"],
+)
 def workers(play: Play) -> WorkersPlan:
     """Rejoin the workers that have not reconnected."""
     through = play.required("managers", ManagersPlan).through
@@ -259,11 +268,15 @@ def _add_step_down(plan: WorkersPlan, play: Play, nodes: t.Sequence[Node]) -> No
         plan.leader, plan.steps_down_on = leader, followers[0]
 
 
+@PLANNER.phase(required=["__swarm_info", "__swarm_later", "__swarm_managers", "__swarm_peers", "__swarm_gossip"])
 def gossip(play: Play) -> GossipPlan:
     """The phase of roles/swarm/tasks/gossip.yml."""
     return plan_gossip_restarts(play)
 
 
+@PLANNER.phase(
+    required=["__bring_nodes_back_info", "__swarm_parked", "__swarm_peers"], ignored=["__swarm_joined", "__swarm_later"]
+)
 def preview(play: Play) -> ReturnPreview:
     """List the changes that the phases above would plan if no node came back by itself."""
     starts, changes = wake(play), []
@@ -291,11 +304,13 @@ def _previewed_joins(play: Play) -> list[str]:
     return lines
 
 
+@PLANNER.phase(required=["__swarm_storage"])
 def storage(play: Play) -> parking.StoragePlan:
     """The phase of roles/swarm/tasks/storage.yml."""
     return parking.collect_storage(play)
 
 
+@PLANNER.phase(required=["__swarm_managers", "__swarm_now_running"])
 def send_back(play: Play) -> SendBackPlan:
     """Plan to move the tasks of the named services back to their data, now that the nodes are back."""
     cluster_id = play.required("managers", ManagersPlan).through.cluster_id
@@ -305,6 +320,20 @@ def send_back(play: Play) -> SendBackPlan:
     return plan_send_back(Observation(play, swarm), names)
 
 
+@PLANNER.phase(
+    required=[
+        "__swarm_info",
+        "__swarm_later",
+        "__swarm_managers",
+        "__swarm_workers",
+        "__swarm_after",
+        "__swarm_unparked",
+        "__swarm_outage_released",
+        "__bring_nodes_back_send_back",
+        "__bring_nodes_back_sent_back",
+    ],
+    optional=["__swarm_joined", "__swarm_replaced", "__swarm_released"],
+)
 def report(play: Play) -> Plan:
     """The report of the role bring_nodes_back itself."""
     plan = report_rejoins(play, Baseline.from_variable(play.options_for(BringNodesBackOptions).before))
@@ -319,16 +348,19 @@ def expected_applications(play: Play) -> Expected:
     return Expected(swarms=[cluster_id], services=[*named, *moved_in_outage(play)], kinds=[PEER_MISSING, KEYS_DIFFER])
 
 
+add_application_check(PLANNER, expected_applications, required=["__swarm_info", "__swarm_managers"])
+
+
 def _seen_from_play(play: Play, swarm: Swarm) -> Swarm:
     """Return the swarm with an API host that is in the play, not a delegate."""
-    in_play = {host: info for host, info in swarm.infos.items() if host not in delegation.delegates_of(play)}
+    in_play = {host: info for host, info in swarm.infos.items() if host not in play.delegates}
     return dataclasses.replace(swarm, host=api_host(in_play, swarm.cluster_id))
 
 
 def _target_swarm(play: Play, *, with_quorum: bool = True) -> Swarm:
     """The swarm that hosts come back to. Raises Refused when that is not certain."""
     attempted, wanted = "bring nodes back", play.options_for(BringNodesBackOptions).host
-    if delegation.delegates_of(play):
+    if play.delegates:
         wanted = wanted or play.hosts[0]
     swarms = [
         _seen_from_play(play, swarm) for swarm in swarms_of(play.everybody()) if not wanted or wanted in swarm.infos

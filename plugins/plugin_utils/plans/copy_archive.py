@@ -19,9 +19,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.results impo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.copy_archive import CopyArchiveOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Scope
 
-#: The entry points of the role swarm whose settings this planner needs in addition to the common ones.
-SETTINGS = ("copy",)
+PLANNER = Planner(settings=["copy"])
 _ATTEMPTED = "copy an archive"
 
 
@@ -37,6 +37,7 @@ class CopyReport(Plan):
     problems: list[str]  #: not in C(failures), because the role sets its result before it fails
 
 
+@PLANNER.phase(required=["__copy_archive_info"])
 def plan(play: Play) -> CopyPlan:
     """Select the archive of each host."""
     copies = copy_plan(play)
@@ -47,11 +48,13 @@ def plan(play: Play) -> CopyPlan:
     return CopyPlan(lines=lines, steps=archives, copies=copies)
 
 
+@PLANNER.phase(required=["__copy_archive_info", "swarm_copies_taken", "swarm_copies_made"])
 def report(play: Play) -> CopyReport:
     """Report the outcome of each copy."""
     return _report(play, _archives(play))
 
 
+@PLANNER.phase(scope=Scope.DELEGATING_HOST)
 def delegated_plan(play: Play) -> CopyPlan:
     """Plan for the entry point C(copies), which each host runs by itself."""
     if not play.options_for(CopyArchiveOptions).archive:
@@ -59,6 +62,7 @@ def delegated_plan(play: Play) -> CopyPlan:
     return CopyPlan(copies=copy_plan(play))
 
 
+@PLANNER.phase(required=["swarm_copies_taken", "swarm_copies_made"], scope=Scope.DELEGATING_HOST)
 def delegated_report(play: Play) -> CopyReport:
     """Report for the entry point C(copies)."""
     result = _report(play, dict.fromkeys(play.hosts, play.options_for(CopyArchiveOptions).archive))

@@ -14,17 +14,20 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact imp
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.other_runs import require_no_restore_on
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import expectations
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.node_changes import NodeRef, node_refs
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import swarms
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.drain_managers import DrainManagersOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import (
     SITE_PREFIX,
     shared_volumes,
     workloads_of,
 )
 
+PLANNER = Planner()
 _ATTEMPTED = "drain managers"
 
 
@@ -35,6 +38,7 @@ class DrainPlan(Plan):
     shared: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: the shared volumes, by node ID
 
 
+@PLANNER.phase(required=["__drain_managers_info"])
 def plan(play: Play) -> DrainPlan:
     """Select the managers to drain, and check that no task would leave its data behind."""
     requested = set(play.options_for(DrainManagersOptions).nodes)
@@ -89,3 +93,6 @@ def _describe(node: Node, info: HostInfo) -> str:
 def expected_applications(play: Play) -> Expected:
     drained = [node.id for nodes in play.required("plan", DrainPlan).steps.values() for node in nodes]
     return expectations.after_drain(play, drained, allow_stranded=play.options_for(DrainManagersOptions).allow_stranded)
+
+
+add_application_check(PLANNER, expected_applications, required=["__drain_managers_info", "__drain_managers_plan"])

@@ -17,7 +17,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.repair impor
 from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock_key import UnlockKeyResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import expectations
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
-from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import ApplicationsPlan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import (
+    ApplicationsPlan,
+    add_application_check,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.archives import listed_archives
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.assessment import assess
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks.network import check_ports
@@ -40,11 +43,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.settling impo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.health import HealthOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Scope
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import LEADERLESS, Swarm, strays, swarms_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.choice import swarm_of
 
-#: The repository's password may be in a vault that maintain, which runs the other phases too, does not have.
-SETTINGS_OF_PHASE = {"judge_data": ("data",)}
+PLANNER = Planner()
 #: Seconds before managers that disagree are queried again. A partitioned leader notices its isolation after 14.
 _ELECTION_SECONDS = 15
 #: The severities that fail the run, by health_fail_on.
@@ -77,6 +80,7 @@ class RecheckPlan(Plan):
     pending: list[str]  #: node IDs of the planned managers that are still unreachable
 
 
+@PLANNER.phase(required=["__health_info"])
 def plan(play: Play) -> QueryPlan:
     """Decide which hosts are queried next."""
     options = play.options_for(HealthOptions)
@@ -115,6 +119,10 @@ def _possible_managers(infos: HostInfos) -> list[str]:
     ]
 
 
+@PLANNER.phase(
+    required=["__health_info", "__health_plan", "__health_archives"],
+    optional=["__health_again", "__health_key", "__health_diagnosis"],
+)
 def judge(play: Play) -> HealthResult:
     """Run the checks on every swarm."""
     troubles, archives = _troubles(play), _archives_by_cluster(play)
@@ -141,6 +149,10 @@ def judge(play: Play) -> HealthResult:
     )
 
 
+@PLANNER.phase(
+    required=["health_result", "__health_info", "__health_holdings", "__health_settings", "__health_backups"],
+    settings=["data"],
+)
 def judge_data(play: Play) -> HealthResult:
     """Add the checks of the data backups to the result of judge()."""
     result = play.required("result", HealthResult)
@@ -200,6 +212,7 @@ def _stray_host(host: str, troubles: Troubles, problem: str) -> StrayHost:
     return StrayHost(host, info.state, problem, info.facts.engine.root_dir)
 
 
+@PLANNER.phase(required=["health_result"], optional=["__health_remedy", "__swarm_applications"])
 def report(play: Play) -> HealthResult:
     """Add the printed report, the failures and the statistic to the result of judge()."""
     result = play.required("result", HealthResult)
@@ -258,6 +271,11 @@ def _inventory_errors(result: HealthResult) -> list[str]:
     return errors
 
 
+@PLANNER.phase(
+    required=["__health_info", "__health_plan", "health_result"],
+    optional=["__health_again", "__health_diagnosis"],
+    ignored=["__health_archives"],
+)
 def remedy(play: Play) -> RepairPlan:
     """Plan the repairs in every swarm that has a leader."""
     repairs, troubles = RepairPlan(may_act=not play.needs_confirmation), _troubles(play)
@@ -275,6 +293,7 @@ def remedy(play: Play) -> RepairPlan:
     return repairs
 
 
+@PLANNER.phase(required=["__health_remedy", "__health_now"], scope=Scope.DELEGATING_HOST)
 def delegated_recheck(play: Play) -> RecheckPlan:
     """Just before a repair, leave out the managers that are reachable by now. Runs for the acting manager alone."""
     (actor,) = play.hosts
@@ -288,8 +307,13 @@ def expected_applications(play: Play) -> Expected:
     return expectations.compared_with_health(play, "info", "again")
 
 
+add_application_check(PLANNER, expected_applications, required=["__health_info"], optional=["__health_again"])
+
+
 def _broken_by_remedy(play: Play) -> list[str]:
     """The failures of the check that follows the repairs."""
+    if play.options_for(HealthOptions).remedy == "none":  # any results are those of an earlier run in this play
+        return []
     repairs = play.outcome("remedy", RepairPlan).value
     if repairs is None or not repairs.steps:
         return []

@@ -22,8 +22,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.history impo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.history import HistoryOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import NO_ANSWER, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import describe_states, swarms_of
 
+PLANNER = Planner()
 _ATTEMPTED = "read the history"
 _ANY_SWARM = "any"
 _ACTIONS = {"create": "created", "update": "changed", "remove": "REMOVED"}
@@ -46,6 +48,7 @@ class HistoryReport(Plan):
     json_lines: str = ""  #: the content of history_file
 
 
+@PLANNER.phase(required=["__history_info"])
 def plan(play: Play) -> HistoryPlan:
     """Choose one manager per swarm, or one host for the archive."""
     responding = [host for host in play.hosts if not play.infos[host].is_silent]
@@ -80,6 +83,10 @@ def _choose_log_readers(play: Play, responding: list[str]) -> HistoryPlan:
     return decided
 
 
+@PLANNER.phase(
+    required=["__history_info", "__history_plan", "__history_log"],
+    optional=["__history_other_taken", "__swarm_archive_taken"],
+)
 def report(play: Play) -> HistoryReport:
     """Print a table for each log."""
     decided, result = play.required("plan", HistoryPlan), HistoryReport()

@@ -13,6 +13,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import Absence, Visit
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import expectations
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import HealthResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.model import (
     NEW_TURNS,
@@ -39,8 +40,12 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.schedule
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.work import describe_work, require_work
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.maintain import MaintainOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Scope
+
+PLANNER = Planner()
 
 
+@PLANNER.phase(required=["health_result", "__health_info", "__maintain_packages"])
 def plan(play: Play) -> MaintainPlan:
     """Decide which nodes are maintained, and in which order."""
     options = play.options_for(MaintainOptions)
@@ -58,6 +63,7 @@ def plan(play: Play) -> MaintainPlan:
     return decided
 
 
+@PLANNER.phase(required=["__maintain_plan"], optional=["backup_result"])
 def rehearse(play: Play) -> RehearsalPlan:
     """Plan a test restore of each swarm's new archive, with the engine that its managers will get."""
     decided, steps = RehearsalPlan(), play.required("plan", MaintainPlan).nodes
@@ -75,6 +81,19 @@ def rehearse(play: Play) -> RehearsalPlan:
     return decided
 
 
+@PLANNER.phase(
+    required=["__maintain_plan"],
+    optional=[
+        "backup_result",
+        "__maintain_rehearsal",
+        "__maintain_rehearsed",
+        "__maintain_prepared",
+        "__maintain_begun",
+        "__maintain_ended",
+        "__maintain_containers",
+        "__maintain_checked",
+    ],
+)
 def proceed(play: Play) -> RoundPlan:
     """Allow the next round in the swarms in which nothing has failed, unless the time is up."""
     if is_out_of_time(play):
@@ -89,6 +108,16 @@ def proceed(play: Play) -> RoundPlan:
     return RoundPlan(hosts=[host for host, step in steps.items() if step.cluster_id not in stopped])
 
 
+@PLANNER.phase(
+    required=["__maintain_plan"],
+    optional=[
+        "__maintain_ended",
+        "__maintain_containers",
+        "__maintain_checked",
+        "__maintain_prepared",
+        "__maintain_begun",
+    ],
+)
 def inspect(play: Play) -> InspectionPlan:
     """Select the nodes that have just been maintained. They check the applications together with their managers."""
     steps = play.required("plan", MaintainPlan).nodes
@@ -109,6 +138,17 @@ def expected_applications(play: Play) -> Expected:
     return dataclasses.replace(expected, hosts=inspection.hosts, swarms=inspection.swarms)
 
 
+add_application_check(PLANNER, expected_applications, required=["__health_info"], optional=["__health_again"])
+add_application_check(
+    PLANNER,
+    expected_applications,
+    required=["__health_info", "__maintain_inspection"],
+    optional=["__health_again"],
+    names=("round_applications", "round_applications_again"),
+)
+
+
+@PLANNER.phase(required=["__maintain_plan", "__maintain_seen"], scope=Scope.HOST)
 def host_start(play: Play) -> StartPlan:
     """Restart a worker again if the swarm still lists it as down. On a manager, swarm_engine detects that itself."""
     (host,) = play.hosts
@@ -118,6 +158,7 @@ def host_start(play: Play) -> StartPlan:
     return StartPlan(engine_state="restarted" if is_down else "ready")
 
 
+@PLANNER.phase(required=["__maintain_plan", "__maintain_now"], optional=["__maintain_given_up"])
 def clean_up(play: Play) -> CleanupPlan:
     """Assign a manager to each node that is still in maintenance because its host became unreachable."""
     decided, steps = CleanupPlan(), play.required("plan", MaintainPlan).nodes
@@ -130,6 +171,20 @@ def clean_up(play: Play) -> CleanupPlan:
     return decided
 
 
+@PLANNER.phase(
+    required=["__maintain_plan", "__maintain_rehearsal", "__maintain_rehearsed", "__maintain_now", "__maintain_rest"],
+    optional=[
+        "backup_result",
+        "__maintain_prepared",
+        "__maintain_begun",
+        "__maintain_ended",
+        "__maintain_containers",
+        "__maintain_checked",
+        "ansible_failed_result",
+        "ansible_failed_task",
+        "__swarm_applications",
+    ],
+)
 def report(play: Play) -> MaintainReport:
     """Report the outcome for each node, and fail if anything failed or was skipped."""
     decided, options = play.required("plan", MaintainPlan), play.options_for(MaintainOptions)

@@ -15,7 +15,7 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.move import MoveResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat import delegation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining, node_changes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.manager_addresses import (
     address_traces,
@@ -33,9 +33,12 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.move_manager import MoveManagerOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import JoinEndpoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import single_manager_move
 
+PLANNER = Planner()
+add_application_check(PLANNER, required=["__move_manager_info"])
 #: Seconds to wait for a quorum after old addresses were added.
 _QUORUM_TIMEOUT = 120
 #: Seconds to wait for it when nothing was changed.
@@ -96,6 +99,7 @@ class Step:
         return not self.is_there or self.is_unfinished or bool(self.old or self.former)
 
 
+@PLANNER.phase(required=["__move_manager_info"])
 def choose(play: Play) -> SelectionPlan:
     """Select the managers to move, so that swarm_move can check those that are alone."""
     infos, named = play.latest("swarm_managers_group"), _named_hosts(play)
@@ -108,6 +112,7 @@ def choose(play: Play) -> SelectionPlan:
     return result
 
 
+@PLANNER.phase(required=["__move_manager_info", "__move_manager_preview"], ignored=["__swarm_later"])
 def plan(play: Play) -> SelectionPlan:
     """Describe the effects of the moves."""
     result, named = choose(play), _named_hosts(play)
@@ -144,11 +149,15 @@ def _describe_lone_move(result: SelectionPlan, play: Play, host: str) -> list[st
     return [intent] if intent else []
 
 
+@PLANNER.phase(
+    required=["__swarm_info", "__swarm_managers", "__swarm_after", "__swarm_unparked", "__move_manager_moved"]
+)
 def verify_alone(play: Play) -> Plan:
     """The report of roles/move_manager/tasks/alone.yml."""
     return single_manager_move.report(play)
 
 
+@PLANNER.phase(required=["__swarm_moving", "__swarm_info"], ignored=["__swarm_later"])
 def prepare(play: Play) -> PreparationPlan:
     """Restore the quorum with the old addresses, if several managers have lost theirs."""
     step = next_step(play, play.required("moving", CurrentMove).host)
@@ -163,6 +172,7 @@ def prepare(play: Play) -> PreparationPlan:
     )
 
 
+@PLANNER.phase(required=["__swarm_moving", "__swarm_info"], ignored=["__swarm_later"])
 def move(play: Play) -> MovePlan:
     """Demote the manager, and rejoin it at its new address."""
     host = play.required("moving", CurrentMove).host
@@ -188,6 +198,10 @@ def move(play: Play) -> MovePlan:
     return result
 
 
+@PLANNER.phase(
+    required=["__swarm_moving", "__swarm_info", "__swarm_prepare"],
+    optional=["__swarm_joined", "__swarm_replaced", "__swarm_released"],
+)
 def verify(play: Play) -> Plan:
     """Verify that the host is a manager at its new address, and that the old address is unused."""
     if play.check:
@@ -213,7 +227,7 @@ def _named_hosts(play: Play) -> list[str]:
     remedy = "Set move_manager_hosts to managers in the inventory"
     if patterns and not named:
         raise Refused("move managers", "move_manager_hosts matches no host", remedy)
-    if not named and delegation.delegates_of(play):
+    if not named and play.delegates:
         named = [play.hosts[0]]
     unknown = [host for host in named if host not in infos]
     if unknown:

@@ -13,8 +13,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies impor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import names_directory
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
 
-SETTINGS = ("copy", "fetch", "repository")
+PLANNER = Planner(settings=["copy", "fetch", "repository"])
 #: What Python 3.6 says about our modules, and what Ansible says about a Python that is too old for it.
 _OLD_PYTHON = ("future feature annotations is not defined", "requires a minimum of Python", "Ansible requires Python")
 
@@ -32,6 +33,7 @@ class CrashOutput:
     module_stderr: str | None = None
 
 
+@PLANNER.phase()
 def plan(play: Play) -> PreparePlan:
     """Give each host the optional programs that the configured copies and data backups need there."""
     decided = PreparePlan(steps={host: [] for host in play.hosts})
@@ -70,6 +72,7 @@ def _programs_of_data(play: Play) -> t.Iterator[tuple[str, str]]:
         yield "localhost", "rclone"
 
 
+@PLANNER.phase(required=["__prepare_installed"])
 def report(play: Play) -> Plan:
     """Report what was installed on each host, and fail if a host is not ready."""
     decided = Plan()

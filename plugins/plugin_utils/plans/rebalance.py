@@ -9,12 +9,17 @@ import dataclasses
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.rebalance import RebalanceResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.rebalance import RebalanceOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import report_swarms
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import swarms_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import as_typed
+
+PLANNER = Planner()
+add_application_check(PLANNER, required=["__rebalance_info"])
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -22,6 +27,7 @@ class RebalancePlan(Plan):
     steps: dict[str, str] = dataclasses.field(default_factory=dict)  #: the cluster ID for one manager of each swarm
 
 
+@PLANNER.phase(required=["__rebalance_info"])
 def plan(play: Play) -> RebalancePlan:
     """Choose one manager of each swarm."""
     options = play.options_for(RebalanceOptions)
@@ -35,6 +41,7 @@ def plan(play: Play) -> RebalancePlan:
     )
 
 
+@PLANNER.phase(required=["__rebalance_info", "__rebalance_outcome"])
 def report(play: Play) -> Plan:
     """Report the outcome for the services of each swarm."""
     outcomes = {host: with_progress(outcome) for host, outcome in play.outcomes("outcome", RebalanceResult).items()}

@@ -15,12 +15,16 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.recover impo
 from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settings import NetworkSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import network
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
-from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import ApplicationsPlan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import (
+    ApplicationsPlan,
+    add_application_check,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.recover_quorum import RecoverQuorumOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import (
     LEADERLESS,
     Swarm,
@@ -44,6 +48,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases impo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import report_rejoins
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import Baseline
 
+PLANNER = Planner()
 #: Seconds in which a running election usually ends.
 _ELECTION = 10
 _ONLY_STARTED = "Nothing was changed, apart from starting or unlocking engines"
@@ -94,6 +99,7 @@ class RecoveryReport(Plan):
     stats: RecoveryStats
 
 
+@PLANNER.phase(required=["__swarm_info"])
 def wake(play: Play) -> WakePlan:
     """Start stopped managers, unlock locked ones, and wait as long as the quorum may return by itself."""
     options, infos = play.options_for(RecoverQuorumOptions), play.latest("swarm_managers_group")
@@ -173,6 +179,10 @@ def _members(infos: HostInfos) -> HostInfos:
     return {host: info for host, info in sorted(infos.items()) if info.cluster_id and info.state not in apart}
 
 
+@PLANNER.phase(
+    required=["__swarm_info", "__swarm_later", "__swarm_wake"],
+    ignored=["__recover_quorum_preview", "__swarm_returning"],
+)
 def choose(play: Play) -> FirstChoice:
     """Name the survivor that plan() will choose, so that its raft store can be read for the plan."""
     recovery = plan(play)
@@ -182,6 +192,10 @@ def choose(play: Play) -> FirstChoice:
     return choice
 
 
+@PLANNER.phase(
+    required=["__swarm_info", "__swarm_later", "__swarm_wake", "__recover_quorum_preview"],
+    optional=["__swarm_returning"],
+)
 def plan(play: Play) -> RecoveryPlan:
     """Use the quorum if there is one. Otherwise choose a survivor and fence the other managers (docs/fencing.md)."""
     infos, starts = play.latest("swarm_managers_group"), play.required("wake", WakePlan)
@@ -331,6 +345,7 @@ def _intent(recovery: RecoveryPlan, *, joins: bool) -> str:
     return text
 
 
+@PLANNER.phase(required=["__recover_quorum_plan", "__recover_quorum_stopped"])
 def stopped(play: Play) -> Plan:
     """Verify that the engines of the other survivors have stopped, before a new cluster is forced."""
     hosts = play.required("plan", RecoveryPlan).stop
@@ -347,6 +362,26 @@ def expected_applications(play: Play) -> Expected:
     return Expected(swarms=[cluster_id], services=moved_in_outage(play), kinds=network.OF_THE_GOSSIP)
 
 
+add_application_check(PLANNER, expected_applications, required=["__swarm_info", "__recover_quorum_plan"])
+
+
+@PLANNER.phase(
+    required=[
+        "__swarm_info",
+        "__swarm_later",
+        "__swarm_managers",
+        "__swarm_after",
+        "__recover_quorum_plan",
+        "__recover_quorum_result",
+        "__swarm_workers",
+        "__swarm_wake",
+        "__swarm_unparked",
+        "__recover_quorum_ready",
+        "__swarm_applications",
+        "__swarm_outage_released",
+    ],
+    optional=["__swarm_joined", "__swarm_replaced", "__swarm_released", "__swarm_hosts"],
+)
 def report(play: Play) -> RecoveryReport:
     """Compare the swarm with its previous state, and fail if managers are missing."""
     recovery, result = play.required("plan", RecoveryPlan), play.outcome("result", CompletedRecovery).value

@@ -12,6 +12,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Match
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.other_runs import run_in_progress
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining, node_changes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.node_changes import NodeRef, node_refs
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.steps import (
@@ -26,9 +27,13 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info i
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.machines import machine_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.rejoin_manager import RejoinManagerOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import quorum_line
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import workloads_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import JoinEndpoint, Swarm
+
+PLANNER = Planner()
+add_application_check(PLANNER, required=["__rejoin_manager_info"])
 
 
 @dataclasses.dataclass(frozen=True)
@@ -52,6 +57,7 @@ class RollbackPlan(FinishPlan):
     release: str  #: the host's node ID if it has not left and its tasks are held
 
 
+@PLANNER.phase(required=["__rejoin_manager_info"], ignored=["__swarm_later"])
 def plan(play: Play) -> RejoinPlan:
     """Decide how the host rejoins, and through which manager."""
     options = play.options_for(RejoinManagerOptions)
@@ -89,11 +95,13 @@ def plan(play: Play) -> RejoinPlan:
     )
 
 
+@PLANNER.phase(required=["__rejoin_manager_plan"])
 def confirmation(play: Play) -> Plan:
     """Require confirmation, now that the checks have passed."""
     return Plan(intent=play.required("plan", RejoinPlan).pending_intent)
 
 
+@PLANNER.phase(required=["__rejoin_manager_plan", "__swarm_now"])
 def finish(play: Play) -> RollbackPlan:
     """Promote the host again if it was demoted but has not left."""
     planned, infos = play.required("plan", RejoinPlan), play.host_infos("now")
@@ -108,6 +116,10 @@ def finish(play: Play) -> RollbackPlan:
     )
 
 
+@PLANNER.phase(
+    required=["__rejoin_manager_plan", "__rejoin_manager_demoted", "__swarm_now", "__swarm_changed", "__swarm_end"],
+    optional=["__swarm_joined", "__swarm_replaced", "__swarm_released"],
+)
 def report(play: Play) -> Plan:
     """Report whether the host is a manager again, and the state of the quorum."""
     target, end = play.options_for(RejoinManagerOptions).host, delegated_info(play, "end")

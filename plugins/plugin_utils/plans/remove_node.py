@@ -15,18 +15,22 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import services_with_data_on
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import node_changes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.steps import FinishPlan, NodeUpdate, delegated_info
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import swarms
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.remove_node import RemoveNodeOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import quorum_line
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import (
     SITE_PREFIX,
     shared_volumes,
     workloads_of,
 )
+
+PLANNER = Planner()
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -43,6 +47,7 @@ class RemovalPlan(Plan):
     pending_intent: str = ""  #: to be confirmed after the role's checks
 
 
+@PLANNER.phase(required=["__remove_node_info"])
 def plan(play: Play) -> RemovalPlan:
     """Find the node, the manager that removes it, and the host that must leave."""
     options, infos = play.options_for(RemoveNodeOptions), play.infos
@@ -87,11 +92,13 @@ def plan(play: Play) -> RemovalPlan:
     return result
 
 
+@PLANNER.phase(required=["__remove_node_plan"])
 def confirmation(play: Play) -> Plan:
     """Require confirmation, now that the checks have passed."""
     return Plan(intent=play.required("plan", RemovalPlan).pending_intent)
 
 
+@PLANNER.phase(required=["__remove_node_plan", "__remove_node_demoted", "__swarm_now"])
 def finish(play: Play) -> FinishPlan:
     """Remove the node if its host has left. Otherwise restore its role and availability."""
     planned = play.required("plan", RemovalPlan)
@@ -106,6 +113,9 @@ def finish(play: Play) -> FinishPlan:
     return FinishPlan(host=planned.through, nodes=updates)
 
 
+@PLANNER.phase(
+    required=["__remove_node_plan", "__remove_node_demoted", "__remove_node_left", "__swarm_changed", "__swarm_end"]
+)
 def report(play: Play) -> Plan:
     """Report whether the node was removed, and the state of the quorum."""
     planned, end = play.required("plan", RemovalPlan), delegated_info(play, "end")
@@ -184,3 +194,6 @@ def _intent(name: str, removal: RemovalPlan, infos: HostInfos) -> str:
 def expected_applications(play: Play) -> Expected:
     removed = [node.id for node in play.required("plan", RemovalPlan).nodes]
     return expectations.after_drain(play, removed, allow_stranded=play.options_for(RemoveNodeOptions).allow_stranded)
+
+
+add_application_check(PLANNER, expected_applications, required=["__remove_node_info", "__remove_node_plan"])

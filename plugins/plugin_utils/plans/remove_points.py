@@ -15,6 +15,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import L
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import RemovedPoints
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.remove_points import RemovePointsOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
+
+PLANNER = Planner()
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -22,6 +25,7 @@ class Request(Plan):
     ids: list[str]
 
 
+@PLANNER.phase()
 def begin(play: Play) -> Request:
     """Accept only IDs: a time or C(latest) could mean another point in the confirmed run than in its plan."""
     given = parse_list(play.options_for(RemovePointsOptions).ids, names=True)
@@ -33,6 +37,7 @@ def begin(play: Play) -> Request:
     return Request(ids=ids)
 
 
+@PLANNER.phase(required=["__remove_points_preview"])
 def plan(play: Play) -> Plan:
     ids, preview = begin(play).ids, play.required("preview", RemovedPoints)
     if not ids:
@@ -50,6 +55,7 @@ def plan(play: Play) -> Plan:
     return Plan(lines=lines, intent=f"{_counted(len(doomed))} will be deleted, which cannot be undone.")
 
 
+@PLANNER.phase(required=["__remove_points_removed"])
 def summary(play: Play) -> Plan:
     result = play.required("removed", RemovedPoints)
     lines = [f"Removed recovery point {identifier}" for identifier in result.removed]

@@ -23,17 +23,19 @@ from ansible_collections.quorate.swarm.plugins.module_utils.moment import days_s
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import ArchiveListing
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchiveInfo, BackupInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.ca import CaResult, RootCa
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import Destination, copy_plan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.failed_results import if_returned
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.renew_trust import RenewTrustOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm, hosts_of, strays, swarms_of
 
+PLANNER = Planner(settings=["copy"])
+add_application_check(PLANNER, required=["__renew_trust_info"])
 _ATTEMPTED = "renew the root CA, the join tokens and the unlock key"
-#: Entry points of the role swarm whose settings this plan reads, in addition to the common ones.
-SETTINGS = ("copy",)
 #: Seconds by which the certificate of a root CA may be dated before its creation.
 _BACKDATED = 360
 
@@ -57,6 +59,7 @@ class ArchivesPlan(Plan):
     backup: bool  #: whether to take a backup, because a swarm has no archive with its current keys
 
 
+@PLANNER.phase(required=["__renew_trust_info"])
 def plan(play: Play) -> RenewalPlan:
     """Check that every node is available, and select the swarms to renew."""
     swarms = swarms_of(play.infos)
@@ -89,6 +92,7 @@ def plan(play: Play) -> RenewalPlan:
     return result
 
 
+@PLANNER.phase(required=["__renew_trust_made", "__renew_trust_now"])
 def prove(play: Play) -> Plan:
     """Verify that every node certificate and both join tokens belong to the current root CA."""
     result = Plan()
@@ -110,6 +114,7 @@ def prove(play: Play) -> Plan:
     return result
 
 
+@PLANNER.phase(required=["__renew_trust_now"])
 def places(play: Play) -> ListingPlan:
     """Assign the entries of swarm_copies to the managers. One manager is enough for an entry with a named host."""
     managers = [host for host, info in play.host_infos("now").items() if info.state == "manager"]
@@ -119,6 +124,7 @@ def places(play: Play) -> ListingPlan:
     )
 
 
+@PLANNER.phase(required=["__renew_trust_made", "__renew_trust_now", "__renew_trust_listed", "__renew_trust_copies"])
 def archives(play: Play) -> ArchivesPlan:
     """List the archives and copies that contain old keys, and decide whether to take a backup."""
     result = ArchivesPlan(backup=False)

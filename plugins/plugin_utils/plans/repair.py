@@ -12,6 +12,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.results.repair import RepairResult, WorkerIdentities
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining, node_changes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.node_changes import NodeRef
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.steps import JoinStep
@@ -19,6 +20,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.successor_data
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.repair import RepairOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import shared_volumes, workloads_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import (
     JoinEndpoint,
@@ -46,6 +48,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.diagnosing im
     swarms_of_keys,
 )
 
+PLANNER = Planner()
 _RECOVER = "Bring the other managers back, or run: ansible-playbook quorate.swarm.recover_quorum"
 
 
@@ -108,6 +111,7 @@ class RepairReport(Plan):
     stats: RepairStats
 
 
+@PLANNER.phase(required=["__repair_info"])
 def begin(play: Play) -> DiagnosisPlan:
     """Decide which hosts are diagnosed, and with which swarm's keys."""
     keys_of, hosts = swarms_of_keys(play), {}
@@ -118,6 +122,7 @@ def begin(play: Play) -> DiagnosisPlan:
     return DiagnosisPlan(hosts=hosts)
 
 
+@PLANNER.phase(required=["__repair_info", "__repair_diagnosis", "__repair_archives"])
 def select(play: Play) -> RepairPlan:
     """Choose the repair, so that its checks can run before the plan is shown."""
     cluster_id, diagnoses = _damaged_swarm(play)
@@ -193,6 +198,10 @@ def _best_manager(choice: Choice, diagnoses: Diagnoses) -> str:
     return max(managers, key=lambda host: progress(diagnoses[host]))
 
 
+@PLANNER.phase(
+    required=["__repair_info", "__repair_diagnosis", "__repair_archives", "__repair_identified", "__repair_preview"],
+    ignored=["__swarm_later"],
+)
 def plan(play: Play) -> RepairPlan:
     """Show the damage, the repair and the loss."""
     result, diagnoses = select(play), _damaged_swarm(play)[1]
@@ -372,12 +381,14 @@ def _planned(play: Play) -> RepairPlan:
     return play.required("plan", RepairPlan)
 
 
+@PLANNER.phase(required=["__repair_plan", "__repair_stopped"])
 def stopped(play: Play) -> Plan:
     """Verify that the other managers have stopped."""
     causes = fencing.stop_failures(_planned(play).stop, play.outcomes("stopped", object))
     return Plan(failures=[f"Could not stop the engine of {host}: {cause}." for host, cause in causes.items()])
 
 
+@PLANNER.phase(required=["__repair_plan"], optional=["__swarm_joined"])
 def joined(play: Play) -> Plan:
     """Verify that the second manager of a rescue has joined."""
     causes = {host: joining.join_failure(play, host) for host in t.cast(Rescue, _planned(play).rescue).joining}
@@ -388,6 +399,7 @@ def joined(play: Play) -> Plan:
     )
 
 
+@PLANNER.phase(required=["__repair_plan", "__repair_of_workers", "__repair_of_members", "__repair_alone"])
 def repaired(play: Play) -> Plan:
     """Report each repair at once, because a later step may fail."""
     planned, result = _planned(play), Plan()
@@ -430,6 +442,24 @@ def expected_applications(play: Play) -> Expected:
     return Expected(swarms=[_planned(play).choice.cluster_id], services=moved_in_outage(play))
 
 
+add_application_check(PLANNER, expected_applications, required=["__repair_info", "__repair_plan"])
+
+
+@PLANNER.phase(
+    required=[
+        "__swarm_info",
+        "__swarm_later",
+        "__swarm_managers",
+        "__swarm_after",
+        "__swarm_workers",
+        "__swarm_unparked",
+        "__swarm_outage_released",
+        "__repair_plan",
+        "__repair_alone",
+        "__repair_checked",
+    ],
+    optional=["__swarm_joined", "__swarm_replaced", "__swarm_released"],
+)
 def report(play: Play) -> RepairReport:
     """Report the swarm's status, and fail if nodes are missing, damaged or unchecked."""
     planned, alone = _planned(play), play.outcome("alone", RepairResult).value

@@ -18,6 +18,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.object_names
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import BackupInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.bring_back import BringBackResult, Entry
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.commands import needs_service_environment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.lost_swarm import DataPlan, DataRestored, chosen_point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
@@ -25,17 +26,19 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.succession import Succession
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.replay import ReplayOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import recreation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.recreation import Preview, RecreationPlan, name_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import as_typed
 
-SETTINGS = ("data",)
+PLANNER = Planner(settings=["data"])
 _ATTEMPTED = "replay an archive"
 _STUCK = (
     "Provide what the service needs (for a missing node, see replay_nodes) and run again, or list it in replay_except."
 )
 
 
+@PLANNER.phase(required=["__swarm_info", "__swarm_point"])
 def choose(play: Play) -> RecreationPlan:
     """Choose the manager that gets the archive and creates the objects."""
     chosen = chosen_point(play)
@@ -49,6 +52,7 @@ def choose(play: Play) -> RecreationPlan:
     return decided
 
 
+@PLANNER.phase(required=["__swarm_info", "__swarm_point", "__swarm_specs"])
 def plan(play: Play) -> RecreationPlan:
     """Add the data of a recovery point to that choice."""
     decided, chosen = choose(play), chosen_point(play)
@@ -103,6 +107,10 @@ def _replayed_services(point: Point, options: ReplayOptions) -> set[str]:
     return {name for name in point.services if (not only or is_among(name, only)) and not is_among(name, but)}
 
 
+@PLANNER.phase(
+    required=["__swarm_plan", "__swarm_found"],
+    optional=["__swarm_archive_taken", "swarm_archive_here", "__swarm_data_checked"],
+)
 def ask(play: Play) -> Preview:
     """List what will be restored, created, changed and left out, and ask for confirmation."""
     preview, data = _preview(play), play.required("plan", RecreationPlan).data
@@ -117,6 +125,7 @@ def ask(play: Play) -> Preview:
     return preview
 
 
+@PLANNER.phase(required=["__swarm_plan", "__swarm_data_restored"])
 def data_restored(play: Play) -> DataRestored:
     """Report the restored data. A host that fails ends the run; a single copy that fails holds back its services."""
     return play.required("plan", RecreationPlan).data.restored(play)
@@ -181,6 +190,10 @@ def _intent(found: BringBackResult, *, start: bool) -> str:
     return " ".join([*sentences, *recreation.unfinished_work(found)])
 
 
+@PLANNER.phase(
+    required=["__swarm_plan", "__swarm_asked", "__swarm_made"],
+    optional=["__swarm_archive_taken", "__swarm_data_outcome"],
+)
 def report(play: Play) -> Plan:
     """Report the objects, and fail for data that was not restored."""
     asked = play.outcome("asked", Preview).value
@@ -208,3 +221,8 @@ def _object_report(play: Play, held_back: t.Container[str]) -> Plan:
 
 def expected_applications(play: Play) -> Expected:
     return recreation.expected_applications(play)
+
+
+add_application_check(
+    PLANNER, expected_applications, required=["__swarm_info", "__swarm_plan", "__swarm_found", "__swarm_made"]
+)

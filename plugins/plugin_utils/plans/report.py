@@ -34,9 +34,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.output.status_page i
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.report import ReportOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import quorum_summary
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans.history import brief
 
+PLANNER = Planner()
 _DAY = 86400
 #: The length of the backup timeline and its ticks, in days before now.
 _BACKUP_DAYS, _TICKS = 30, (30, 21, 14, 7, 0)
@@ -59,6 +61,7 @@ class ReportPlan(Plan):
     stats: ReportStats | None = None
 
 
+@PLANNER.phase(required=["health_result", "__report_history"])
 def plan(play: Play) -> ReportPlan:
     """Lay out the page, and say where it will be written."""
     result, options = play.required("health_result", HealthResult), play.options_for(ReportOptions)

@@ -32,8 +32,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_setti
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import network
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data import LEFT_DATA
-from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import ApplicationsPlan
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat import delegation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import (
+    ApplicationsPlan,
+    add_application_check,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.commands import needs_service_environment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.lost_swarm import (
     DataPlan,
@@ -48,6 +50,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.restore import RestoreOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import LEADERLESS, swarms_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.timeline import Phase, timeline
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import fencing, merged_nodes, parking, replacements
@@ -58,7 +61,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_repo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import Baseline, object_names
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import as_typed
 
-SETTINGS = ("data",)
+PLANNER = Planner(settings=["data"])
 #: Stands for the ID of a swarm where all keys of the escrow are tried.
 ANY = "any"
 #: Fields of a service that a restore changes itself, to keep tasks on their nodes.
@@ -145,7 +148,7 @@ def _host(play: Play) -> str:
     """The host to restore on: restore_host, the only host of the play, or the one that replaces the archived manager."""
     if request := play.outcome("begin", RestoreRequest).value:
         return request.host
-    in_play = [host for host in play.hosts if host not in delegation.delegates_of(play)]
+    in_play = [host for host in play.hosts if host not in play.delegates]
     if not _options(play).host and len(in_play) == 1:
         return in_play[0]
     if not _options(play).host and (chosen := chosen_point(play)):
@@ -153,16 +156,19 @@ def _host(play: Play) -> str:
     return host_names.matching([_options(play).host.strip()], in_play)[0]
 
 
+@PLANNER.phase()
 def mark(play: Play) -> Plan:
     """Decide nothing: the time of this plan starts a phase of the timeline."""
     return Plan()
 
 
+@PLANNER.phase(required=["__restore_info"], ignored=["__restore_begin", "__restore_point"])
 def lost(play: Play) -> LostSwarms:
     """Name the swarms that the recovery point may belong to."""
     return LostSwarms(swarms=_lost_swarms(play))
 
 
+@PLANNER.phase(required=["__restore_info", "__restore_point"], ignored=["__restore_begin"])
 def begin(play: Play) -> RestoreRequest:
     """Validate the options before the archive is fetched."""
     options, site, host = _options(play), play.site, _host(play)
@@ -192,7 +198,7 @@ def begin(play: Play) -> RestoreRequest:
 def _host_problem(play: Play, host: str) -> str:
     if not host:
         return "no host is named"
-    if host not in play.infos or host in delegation.delegates_of(play):
+    if host not in play.infos or host in play.delegates:
         return f"{host} is not a manager or worker of this run"
     return f"{host}: {play.infos[host].why}" if play.infos[host].is_silent else ""
 
@@ -205,6 +211,9 @@ def _lost_swarms(play: Play) -> list[str]:
     return [swarm.cluster_id for swarm in swarms_of(play.infos) if not swarm.host and swarm.cluster_id != own]
 
 
+@PLANNER.phase(
+    required=["__restore_info", "__restore_point", "__restore_begin", "__restore_archive", "__swarm_storage"]
+)
 def compare(play: Play) -> Comparison:
     """Check whether the host already is the archived manager, so that there is nothing to restore."""
     options, host, archive = _options(play), _host(play), _archive(play)
@@ -306,6 +315,10 @@ def _archive_name(play: Play) -> str:
     return os.path.basename(_archive(play).path) if given in ("", "latest") else given
 
 
+@PLANNER.phase(
+    required=["__restore_info", "__restore_begin", "__restore_archive", "__restore_compare", "__restore_checked"],
+    optional=["__swarm_data_checked", "__swarm_returning"],
+)
 def plan(play: Play) -> RestorePlan:
     """Check that the archive can be restored, and that no other manager of its swarm can be running."""
     comparison = play.required("compare", Comparison)
@@ -353,6 +366,7 @@ def _add_data(restore: RestorePlan, play: Play, data: DataPlan) -> None:
         restore.intent = f"{restore.intent} The data above will be restored first.".strip()
 
 
+@PLANNER.phase(required=["__restore_compare", "__swarm_data_restored"])
 def data_restored(play: Play) -> DataRestored:
     """Report the restored data. A host that fails ends the run; a single copy that fails is left to the report."""
     return play.required("compare", Comparison).data.restored(play)
@@ -486,6 +500,7 @@ def _trust_lines(play: Play, restored: RestoreResult) -> list[str]:
     ]
 
 
+@PLANNER.phase(required=["__restore_begin", "__restore_differences"])
 def resume(play: Play) -> Plan:
     """Refuse to take a running swarm for the result of an earlier run, unless it has the objects of restore_at."""
     different = [
@@ -527,6 +542,28 @@ def expected_applications(play: Play) -> Expected:
     )
 
 
+add_application_check(PLANNER, expected_applications, required=["__restore_info", "__restore_plan", "__restore_result"])
+
+
+@PLANNER.phase(
+    required=[
+        "__swarm_info",
+        "__swarm_later",
+        "__swarm_managers",
+        "__swarm_after",
+        "__swarm_workers",
+        "__swarm_unparked",
+        "__restore_begin",
+        "__restore_archive",
+        "__restore_compare",
+        "__restore_plan",
+        "__restore_result",
+        "__restore_expected",
+        "__swarm_applications",
+        "__swarm_outage_released",
+    ],
+    optional=["__swarm_joined", "__swarm_replaced", "__swarm_released", "__swarm_data_outcome"],
+)
 def report(play: Play) -> RestoreReport:
     """Compare the swarm with the archive, and fail if nodes are missing or expectations are not met."""
     restore, result = play.required("plan", RestorePlan), play.outcome("result", CompletedRestore).value
@@ -591,6 +628,23 @@ def _caveats(play: Play, restore: RestorePlan) -> t.Iterator[str]:
         )
 
 
+@PLANNER.phase(
+    required=[
+        "__restore_start",
+        "__restore_begin",
+        "__restore_compare",
+        "__restore_plan",
+        "__restore_result",
+        "__swarm_wake",
+        "__swarm_managers",
+        "__swarm_workers",
+        "__swarm_hosts",
+        "__swarm_unparked",
+        "__restore_checking",
+        "__restore_expecting",
+        "__restore_report",
+    ]
+)
 def times(play: Play) -> Plan:
     """Account for the time of the whole run."""
 

@@ -15,7 +15,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import restored_point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
-from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import ApplicationsPlan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import (
+    ApplicationsPlan,
+    add_application_check,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import restoring
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.copy_choice import CopyChoice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import SwarmData
@@ -33,9 +36,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.unfinished_rest
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.restore_data import RestoreDataOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import recreation
 
-SETTINGS = ("data",)
+PLANNER = Planner(settings=["data"])
 _RUN_AGAIN = "The services stay stopped until you run the same command again, or with restore_data_cancel=true."
 
 
@@ -89,6 +93,7 @@ def _selectors(play: Play) -> list[Selector]:
     return selectors
 
 
+@PLANNER.phase(required=["__restore_data_info"], ignored=["__restore_data_settings"])
 def begin(play: Play) -> Request:
     """Validate the options, refuse to overlap with another run, and choose a manager."""
     options = play.options_for(RestoreDataOptions)
@@ -109,6 +114,10 @@ def _unfinished(play: Play, swarm: SwarmData) -> UnfinishedRestores:
     return UnfinishedRestores(swarm, {host: result.staged for host, result in results.items() if result})
 
 
+@PLANNER.phase(
+    required=["__restore_data_info", "__restore_data_staged", "__restore_data_point"],
+    ignored=["__restore_data_settings"],
+)
 def plan(play: Play) -> RestoreDataPlan:
     """Decide which host gets which data, and which services stop for it."""
     swarm, chosen = SwarmData(play, recreation.only_swarm(play, ATTEMPTED)), play.required("point", ChosenPoint)
@@ -166,6 +175,7 @@ def _refuse_dumps_of_subpaths(swarm: SwarmData, point: Point, targets: t.Iterabl
             raise Refused(ATTEMPTED, cause, remedy)
 
 
+@PLANNER.phase(required=["__restore_data_plan", "__restore_data_checked"])
 def ask(play: Play) -> Plan:
     """Show what the hosts would do, and ask for confirmation."""
     planned = play.required("plan", RestoreDataPlan)
@@ -176,6 +186,7 @@ def ask(play: Play) -> Plan:
     return Plan(lines=[*planned.description, *checked.lines], intent=intent)
 
 
+@PLANNER.phase(required=["__restore_data_plan", "__restore_data_downloaded", "__restore_data_reserved"])
 def downloaded(play: Play) -> Plan:
     """Go on only if every host has all its data at hand, and is reserved for this run."""
     planned = play.required("plan", RestoreDataPlan)
@@ -189,6 +200,14 @@ def _last_move(play: Play) -> str:
     return "moved_again" if play.outcomes("moved_again", DataRestoreResult) else "restored"
 
 
+@PLANNER.phase(
+    required=[
+        "__restore_data_plan",
+        "__restore_data_restored",
+        "__restore_data_stopped_again",
+        "__restore_data_moved_again",
+    ]
+)
 def replaced(play: Play) -> Plan:
     """Start no task unless all data is in place."""
     planned, stopped = play.required("plan", RestoreDataPlan), play.outcome("stopped_again", DataServicesResult)
@@ -212,6 +231,15 @@ def expected_applications(play: Play) -> Expected:
     return Expected(swarms=[cluster_id], services=names)
 
 
+add_application_check(
+    PLANNER, expected_applications, required=["__restore_data_info", "__restore_data_begin", "__restore_data_plan"]
+)
+
+
+@PLANNER.phase(
+    required=["__restore_data_plan", "__restore_data_restored", "__restore_data_moved_again", "__restore_data_started"],
+    optional=["__swarm_applications"],
+)
 def report(play: Play) -> Plan:
     """Report what was restored, where the previous data is, and whether the services run."""
     planned, started = play.required("plan", RestoreDataPlan), play.outcome("started", DataServicesResult)
@@ -233,6 +261,7 @@ def report(play: Play) -> Plan:
     return summary
 
 
+@PLANNER.phase(required=["__restore_data_info", "__restore_data_staged"], ignored=["__restore_data_settings"])
 def cancel(play: Play) -> CancelPlan:
     """Decide which data gets its previous content back, and where the stopped services start."""
     swarm = SwarmData(play, recreation.only_swarm(play, ATTEMPTED))
@@ -262,6 +291,7 @@ def cancel(play: Play) -> CancelPlan:
     return planned
 
 
+@PLANNER.phase(required=["__restore_data_reverted"])
 def reverted(play: Play) -> Plan:
     """Start no task while any data is half replaced."""
     failures = _host_failures(play, "reverted")
@@ -273,6 +303,7 @@ def _host_failures(play: Play, name: str) -> list[str]:
     return [f"{host}: {each.cause or 'the host did not answer'}." for host, each in outcomes if each.value is None]
 
 
+@PLANNER.phase(required=["__restore_data_plan", "__restore_data_discarded", "__swarm_applications"])
 def cancelled(play: Play) -> Plan:
     """Report which data is in place, and whether the services run."""
     planned = play.required("plan", CancelPlan)

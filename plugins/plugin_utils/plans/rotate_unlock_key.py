@@ -10,19 +10,21 @@ every manager's key file is verified. The escrow therefore shows the next run ho
 from __future__ import annotations
 
 import dataclasses
-import functools
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.delegated_rotation import delegated
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.rotation import Rotation, rotations_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.rotate_unlock_key import (
     RotateUnlockKeyOptions,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import report_swarms
 
+PLANNER = Planner()
+add_application_check(PLANNER, required=["__rotate_unlock_key_info"])
 #: Seconds to wait for a leader, and for a manager to adopt a new key.
 WAIT = 60
 
@@ -85,6 +87,7 @@ class RotationReport(Plan):
     stats: RotationStats | None = None
 
 
+@PLANNER.phase(required=["__rotate_unlock_key_info"])
 def plan(play: Play) -> RotationPlan:
     """Select the managers that take part."""
     if not play.has_escrow:
@@ -98,6 +101,10 @@ def plan(play: Play) -> RotationPlan:
     return result
 
 
+@PLANNER.phase(
+    required=["__rotate_unlock_key_info", "__rotate_unlock_key_before"],
+    ignored=["__rotate_unlock_key_made", "__rotate_unlock_key_retired", "__unlock_key_escrow_saved"],
+)
 def change(play: Play, *, resume: bool = True) -> ChangePlan:
     """Decide whether to change each key. With C(resume), an interrupted rotation is completed instead."""
     result = ChangePlan(proofs={})
@@ -113,6 +120,15 @@ def change(play: Play, *, resume: bool = True) -> ChangePlan:
     return result
 
 
+@PLANNER.phase(
+    required=[
+        "__rotate_unlock_key_info",
+        "__rotate_unlock_key_before",
+        "__rotate_unlock_key_made",
+        "__rotate_unlock_key_proof",
+    ],
+    ignored=["__rotate_unlock_key_retired", "__unlock_key_escrow_saved"],
+)
 def retire(play: Play) -> RetirementPlan:
     """Retire the older keys of each swarm in which every manager has verified the current key."""
     return RetirementPlan(
@@ -124,6 +140,16 @@ def retire(play: Play) -> RetirementPlan:
     )
 
 
+@PLANNER.phase(
+    required=[
+        "__rotate_unlock_key_info",
+        "__rotate_unlock_key_before",
+        "__rotate_unlock_key_made",
+        "__rotate_unlock_key_proof",
+        "__rotate_unlock_key_retired",
+    ],
+    optional=["__unlock_key_escrow_saved"],
+)
 def report(play: Play) -> RotationReport:
     """Report the result for each swarm."""
     options = play.options_for(RotateUnlockKeyOptions)
@@ -143,13 +169,6 @@ def report(play: Play) -> RotationReport:
         failures=summary.failures,
         stats=RotationStats(good=not summary.failures, swarms=swarm_stats),
     )
-
-
-delegated_plan = delegated(plan)
-# After a restore, the escrow has unretired keys of the lost swarm. They do not indicate an interrupted rotation.
-delegated_change = delegated(functools.partial(change, resume=False))
-delegated_retire = delegated(retire)
-delegated_report = delegated(report)
 
 
 def _choose_change(play: Play, rotation: Rotation, *, resume: bool) -> tuple[KeyChange | None, str]:

@@ -15,7 +15,9 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import OMIT
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.schedule import ScheduleOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
 
+PLANNER = Planner()
 #: Seconds of random delay for a timer that fires at most once an hour. A more frequent one would skip runs with it.
 RANDOM_DELAY = 900
 #: The least seconds that a data backup keeps for the steps before and after the work of the nodes.
@@ -121,6 +123,7 @@ class _ControlHost:
     locks: str  #: the flock commands of the schedules that are installed
 
 
+@PLANNER.phase(required=["__schedule_paths", "__schedule_calendar", "__schedule_locks"])
 def plan(play: Play) -> SchedulePlan:
     """Decide for each host whether to install a timer or a cron job, and what to remove."""
     options, result = play.options_for(ScheduleOptions), SchedulePlan()

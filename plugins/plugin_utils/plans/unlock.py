@@ -16,11 +16,13 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock impor
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.failed_results import if_returned
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.unlock import UnlockOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import LEADERLESS, swarms_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage import (
     has_outage_holds,
@@ -28,6 +30,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage impo
     moved_in_outage,
 )
 
+PLANNER = Planner()
 #: Seconds to wait for a leader. With one of three managers missing, it took up to 34.
 WAIT = 60
 
@@ -114,6 +117,7 @@ class SwarmStatus:
         ]
 
 
+@PLANNER.phase(required=["__unlock_info"])
 def plan(play: Play) -> UnlockPlan:
     """Select the managers that are locked or have no leader."""
     selected = {host: info for host, info in sorted(play.infos.items()) if info.state in ("locked", *LEADERLESS)}
@@ -126,6 +130,7 @@ def plan(play: Play) -> UnlockPlan:
     return UnlockPlan(lines=lines, steps=steps, hold_tasks=[host for host in steps if steps[host] in without_quorum])
 
 
+@PLANNER.phase(required=["__unlock_info", "__unlock_tried"], ignored=["__unlock_waited", "__unlock_restarted"])
 def wait(play: Play) -> WaitPlan:
     """Decide how long each manager waits for a leader.
 
@@ -139,6 +144,7 @@ def wait(play: Play) -> WaitPlan:
     return WaitPlan(steps=steps)
 
 
+@PLANNER.phase(required=["__unlock_info", "__unlock_tried", "__unlock_waited"], ignored=["__unlock_restarted"])
 def follow_up(play: Play) -> FollowUpPlan:
     """Select the engines to restart and the managers to check, now that the wait is over."""
     tried, waited = _unlock_statuses(play, "tried"), _unlock_statuses(play, "waited")
@@ -162,12 +168,24 @@ def follow_up(play: Play) -> FollowUpPlan:
     )
 
 
+@PLANNER.phase(required=["__unlock_checked"])
 def complete(play: Play) -> CompletionPlan:
     """Select the managers on which the check found an unfinished restart."""
     results = {host: outcome.read_as(EngineResult) for host, outcome in play.outcomes("checked", EngineResult).items()}
     return CompletionPlan(hosts=[host for host, result in results.items() if result.healed or _started(result)])
 
 
+@PLANNER.phase(
+    required=[
+        "__unlock_info",
+        "__unlock_tried",
+        "__unlock_waited",
+        "__unlock_restarted",
+        "__unlock_checked",
+        "__unlock_completed",
+        "__unlock_outage_released",
+    ]
+)
 def report(play: Play) -> Plan:
     """Report on each swarm and host. A locked manager, or a swarm without a quorum, is a failure."""
     statuses = _host_statuses(play)
@@ -191,6 +209,9 @@ def report(play: Play) -> Plan:
 
 def expected_applications(play: Play) -> Expected:
     return Expected(services=moved_in_outage(play))
+
+
+add_application_check(PLANNER, expected_applications, required=["__unlock_info"])
 
 
 def _restart_impact(infos: HostInfos) -> list[str]:

@@ -32,8 +32,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics impor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.verify_backup import VerifyBackupOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Scope
 
-SETTINGS = ("data",)
+PLANNER = Planner(settings=["data"])
 
 
 @dataclasses.dataclass(frozen=True)
@@ -105,6 +106,7 @@ class VerifyReport(Plan):
     records: list[VerificationRecord] = dataclasses.field(default_factory=list)  #: to add to the repository
 
 
+@PLANNER.phase(required=["__verify_backup_points", "__verify_backup_listed"])
 def plan(play: Play) -> VerifyPlan:
     """Select the archives that each host verifies."""
     points = _point_verification(play)
@@ -151,12 +153,14 @@ def _select(play: Play, host: str, outcome: Outcome[ArchiveListing]) -> list[str
     return selected
 
 
+@PLANNER.phase(required=["__verify_backup_manifest"], scope=Scope.HOST)
 def host_keys(play: Play) -> KeysPlan:
     """Select the unlock keys for one archive. Without a manifest its swarm is unknown, so all keys are tried."""
     manifest = play.required("manifest", BackupInfo).archives[0].manifest
     return KeysPlan(escrow_cluster_id=manifest.cluster.id if manifest else "any")
 
 
+@PLANNER.phase(required=["__verify_backup_points", "__verify_backup_found", "__verify_backup_tried"])
 def report(play: Play) -> VerifyReport:
     """Report which archives are good, and what each test restore produced."""
     level, results = play.options_for(VerifyBackupOptions).level, list(_verifications(play))

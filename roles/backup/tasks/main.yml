@@ -20,7 +20,6 @@
 - name: Choose one manager of each swarm
   quorate.swarm.swarm_plan:
     operation: backup
-    seen: [__backup_info]
   register: __backup_plan
   run_once: true
 
@@ -70,15 +69,13 @@
     tasks_from: applications/check.yml
   vars:
     swarm_operation: backup
-    swarm_seen: [__backup_info, __backup_plan]
+    swarm_first_info: __backup_info
   when: "'cold' in __backup_plan.methods.values()"
 
 - name: Report the result for each swarm
   quorate.swarm.swarm_plan:
     operation: backup
     phase: report
-    seen: [__backup_info, __backup_handed_over, __backup_made, swarm_copies_taken, swarm_copies_made,
-           __swarm_applications]
   register: backup_result
   run_once: true
 

@@ -21,7 +21,6 @@
 - name: Select the data
   quorate.swarm.swarm_plan:
     operation: backup_data
-    seen: [__backup_data_info, __backup_data_settings]
   register: __backup_data_plan
   run_once: true
 
@@ -38,7 +37,6 @@
   quorate.swarm.swarm_plan:
     operation: backup_data
     phase: transfers
-    seen: [__backup_data_info, __backup_data_settings, __backup_data_plan, __backup_data_opened]
   register: __backup_data_transfers
   run_once: true
 
@@ -82,8 +80,6 @@
   quorate.swarm.swarm_plan:
     operation: backup_data
     phase: manifests
-    seen: [__backup_data_info, __backup_data_settings, __backup_data_plan, __backup_data_opened, __backup_data_archived,
-           __backup_data_fetched, __backup_data_saved]
   register: __backup_data_manifests
   run_once: true
 
@@ -103,14 +99,12 @@
     tasks_from: applications/check.yml
   vars:
     swarm_operation: backup_data
-    swarm_seen: [__backup_data_info, __backup_data_plan]
+    swarm_first_info: __backup_data_info
 
 - name: Report the recovery point of each swarm
   quorate.swarm.swarm_plan:
     operation: backup_data
     phase: report
-    seen: [__backup_data_info, __backup_data_settings, __backup_data_plan, __backup_data_opened, __backup_data_saved,
-           __backup_data_stored, __swarm_applications]
   register: __backup_data_report
   run_once: true
 

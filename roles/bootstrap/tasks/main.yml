@@ -9,7 +9,6 @@
 - name: Plan the bootstrap
   quorate.swarm.swarm_plan:
     operation: bootstrap
-    seen: [__bootstrap_info]
   register: __bootstrap_plan
   run_once: true
 
@@ -79,7 +78,6 @@
       vars:
         swarm_operation: bootstrap
         swarm_hosts: "{{ ansible_play_hosts_all }}"
-        swarm_seen: [__bootstrap_plan]
 
 - name: Check the applications
   ansible.builtin.include_role:
@@ -87,4 +85,4 @@
     tasks_from: applications/after.yml
   vars:
     swarm_operation: bootstrap
-    swarm_seen: [__bootstrap_info]
+    swarm_first_info: __bootstrap_info

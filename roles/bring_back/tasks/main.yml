@@ -15,4 +15,4 @@
     tasks_from: applications/after.yml
   vars:
     swarm_operation: bring_back
-    swarm_seen: [__swarm_info, __swarm_plan, __swarm_found, __swarm_made]
+    swarm_first_info: __swarm_info

@@ -23,13 +23,12 @@
         name: quorate.swarm.swarm
         tasks_from: applications/look.yml
       vars:
-        swarm_seen: [__swarm_info]
+        swarm_first_info: __swarm_info
 
     - name: Decide which tasks move
       quorate.swarm.swarm_plan:
         operation: bring_nodes_back
         phase: send_back
-        seen: [__swarm_managers, __swarm_now_running]
       register: __bring_nodes_back_send_back
       run_once: true
 
@@ -48,15 +47,12 @@
     tasks_from: applications/check.yml
   vars:
     swarm_operation: bring_nodes_back
-    swarm_seen: [__swarm_info, __swarm_managers]
+    swarm_first_info: __swarm_info
 
 - name: Report the swarm's status
   quorate.swarm.swarm_plan:
     operation: bring_nodes_back
     phase: report
-    seen: [__swarm_info, __swarm_later, __swarm_managers, __swarm_workers, __swarm_joined, __swarm_replaced,
-           __swarm_released, __swarm_after, __swarm_unparked, __swarm_outage_released,
-           __bring_nodes_back_send_back, __bring_nodes_back_sent_back]
   run_once: true
 
 - name: Fail if the applications do not work as they should

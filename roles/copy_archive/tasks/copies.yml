@@ -24,7 +24,6 @@
   quorate.swarm.swarm_plan:
     operation: copy_archive
     phase: delegated_report
-    seen: [swarm_copies_taken, swarm_copies_made]
   register: __copy_archive_report
 
 - name: Set copy_archive_result

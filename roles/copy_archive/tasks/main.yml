@@ -10,7 +10,6 @@
 - name: Plan the copies
   quorate.swarm.swarm_plan:
     operation: copy_archive
-    seen: [__copy_archive_info]
   register: __copy_archive_plan
   run_once: true
 
@@ -26,7 +25,6 @@
   quorate.swarm.swarm_plan:
     operation: copy_archive
     phase: report
-    seen: [__copy_archive_info, swarm_copies_taken, swarm_copies_made]
   register: __copy_archive_report
   run_once: true
 

@@ -9,7 +9,6 @@
 - name: Plan the drains
   quorate.swarm.swarm_plan:
     operation: drain_managers
-    seen: [__drain_managers_info]
   register: __drain_managers_plan
   run_once: true
 
@@ -40,4 +39,4 @@
     tasks_from: applications/after.yml
   vars:
     swarm_operation: drain_managers
-    swarm_seen: [__drain_managers_info, __drain_managers_plan]
+    swarm_first_info: __drain_managers_info

@@ -29,6 +29,5 @@
   quorate.swarm.swarm_plan:
     operation: health
     phase: judge_data
-    seen: [health_result, __health_info, __health_holdings, __health_settings, __health_backups]
   register: health_result
   run_once: true

@@ -14,7 +14,6 @@
 - name: Check whether the managers agree
   quorate.swarm.swarm_plan:
     operation: health
-    seen: [__health_info]
   register: __health_plan
   run_once: true
 
@@ -37,6 +36,5 @@
   quorate.swarm.swarm_plan:
     operation: health
     phase: judge
-    seen: [__health_info, __health_plan, __health_again, __health_key, __health_diagnosis, __health_archives]
   register: health_result
   run_once: true

@@ -36,7 +36,6 @@
   quorate.swarm.swarm_plan:
     operation: health
     phase: report
-    seen: "{{ ['health_result'] + ([] if health_remedy == 'none' else ['__health_remedy', '__swarm_applications']) }}"
   register: health_result
   run_once: true
 

@@ -3,7 +3,6 @@
   quorate.swarm.swarm_plan:
     operation: health
     phase: remedy
-    seen: [__health_info, __health_plan, __health_again, __health_diagnosis, health_result]
   register: __health_remedy
   run_once: true
 
@@ -28,7 +27,7 @@
     tasks_from: applications/check.yml
   vars:
     swarm_operation: health
-    swarm_seen: [__health_info, __health_again]
+    swarm_first_info: __health_info
   when: __health_remedy.steps | length > 0
 
 - name: Check every swarm again

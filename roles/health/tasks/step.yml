@@ -10,7 +10,6 @@
   quorate.swarm.swarm_plan:
     operation: health
     phase: delegated_recheck
-    seen: [__health_remedy, __health_now]
   register: __health_recheck
 
 - name: "Repair or replace {{ __health_lost.name }}"

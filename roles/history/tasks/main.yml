@@ -15,7 +15,6 @@
 - name: Choose a manager of each swarm, or one for the archive
   quorate.swarm.swarm_plan:
     operation: history
-    seen: [__history_info]
   register: __history_plan
   run_once: true
 
@@ -76,7 +75,6 @@
   quorate.swarm.swarm_plan:
     operation: history
     phase: report
-    seen: [__history_info, __history_plan, __history_log, __history_other_taken, __swarm_archive_taken]
   register: __history_report
   run_once: true
 

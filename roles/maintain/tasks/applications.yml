@@ -6,7 +6,8 @@
     tasks_from: applications/check.yml
   vars:
     swarm_operation: maintain
-    swarm_seen: [__health_info, __health_again, __maintain_inspection]
+    swarm_first_info: __health_info
+    swarm_check_phases: [round_applications, round_applications_again]
 
 - name: Record the verdict for the node
   ansible.builtin.set_fact:

@@ -38,7 +38,6 @@
 - name: Decide which nodes are maintained, and in which order
   quorate.swarm.swarm_plan:
     operation: maintain
-    seen: [health_result, __health_info, __maintain_packages]
   register: __maintain_plan
   run_once: true
 
@@ -76,7 +75,6 @@
   quorate.swarm.swarm_plan:
     operation: maintain
     phase: rehearse
-    seen: [__maintain_plan, backup_result]
   register: __maintain_rehearsal
   run_once: true
 
@@ -136,7 +134,6 @@
   quorate.swarm.swarm_plan:
     operation: maintain
     phase: clean_up
-    seen: [__maintain_plan, __maintain_given_up, __maintain_now]
   register: __maintain_left
   run_once: true
 
@@ -159,28 +156,13 @@
     tasks_from: applications/check.yml
   vars:
     swarm_operation: maintain
-    swarm_seen: [__health_info, __health_again]
+    swarm_first_info: __health_info
   when: __maintain_plan.nodes | length > 0
 
 - name: Report the result for each node
   quorate.swarm.swarm_plan:
     operation: maintain
     phase: report
-    seen:
-      - __maintain_plan
-      - __maintain_rehearsal
-      - __maintain_rehearsed
-      - backup_result
-      - __maintain_prepared
-      - __maintain_begun
-      - __maintain_ended
-      - __maintain_containers
-      - __maintain_checked
-      - ansible_failed_result
-      - ansible_failed_task
-      - __maintain_now
-      - __maintain_rest
-      - __swarm_applications
   register: __maintain_report
   run_once: true
 

@@ -4,8 +4,6 @@
   quorate.swarm.swarm_plan:
     operation: maintain
     phase: proceed
-    seen: [__maintain_plan, backup_result, __maintain_rehearsal, __maintain_rehearsed, __maintain_prepared,
-           __maintain_begun, __maintain_ended, __maintain_containers, __maintain_checked]
   register: __maintain_turn
   run_once: true
 

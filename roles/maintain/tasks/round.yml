@@ -9,7 +9,6 @@
   quorate.swarm.swarm_plan:
     operation: maintain
     phase: inspect
-    seen: [__maintain_plan, __maintain_ended, __maintain_containers, __maintain_checked]
   register: __maintain_inspection
   run_once: true
 

@@ -23,7 +23,6 @@
   quorate.swarm.swarm_plan:
     operation: maintain
     phase: host_start
-    seen: [__maintain_plan, __maintain_seen]
   register: __maintain_start
 
 - name: Complete the start, with another restart if the swarm still lists the node as down

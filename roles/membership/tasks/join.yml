@@ -32,4 +32,3 @@
       quorate.swarm.swarm_plan:
         operation: membership
         phase: delegated_report
-        seen: [__swarm_joined, __swarm_replaced, __swarm_released]

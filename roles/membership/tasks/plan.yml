@@ -28,7 +28,6 @@
   quorate.swarm.swarm_plan:
     operation: membership
     phase: "{{ __membership_phase }}"
-    seen: [__membership_info, __membership_found]
   register: __membership_plan
 
 - name: Keep tasks with local data on the host

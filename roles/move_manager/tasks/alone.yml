@@ -32,5 +32,4 @@
   quorate.swarm.swarm_plan:
     operation: move_manager
     phase: verify_alone
-    seen: [__swarm_info, __swarm_managers, __swarm_after, __swarm_unparked, __move_manager_moved]
   run_once: true

@@ -26,7 +26,6 @@
   quorate.swarm.swarm_plan:
     operation: move_manager
     phase: choose
-    seen: [__move_manager_info]
   register: __move_manager_chosen
   run_once: true
 
@@ -64,7 +63,6 @@
 - name: Plan the moves # fails here unless move_manager_confirmed
   quorate.swarm.swarm_plan:
     operation: move_manager
-    seen: [__move_manager_info, __move_manager_preview]
   register: __move_manager_plan
   run_once: true
 
@@ -92,5 +90,5 @@
     tasks_from: applications/after.yml
   vars:
     swarm_operation: move_manager
-    swarm_seen: [__move_manager_info]
+    swarm_first_info: __move_manager_info
   when: __move_manager_plan.alone | length + __move_manager_plan.moves | length > 0

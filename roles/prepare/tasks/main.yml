@@ -18,5 +18,4 @@
   quorate.swarm.swarm_plan:
     operation: prepare
     phase: report
-    seen: [__prepare_installed]
   run_once: true

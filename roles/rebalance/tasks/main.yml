@@ -9,7 +9,6 @@
 - name: Choose a manager of each swarm
   quorate.swarm.swarm_plan:
     operation: rebalance
-    seen: [__rebalance_info]
   register: __rebalance_plan
   run_once: true
 
@@ -28,7 +27,6 @@
   quorate.swarm.swarm_plan:
     operation: rebalance
     phase: report
-    seen: [__rebalance_info, __rebalance_outcome]
   run_once: true
 
 - name: Check the applications
@@ -37,4 +35,4 @@
     tasks_from: applications/after.yml
   vars:
     swarm_operation: rebalance
-    swarm_seen: [__rebalance_info]
+    swarm_first_info: __rebalance_info

@@ -22,7 +22,6 @@
   quorate.swarm.swarm_plan:
     operation: recover_quorum
     phase: choose
-    seen: [__swarm_info, __swarm_later, __swarm_wake] # of the task file wake
   register: __recover_quorum_chosen
   run_once: true
 
@@ -64,7 +63,6 @@
 - name: Plan the quorum recovery # fails here if there is work, unless recover_quorum_confirmed
   quorate.swarm.swarm_plan:
     operation: recover_quorum
-    seen: [__swarm_info, __swarm_later, __swarm_wake, __recover_quorum_preview, __swarm_returning]
   register: __recover_quorum_plan
   run_once: true
 
@@ -88,7 +86,6 @@
       quorate.swarm.swarm_plan:
         operation: recover_quorum
         phase: stopped
-        seen: [__recover_quorum_plan, __recover_quorum_stopped]
       run_once: true
       when: __recover_quorum_plan.stop | length > 0
 
@@ -143,16 +140,13 @@
     tasks_from: applications/check.yml
   vars:
     swarm_operation: recover_quorum
-    swarm_seen: [__swarm_info, __recover_quorum_plan]
+    swarm_first_info: __swarm_info
   when: __recover_quorum_plan.through | length > 0
 
 - name: Report the swarm's status
   quorate.swarm.swarm_plan:
     operation: recover_quorum
     phase: report
-    seen: [__swarm_info, __swarm_later, __swarm_managers, __swarm_joined, __swarm_after, __recover_quorum_plan,
-           __recover_quorum_result, __swarm_workers, __swarm_replaced, __swarm_released, __swarm_wake, __swarm_unparked,
-           __swarm_hosts, __recover_quorum_ready, __swarm_applications]
   register: __recover_quorum_report
   run_once: true
   when: __recover_quorum_plan.through | length > 0

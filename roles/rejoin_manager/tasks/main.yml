@@ -9,7 +9,6 @@
 - name: Plan the rejoin
   quorate.swarm.swarm_plan:
     operation: rejoin_manager
-    seen: [__rejoin_manager_info]
   register: __rejoin_manager_plan
   run_once: true
 
@@ -33,7 +32,6 @@
       quorate.swarm.swarm_plan:
         operation: rejoin_manager
         phase: confirmation
-        seen: [__rejoin_manager_plan]
       run_once: true
 
     - name: Hold the manager's tasks
@@ -75,7 +73,6 @@
       vars:
         swarm_operation: rejoin_manager
         swarm_hosts: ["{{ rejoin_manager_host }}", "{{ __rejoin_manager_plan.through.host }}"]
-        swarm_seen: [__rejoin_manager_plan, __rejoin_manager_demoted]
       when: not ansible_check_mode
   always:
     - name: Release the held tasks if the host has not left
@@ -92,5 +89,5 @@
     tasks_from: applications/after.yml
   vars:
     swarm_operation: rejoin_manager
-    swarm_seen: [__rejoin_manager_info]
+    swarm_first_info: __rejoin_manager_info
   when: __rejoin_manager_plan.joining | length > 0

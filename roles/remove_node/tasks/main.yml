@@ -9,7 +9,6 @@
 - name: Plan the removal
   quorate.swarm.swarm_plan:
     operation: remove_node
-    seen: [__remove_node_info]
   register: __remove_node_plan
   run_once: true
 
@@ -45,7 +44,6 @@
       quorate.swarm.swarm_plan:
         operation: remove_node
         phase: confirmation
-        seen: [__remove_node_plan]
       run_once: true
 
     - name: Drain the node
@@ -83,7 +81,6 @@
       vars:
         swarm_operation: remove_node
         swarm_hosts: ["{{ __remove_node_plan.host }}"]
-        swarm_seen: [__remove_node_plan, __remove_node_demoted, __remove_node_left]
       when: not ansible_check_mode
 
 - name: Check the applications
@@ -92,5 +89,5 @@
     tasks_from: applications/after.yml
   vars:
     swarm_operation: remove_node
-    swarm_seen: [__remove_node_info, __remove_node_plan]
+    swarm_first_info: __remove_node_info
   when: __remove_node_plan.nodes | length > 0

@@ -18,7 +18,6 @@
 - name: Show the recovery points, or the plan
   quorate.swarm.swarm_plan:
     operation: remove_points
-    seen: [__remove_points_preview]
   run_once: true
 
 - name: Remove the recovery points
@@ -35,5 +34,4 @@
       quorate.swarm.swarm_plan:
         operation: remove_points
         phase: summary
-        seen: [__remove_points_removed]
       run_once: true

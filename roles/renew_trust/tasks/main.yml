@@ -10,7 +10,6 @@
 - name: Check that every node is available, and plan the renewal
   quorate.swarm.swarm_plan:
     operation: renew_trust
-    seen: [__renew_trust_info]
   register: __renew_trust_plan
   run_once: true
 
@@ -50,7 +49,6 @@
       quorate.swarm.swarm_plan:
         operation: renew_trust
         phase: prove
-        seen: [__renew_trust_made, __renew_trust_now]
       run_once: true
 
     - name: List the archives
@@ -64,7 +62,6 @@
       quorate.swarm.swarm_plan:
         operation: renew_trust
         phase: places
-        seen: [__renew_trust_now]
       register: __renew_trust_places
       run_once: true
 
@@ -83,7 +80,6 @@
       quorate.swarm.swarm_plan:
         operation: renew_trust
         phase: archives
-        seen: [__renew_trust_made, __renew_trust_now, __renew_trust_listed, __renew_trust_copies]
       register: __renew_trust_archives
       run_once: true
 
@@ -98,4 +94,4 @@
     tasks_from: applications/after.yml
   vars:
     swarm_operation: renew_trust
-    swarm_seen: [__renew_trust_info]
+    swarm_first_info: __renew_trust_info

@@ -35,9 +35,6 @@
       quorate.swarm.swarm_plan:
         operation: repair
         phase: report
-        seen: [__swarm_info, __swarm_later, __swarm_managers, __swarm_joined, __swarm_after, __swarm_wake,
-               __swarm_workers, __swarm_replaced, __swarm_released, __swarm_unparked, __swarm_outage_released,
-               __repair_plan, __repair_alone, __repair_checked]
       register: __repair_report
       run_once: true
 
@@ -54,7 +51,7 @@
         tasks_from: applications/check.yml
       vars:
         swarm_operation: repair
-        swarm_seen: [__repair_info, __repair_plan]
+        swarm_first_info: __repair_info
 
     - name: Fail if the report has failures
       ansible.builtin.fail:

@@ -59,7 +59,6 @@
   quorate.swarm.swarm_plan:
     operation: repair
     phase: stopped
-    seen: [__repair_plan, __repair_stopped]
   run_once: true
   when: __repair_plan.stop | length > 0
 
@@ -83,5 +82,4 @@
   quorate.swarm.swarm_plan:
     operation: repair
     phase: repaired
-    seen: [__repair_plan, __repair_of_workers, __repair_of_members, __repair_alone]
   run_once: true

@@ -16,7 +16,6 @@
   quorate.swarm.swarm_plan:
     operation: repair
     phase: begin
-    seen: [__repair_info]
   register: __repair_begin
   run_once: true
 
@@ -47,7 +46,6 @@
   quorate.swarm.swarm_plan:
     operation: repair
     phase: select
-    seen: [__repair_info, __repair_diagnosis, __repair_archives]
   register: __repair_selected
   run_once: true
 
@@ -87,6 +85,5 @@
 - name: Plan the repair # fails here unless it is repair_confirmed
   quorate.swarm.swarm_plan:
     operation: repair
-    seen: [__repair_info, __repair_diagnosis, __repair_archives, __repair_identified, __repair_preview]
   register: __repair_plan
   run_once: true

@@ -25,7 +25,6 @@
       quorate.swarm.swarm_plan:
         operation: repair
         phase: joined
-        seen: [__repair_plan, __swarm_joined]
       run_once: true
 
     - name: Demote the damaged manager, and promote it with a fresh raft store

@@ -19,4 +19,4 @@
     tasks_from: applications/after.yml
   vars:
     swarm_operation: replay
-    swarm_seen: [__swarm_info, __swarm_plan, __swarm_found, __swarm_made]
+    swarm_first_info: __swarm_info

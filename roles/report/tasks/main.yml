@@ -18,7 +18,6 @@
 - name: Lay out the page
   quorate.swarm.swarm_plan:
     operation: report
-    seen: [health_result, __report_history]
   register: __report_plan
   run_once: true
 

@@ -32,7 +32,6 @@
   quorate.swarm.swarm_plan:
     operation: restore
     phase: lost
-    seen: [__restore_info]
   register: __restore_lost
   run_once: true
   when: lookup('quorate.swarm.setting', 'swarm_recovery_point') != ''
@@ -50,7 +49,6 @@
   quorate.swarm.swarm_plan:
     operation: restore
     phase: begin
-    seen: [__restore_info, __restore_point]
   register: __restore_begin
   run_once: true
 
@@ -103,7 +101,7 @@
             tasks_from: applications/check.yml
           vars:
             swarm_operation: restore
-            swarm_seen: [__restore_info, __restore_plan, __restore_result]
+            swarm_first_info: __restore_info
 
     - name: Note when the wait for swarm_expect starts
       quorate.swarm.swarm_plan:
@@ -128,10 +126,6 @@
       quorate.swarm.swarm_plan:
         operation: restore
         phase: report
-        seen: [__swarm_info, __swarm_later, __swarm_managers, __swarm_joined, __swarm_after, __swarm_wake,
-               __swarm_workers, __swarm_replaced, __swarm_released, __swarm_unparked,
-               __restore_begin, __restore_archive, __restore_compare, __restore_plan, __restore_result,
-               __restore_expected, __swarm_data_outcome, __swarm_applications]
       register: __restore_report
       run_once: true
       when: __restore_plan.through | length > 0
@@ -160,9 +154,6 @@
       quorate.swarm.swarm_plan:
         operation: restore
         phase: times
-        seen: [__restore_start, __restore_begin, __restore_compare, __restore_plan, __restore_result, __swarm_wake,
-               __swarm_managers, __swarm_workers, __swarm_hosts, __swarm_unparked, __restore_checking,
-               __restore_expecting, __restore_report]
       run_once: true
       when: __restore_plan.through | length > 0
 

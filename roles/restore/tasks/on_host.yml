@@ -23,7 +23,6 @@
       quorate.swarm.swarm_plan:
         operation: restore
         phase: compare
-        seen: [__restore_info, __restore_point, __restore_begin, __restore_archive, __swarm_storage]
       register: __restore_compare
 
     - name: Unlock the manager of an earlier run that a power failure interrupted
@@ -83,8 +82,6 @@
 - name: Check that no other manager is alive # fails here unless restore_confirmed
   quorate.swarm.swarm_plan:
     operation: restore
-    seen: [__restore_info, __restore_begin, __restore_archive, __restore_compare, __restore_checked,
-           __swarm_data_checked, __swarm_returning]
   register: __restore_plan
   run_once: true
 
@@ -95,7 +92,6 @@
   vars:
     swarm_data_plan: "{{ __restore_compare.data }}"
     swarm_operation: restore
-    swarm_seen: [__restore_compare]
   when: __restore_plan.restore_data
 
 - name: Restore on restore_host

@@ -14,5 +14,4 @@
   quorate.swarm.swarm_plan:
     operation: restore
     phase: resume
-    seen: [__restore_begin, __restore_differences]
   run_once: true

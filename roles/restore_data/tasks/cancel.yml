@@ -3,7 +3,6 @@
   quorate.swarm.swarm_plan:
     operation: restore_data
     phase: cancel
-    seen: [__restore_data_info, __restore_data_staged]
   register: __restore_data_plan
   run_once: true
 
@@ -42,7 +41,6 @@
       quorate.swarm.swarm_plan:
         operation: restore_data
         phase: reverted
-        seen: [__restore_data_reverted]
       run_once: true
 
     - name: Start the services on their present data
@@ -70,13 +68,12 @@
         tasks_from: applications/check.yml
       vars:
         swarm_operation: restore_data
-        swarm_seen: [__restore_data_info, __restore_data_begin, __restore_data_plan]
+        swarm_first_info: __restore_data_info
 
     - name: Report the cancellation
       quorate.swarm.swarm_plan:
         operation: restore_data
         phase: cancelled
-        seen: [__restore_data_plan, __restore_data_discarded, __swarm_applications]
       register: __restore_data_report
       run_once: true
 

@@ -10,7 +10,6 @@
   quorate.swarm.swarm_plan:
     operation: restore_data
     phase: begin
-    seen: [__restore_data_info]
   register: __restore_data_begin
   run_once: true
 

@@ -10,7 +10,6 @@
 - name: Decide where the data goes
   quorate.swarm.swarm_plan:
     operation: restore_data
-    seen: [__restore_data_info, __restore_data_staged, __restore_data_point]
   register: __restore_data_plan
   run_once: true
 
@@ -34,7 +33,6 @@
   quorate.swarm.swarm_plan:
     operation: restore_data
     phase: ask
-    seen: [__restore_data_plan, __restore_data_checked]
   run_once: true
 
 - name: Replace the data
@@ -62,7 +60,6 @@
       quorate.swarm.swarm_plan:
         operation: restore_data
         phase: downloaded
-        seen: [__restore_data_plan, __restore_data_downloaded, __restore_data_reserved]
       run_once: true
 
     - name: Stop the services that use the data
@@ -109,7 +106,6 @@
       quorate.swarm.swarm_plan:
         operation: restore_data
         phase: replaced
-        seen: [__restore_data_plan, __restore_data_restored, __restore_data_stopped_again, __restore_data_moved_again]
       run_once: true
 
     - name: Start the services on the nodes with their data
@@ -141,15 +137,13 @@
         tasks_from: applications/check.yml
       vars:
         swarm_operation: restore_data
-        swarm_seen: [__restore_data_info, __restore_data_begin, __restore_data_plan]
+        swarm_first_info: __restore_data_info
       when: __restore_data_started is success
 
     - name: Report what was restored
       quorate.swarm.swarm_plan:
         operation: restore_data
         phase: report
-        seen: [__restore_data_plan, __restore_data_restored, __restore_data_moved_again, __restore_data_started,
-               __swarm_applications]
       register: __restore_data_report
       run_once: true
 

@@ -22,7 +22,6 @@
   quorate.swarm.swarm_plan:
     operation: rotate_unlock_key
     phase: delegated_plan
-    seen: [__rotate_unlock_key_info]
   register: __rotate_unlock_key_plan
 
 - name: Read the escrow with unlock_key_escrow_tasks
@@ -56,7 +55,6 @@
   quorate.swarm.swarm_plan:
     operation: rotate_unlock_key
     phase: delegated_change
-    seen: [__rotate_unlock_key_info, __rotate_unlock_key_before]
   register: __rotate_unlock_key_change
 
 - name: Change the key, and put the new one into the escrow
@@ -99,7 +97,6 @@
   quorate.swarm.swarm_plan:
     operation: rotate_unlock_key
     phase: delegated_retire
-    seen: [__rotate_unlock_key_info, __rotate_unlock_key_before, __rotate_unlock_key_made, __rotate_unlock_key_proof]
   register: __rotate_unlock_key_older
 
 - name: Mark the old keys as retired
@@ -123,5 +120,3 @@
   quorate.swarm.swarm_plan:
     operation: rotate_unlock_key
     phase: delegated_report
-    seen: [__rotate_unlock_key_info, __rotate_unlock_key_before, __rotate_unlock_key_made, __rotate_unlock_key_proof,
-           __rotate_unlock_key_retired, __unlock_key_escrow_saved]

@@ -12,4 +12,4 @@
     tasks_from: applications/after.yml
   vars:
     swarm_operation: rotate_unlock_key
-    swarm_seen: [__rotate_unlock_key_info]
+    swarm_first_info: __rotate_unlock_key_info

@@ -29,7 +29,6 @@
 - name: Plan the schedule
   quorate.swarm.swarm_plan:
     operation: schedule
-    seen: [__schedule_paths, __schedule_calendar, __schedule_locks]
   register: __schedule_plan
   run_once: true
 

@@ -11,7 +11,6 @@
   quorate.swarm.swarm_plan:
     operation: bring_nodes_back
     phase: managers
-    seen: [__swarm_info, __swarm_later]
   register: __swarm_managers
   run_once: true
 
@@ -44,7 +43,6 @@
   quorate.swarm.swarm_plan:
     operation: bring_nodes_back
     phase: wait
-    seen: [__swarm_info, __swarm_later, __swarm_joined]
   register: __swarm_wait
   run_once: true
 
@@ -70,7 +68,6 @@
   quorate.swarm.swarm_plan:
     operation: bring_nodes_back
     phase: workers
-    seen: [__swarm_info, __swarm_later, __swarm_managers, __swarm_wait, __swarm_reconnected, __swarm_back]
   register: __swarm_workers
   run_once: true
 

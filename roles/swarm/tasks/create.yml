@@ -28,7 +28,6 @@
   quorate.swarm.swarm_plan:
     operation: "{{ swarm_operation }}"
     phase: choose
-    seen: [__swarm_info, __swarm_point]
   register: __swarm_chosen
   run_once: true
 
@@ -58,26 +57,26 @@
     - name: Decide where the data goes
       quorate.swarm.swarm_plan:
         operation: "{{ swarm_operation }}"
-        seen: [__swarm_info, __swarm_point, __swarm_specs]
       register: __swarm_plan
       run_once: true
 
     - name: Read the old objects and check for conflicts
-      quorate.swarm.swarm_bring_back: &create
-        objects: "{{ swarm_creation.objects }}"
-        everything: "{{ swarm_creation.everything | default(false) }}"
+      quorate.swarm.swarm_bring_back:
+        <<: &create
+          objects: "{{ swarm_creation.objects }}"
+          everything: "{{ swarm_creation.everything | default(false) }}"
+          start: "{{ swarm_creation.start | default(true) }}"
+          nodes: "{{ __swarm_plan.nodes }}"
+          archive: "{{ swarm_archive_here.path if __swarm_plan.has_archive else omit }}"
+          archive_name: "{{ __swarm_archive_taken.name | default(swarm_archive) }}"
+          allow_other_swarm: "{{ swarm_creation.allow_other_swarm }}"
+          volumes: "{{ __swarm_plan.volumes }}"
+          host_storage: "{{ __swarm_plan.host_storage }}"
+          disposable_volumes: "{{ swarm_disposable_volumes }}"
+          shared_volumes: "{{ swarm_shared_volumes }}"
+          allow_empty_volumes: "{{ swarm_allow_empty_volumes }}"
+          escrow_cluster_id: "{{ __swarm_plan.keys_of }}"
         but: "{{ swarm_creation.but | default([]) }}"
-        start: "{{ swarm_creation.start | default(true) }}"
-        nodes: "{{ __swarm_plan.nodes }}"
-        archive: "{{ swarm_archive_here.path if __swarm_plan.has_archive else omit }}"
-        archive_name: "{{ __swarm_archive_taken.name | default(swarm_archive) }}"
-        allow_other_swarm: "{{ swarm_creation.allow_other_swarm }}"
-        volumes: "{{ __swarm_plan.volumes }}"
-        host_storage: "{{ __swarm_plan.host_storage }}"
-        disposable_volumes: "{{ swarm_disposable_volumes }}"
-        shared_volumes: "{{ swarm_shared_volumes }}"
-        allow_empty_volumes: "{{ swarm_allow_empty_volumes }}"
-        escrow_cluster_id: "{{ __swarm_plan.keys_of }}"
       register: __swarm_found
       check_mode: true
       changed_when: false
@@ -94,7 +93,6 @@
       quorate.swarm.swarm_plan:
         operation: "{{ swarm_operation }}"
         phase: ask
-        seen: [__swarm_plan, __swarm_archive_taken, swarm_archive_here, __swarm_found, __swarm_data_checked]
       register: __swarm_asked
       run_once: true
 
@@ -102,7 +100,6 @@
       ansible.builtin.include_tasks: data/restore.yml
       vars:
         swarm_data_plan: "{{ __swarm_plan.data }}"
-        swarm_seen: [__swarm_plan]
       when: __swarm_asked.restore_data
 
     - name: Create the objects
@@ -123,7 +120,6 @@
       quorate.swarm.swarm_plan:
         operation: "{{ swarm_operation }}"
         phase: report
-        seen: [__swarm_plan, __swarm_archive_taken, __swarm_asked, __swarm_data_outcome, __swarm_made]
       run_once: true
       when:
         - __swarm_asked.missing or __swarm_asked.restore_data

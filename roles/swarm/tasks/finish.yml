@@ -3,7 +3,6 @@
 # updates, and its phase report shows the result and any failures.
 #   swarm_operation  the operation's name
 #   swarm_hosts      the hosts to inspect
-#   swarm_seen       the registered results that the planner needs
 - name: Inspect the hosts again
   quorate.swarm.swarm_info:
     gather: [nodes, identity]
@@ -16,7 +15,6 @@
   quorate.swarm.swarm_plan:
     operation: "{{ swarm_operation }}"
     phase: finish
-    seen: "{{ swarm_seen + ['__swarm_joined', '__swarm_now'] }}"
   register: __swarm_finish
   run_once: true
 
@@ -51,6 +49,4 @@
   quorate.swarm.swarm_plan:
     operation: "{{ swarm_operation }}"
     phase: report
-    seen: "{{ swarm_seen + ['__swarm_joined', '__swarm_now', '__swarm_changed', '__swarm_end',
-                            '__swarm_replaced', '__swarm_released'] }}"
   run_once: true

@@ -15,7 +15,6 @@
   quorate.swarm.swarm_plan:
     operation: bring_nodes_back
     phase: gossip
-    seen: [__swarm_info, __swarm_later, __swarm_managers, __swarm_peers, __swarm_gossip]
   register: __swarm_outsiders
   run_once: true
 

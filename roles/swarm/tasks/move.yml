@@ -23,7 +23,6 @@
   quorate.swarm.swarm_plan:
     operation: move_manager
     phase: prepare
-    seen: [__swarm_moving, __swarm_info]
   register: __swarm_prepare
   run_once: true
 
@@ -52,7 +51,6 @@
   quorate.swarm.swarm_plan:
     operation: move_manager
     phase: move
-    seen: [__swarm_moving, __swarm_info]
   register: __swarm_move
   run_once: true
 
@@ -113,5 +111,4 @@
   quorate.swarm.swarm_plan:
     operation: move_manager
     phase: verify
-    seen: [__swarm_moving, __swarm_info, __swarm_prepare, __swarm_joined, __swarm_replaced, __swarm_released]
   run_once: true

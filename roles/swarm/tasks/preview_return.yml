@@ -31,6 +31,5 @@
   quorate.swarm.swarm_plan:
     operation: bring_nodes_back
     phase: preview
-    seen: [__bring_nodes_back_info, __swarm_parked, __swarm_peers]
   register: __swarm_returning
   run_once: true

@@ -10,7 +10,6 @@
 - name: Select the managers of each swarm
   quorate.swarm.swarm_plan:
     operation: rotate_unlock_key
-    seen: [__rotate_unlock_key_info]
   register: __rotate_unlock_key_plan
   run_once: true
 
@@ -43,7 +42,6 @@
   quorate.swarm.swarm_plan:
     operation: rotate_unlock_key
     phase: change
-    seen: [__rotate_unlock_key_info, __rotate_unlock_key_before]
   register: __rotate_unlock_key_change
   run_once: true
 
@@ -85,7 +83,6 @@
   quorate.swarm.swarm_plan:
     operation: rotate_unlock_key
     phase: retire
-    seen: [__rotate_unlock_key_info, __rotate_unlock_key_before, __rotate_unlock_key_made, __rotate_unlock_key_proof]
   register: __rotate_unlock_key_older
   run_once: true
 
@@ -109,8 +106,6 @@
   quorate.swarm.swarm_plan:
     operation: rotate_unlock_key
     phase: report
-    seen: [__rotate_unlock_key_info, __rotate_unlock_key_before, __rotate_unlock_key_made, __rotate_unlock_key_proof,
-           __rotate_unlock_key_retired, __unlock_key_escrow_saved]
   register: __rotate_unlock_key_report
   run_once: true
 

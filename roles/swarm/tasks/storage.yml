@@ -19,6 +19,5 @@
   quorate.swarm.swarm_plan:
     operation: bring_nodes_back
     phase: storage
-    seen: [__swarm_storage]
   register: __swarm_hosts
   run_once: true

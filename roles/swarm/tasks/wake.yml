@@ -25,7 +25,6 @@
   quorate.swarm.swarm_plan:
     operation: "{{ swarm_operation }}"
     phase: wake
-    seen: [__swarm_info]
   register: __swarm_wake
   run_once: true
 

@@ -10,7 +10,6 @@
 - name: Select the managers to unlock
   quorate.swarm.swarm_plan:
     operation: unlock
-    seen: [__unlock_info]
   register: __unlock_plan
   run_once: true
 
@@ -36,7 +35,6 @@
   quorate.swarm.swarm_plan:
     operation: unlock
     phase: wait
-    seen: [__unlock_info, __unlock_tried]
   register: __unlock_wait
   run_once: true
 
@@ -53,7 +51,6 @@
   quorate.swarm.swarm_plan:
     operation: unlock
     phase: follow_up
-    seen: [__unlock_info, __unlock_tried, __unlock_waited]
   register: __unlock_follow_up
   run_once: true
 
@@ -86,7 +83,6 @@
   quorate.swarm.swarm_plan:
     operation: unlock
     phase: complete
-    seen: [__unlock_checked]
   register: __unlock_completion
   run_once: true
 
@@ -114,15 +110,13 @@
     tasks_from: applications/check.yml
   vars:
     swarm_operation: unlock
-    swarm_seen: [__unlock_info]
+    swarm_first_info: __unlock_info
   when: __unlock_follow_up.has_quorum # also if an interrupted run has unlocked the managers
 
 - name: Report the result for each swarm and host
   quorate.swarm.swarm_plan:
     operation: unlock
     phase: report
-    seen: [__unlock_info, __unlock_tried, __unlock_waited, __unlock_restarted, __unlock_checked, __unlock_completed,
-           __unlock_outage_released]
   run_once: true
 
 - name: Fail if the applications do not work as they should

@@ -20,7 +20,6 @@
 - name: Select the archives
   quorate.swarm.swarm_plan:
     operation: verify_backup
-    seen: [__verify_backup_points, __verify_backup_listed]
   register: __verify_backup_plan
   run_once: true
 
@@ -50,7 +49,6 @@
   quorate.swarm.swarm_plan:
     operation: verify_backup
     phase: report
-    seen: [__verify_backup_points, __verify_backup_found, __verify_backup_tried]
   register: verify_backup_result
   run_once: true
 

@@ -19,7 +19,6 @@
       quorate.swarm.swarm_plan:
         operation: verify_backup
         phase: host_keys
-        seen: [__verify_backup_manifest]
       register: __verify_backup_keys
 
     - name: Verify the archive

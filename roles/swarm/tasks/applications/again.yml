@@ -31,7 +31,6 @@
 - name: Judge the applications
   quorate.swarm.swarm_plan:
     operation: "{{ swarm_operation }}"
-    phase: applications_again
-    seen: "{{ swarm_seen + ['__swarm_now_running', '__swarm_applications'] }}"
+    phase: "{{ swarm_check_phases[1] | default('applications_again') }}"
   register: __swarm_applications
   run_once: true

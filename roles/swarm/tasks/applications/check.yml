@@ -1,9 +1,9 @@
 ---
 # Compares the applications with their state before the operation, and registers the verdict in __swarm_applications.
 # It never fails, and does nothing in a run that is not confirmed or in check mode.
-#   swarm_operation  the operation's name
-#   swarm_seen       the result of its first swarm_info, which gathered nodes, identity, applications and overlay;
-#                    then the results that its planner's expected_applications needs
+#   swarm_operation     the operation's name
+#   swarm_first_info    the name of the result of its first swarm_info; the hosts that it did not reach are left out
+#   swarm_check_phases  optional: the planner's phases before and after the wait
 - name: Check the applications after a change
   when:
     - not ansible_check_mode
@@ -15,8 +15,7 @@
     - name: Judge the applications
       quorate.swarm.swarm_plan:
         operation: "{{ swarm_operation }}"
-        phase: applications
-        seen: "{{ swarm_seen + ['__swarm_now_running'] }}"
+        phase: "{{ swarm_check_phases[0] | default('applications') }}"
       register: __swarm_applications
       run_once: true
 

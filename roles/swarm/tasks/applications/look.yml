@@ -8,7 +8,7 @@
   register: __swarm_now_running
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the verdict names the hosts that were not checked
-  when: not (hostvars[inventory_hostname][swarm_seen[0]] | default({})).unreachable | default(false)
+  when: not (hostvars[inventory_hostname][swarm_first_info | default('')] | default({})).unreachable | default(false)
 
 - name: Inspect the applications on the hosts outside the play
   quorate.swarm.swarm_info: *look

@@ -2,7 +2,6 @@
 # Restores the data of swarm_data_plan on all hosts at once. Data that exists stays. A host that fails ends the run.
 # A single copy or image that fails does not: __swarm_data_outcome has it, for the report.
 #   swarm_operation  the operation's name
-#   swarm_seen       the registered results that its phase data_restored needs
 - name: Restore the images and the volumes
   quorate.swarm.swarm_data_restore:
     snapshots: "{{ swarm_data_plan.hosts[inventory_hostname].snapshots }}"
@@ -18,6 +17,5 @@
   quorate.swarm.swarm_plan:
     operation: "{{ swarm_operation }}"
     phase: data_restored
-    seen: "{{ swarm_seen + ['__swarm_data_restored'] }}"
   register: __swarm_data_outcome
   run_once: true

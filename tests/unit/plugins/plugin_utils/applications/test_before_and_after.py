@@ -28,13 +28,13 @@ def swarm(running: int = 1, desired: int = 1, label: str = "") -> Results:
 
 def verdict(before: Results, after: Results, **expected: Any) -> dict[str, bool]:
     """Whether each kind of problem fails the operation."""
-    plan = phases.decide("applications_again", play_of(before, after), Expected(**expected))
+    plan = phases.decide(play_of(before, after), Expected(**expected), may_wait=False)
     assert bool(plan.failures) is any(each.failed for each in plan.stats.problems)
     return {each.kind: each.failed for each in plan.stats.problems}
 
 
 def test_a_healthy_swarm_is_not_awaited() -> None:
-    plan = phases.decide("applications", play_of(swarm(), swarm()), Expected(all_services=True))
+    plan = phases.decide(play_of(swarm(), swarm()), Expected(all_services=True), may_wait=True)
     assert (plan.steps, plan.stats) == ({}, phases.Statistics())
 
 
@@ -54,7 +54,7 @@ def test_fewer_running_tasks_are_worse(before: tuple[int, int], after: tuple[int
 
 
 def test_what_was_broken_before_is_not_awaited() -> None:
-    assert not phases.decide("applications", play_of(swarm(0), swarm(0)), Expected()).steps
+    assert not phases.decide(play_of(swarm(0), swarm(0)), Expected(), may_wait=True).steps
 
 
 @pytest.mark.parametrize(
@@ -102,7 +102,7 @@ def test_a_task_that_leaves_its_data_fails_unless_that_is_allowed() -> None:
     assert verdict(swarm(), moved()) == {"task_left_data": True}
     assert verdict(moved(), moved()) == {"task_left_data": False}
     play = play_of(swarm(), moved(), swarm_allow_empty_volumes=True)
-    plan = phases.decide("applications", play, Expected())
+    plan = phases.decide(play, Expected(), may_wait=True)
     assert [(each.kind, each.failed) for each in plan.stats.problems] == [("task_left_data", False)]
 
 
@@ -124,7 +124,7 @@ def test_the_host_of_a_task_knows_better_than_the_managers() -> None:
     after = swarm()
     after["n1"]["applications"]["local_tasks"] = []
     assert verdict(swarm(), after) == {BELOW: True}
-    plan = phases.decide("applications", play_of(swarm(), after), Expected())
+    plan = phases.decide(play_of(swarm(), after), Expected(), may_wait=True)
     assert plan.steps == {"n0": phases.Wait(services=["id-s1"], ended_tasks=["id-s1.1@n1"])}
 
 
@@ -142,12 +142,12 @@ def test_a_closed_port_waits_for_the_overlay_unless_the_kernel_lacks_ipvs(ipvs: 
     after["n1"]["applications"]["listening"] = []
     after["n1"]["overlay"] = {"checked_at": 0, "networks": [], "ipvs": ipvs}
     assert ("published_port_closed" in verdict(swarm(), after)) is ipvs
-    assert bool(phases.decide("applications", play_of(swarm(), after), Expected()).overlay_seconds) is ipvs
+    assert bool(phases.decide(play_of(swarm(), after), Expected(), may_wait=True).overlay_seconds) is ipvs
 
 
 @pytest.mark.parametrize(("result", "fails"), [({"state": "quorum_lost"}, True), ({"unreachable": True}, False)])
 def test_a_swarm_without_an_answering_manager_is_named(result: dict[str, Any], fails: bool) -> None:
     after = swarm()
     after["n0"] = {**after["n0"], **result} if fails else result
-    plan = phases.decide("applications", play_of(swarm(), after), Expected())
+    plan = phases.decide(play_of(swarm(), after), Expected(), may_wait=True)
     assert (plan.stats.not_checked, bool(plan.failures)) == (["red"], fails)

@@ -18,12 +18,15 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info i
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.machines import machine_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.membership import MembershipOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Scope
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import (
     SITE_PREFIX,
     shared_volumes,
     workloads_of,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import JoinEndpoint
+
+PLANNER = Planner()
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -34,6 +37,9 @@ class MembershipPlan(Plan):
     through: JoinEndpoint | None = None
 
 
+@PLANNER.phase(
+    required=["__membership_info", "__membership_found"], ignored=["__swarm_later"], scope=Scope.DELEGATING_HOST
+)
 def delegated_join(play: Play) -> MembershipPlan:
     """Plan the join of membership_host."""
     options = play.options_for(MembershipOptions)
@@ -72,6 +78,7 @@ def delegated_join(play: Play) -> MembershipPlan:
     )
 
 
+@PLANNER.phase(required=["__swarm_joined", "__swarm_replaced", "__swarm_released"], scope=Scope.DELEGATING_HOST)
 def delegated_report(play: Play) -> Plan:
     """Fail if the join did."""
     lines, failures = joining.outcome(play)
@@ -80,6 +87,7 @@ def delegated_report(play: Play) -> Plan:
     return Plan(lines=lines, failures=[f"{options.host}: {cause}."] if cause else failures)
 
 
+@PLANNER.phase(required=["__membership_info", "__membership_found"], scope=Scope.DELEGATING_HOST)
 def delegated_leave(play: Play) -> MembershipPlan:
     """Check that membership_host may leave, and hold its stateful tasks."""
     options = play.options_for(MembershipOptions)

@@ -11,8 +11,8 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat import membership
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import membership
 from ansible_collections.quorate.swarm.tests.unit.hosts import UNREACHABLE, info, play
 
 

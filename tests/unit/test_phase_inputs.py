@@ -1,0 +1,52 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The inputs that the planners declare agree with what the roles register."""
+
+from __future__ import annotations
+
+import collections
+import functools
+
+from role_flow import PlannerCall, planner_calls
+
+from ansible_collections.quorate.swarm.plugins.action.swarm_plan import find_phase
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import short_name
+
+#: bring_back shares its tasks with replay, but its plan never asks for data to be restored.
+NEVER_RUN = {("bring_back", "data_restored")}
+
+
+@functools.cache
+def calls() -> list[PlannerCall]:
+    return [call for call in planner_calls() if (call.operation, call.phase) not in NEVER_RUN]
+
+
+def test_the_calls_in_shared_files_and_deprecated_roles_are_found() -> None:
+    found = {(call.operation, call.phase) for call in calls()}
+    assert found >= {("replay", "ask"), ("maintain", "round_applications_again"), ("membership", "delegated_leave")}
+
+
+def test_a_required_input_is_registered_on_every_path_to_its_phase() -> None:
+    uncertain = {
+        (call.file, call.operation, call.phase, name)
+        for call in calls()
+        for name in find_phase(call.operation, call.phase).required
+        if name not in call.certain
+    }
+    assert uncertain == set()
+
+
+def test_an_optional_input_is_registered_on_some_path_to_its_phase() -> None:
+    possible: dict[tuple[str, str], set[str]] = collections.defaultdict(set)
+    for call in calls():
+        possible[call.operation, call.phase] |= call.possible
+    never = {(*key, name) for key, names in possible.items() for name in find_phase(*key).optional if name not in names}
+    assert never == set()
+
+
+def test_no_two_inputs_of_a_phase_are_read_by_the_same_name() -> None:
+    for call in calls():
+        phase = find_phase(call.operation, call.phase)
+        names = [short_name(call.operation, name) for name in (*phase.inputs, *phase.ignored)]
+        assert len(names) == len(set(names)), call

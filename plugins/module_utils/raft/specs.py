@@ -171,6 +171,8 @@ def fields_of(kind: str, spec: Region, show_env: t.Container[str] = ()) -> dict[
 def object_fields(kind: str, message: Region, show_env: t.Container[str] = ()) -> dict[str, Value]:
     """The fields of an object's spec, and what an operator changes outside the spec (moby/swarmkit api/objects.proto)."""
     found = fields_of(kind, message.part(3), show_env)
+    if kind == "nodes":  # The Engine API lacks this field, so any update of a node resets it, without an effect.
+        found.pop("membership", None)
     if kind == "volumes" and message.integer(6):
         found["pending_removal"] = "yes"
     if kind == "clusters":

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The elements of the report page, which the templates of the role report render. C(class_) is a CSS class."""
+"""The elements of the report page, which the templates of the role report render. class_ is a CSS class."""
 
 from __future__ import annotations
 
@@ -10,6 +10,8 @@ import typing as t
 
 #: Longer tables are collapsed.
 _MAX_OPEN_ROWS = 15
+#: Longer cells may wrap anywhere. Shorter ones, such as times and sizes, stay on one line.
+_MAX_UNBROKEN_LENGTH = 24
 
 
 @dataclasses.dataclass(frozen=True)
@@ -74,7 +76,10 @@ class Page:
 
 
 def cell(text: str | None, css_class: str = "", style: str | None = None) -> Element:
-    return Element(str(text or ""), {"class": css_class, "style": style})
+    text = str(text or "")
+    if len(text) > _MAX_UNBROKEN_LENGTH:
+        css_class = f"{css_class} long".strip()
+    return Element(text, {"class": css_class, "style": style})
 
 
 def problem_cell(text: str | None) -> Element:

@@ -97,7 +97,7 @@ def _swarm_card(swarm: SwarmHealth, events: list[HistoryEvent], options: ReportO
         _findings(swarm),
         _backups(swarm, now, options.archives),
         *([_data(swarm.data)] if swarm.data else []),
-        section("Recent changes", ("time", "action", "object", "fields"), map(brief, reversed(events))),
+        section("Recent changes", ("time", "action", "object", "details"), map(brief, reversed(events))),
         _certificates(swarm, now),
         _unlock_keys(swarm, now),
         _nodes(swarm),

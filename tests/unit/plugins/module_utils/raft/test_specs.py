@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.protobuf import Region, message
-from ansible_collections.quorate.swarm.plugins.module_utils.raft.specs import changed_fields, fields_of
+from ansible_collections.quorate.swarm.plugins.module_utils.raft.specs import changed_fields, fields_of, object_fields
 
 
 def nested(path, *fields):
@@ -122,3 +122,13 @@ def test_ordinary_labels_are_shown(name, value):
 
 def test_the_first_label_of_a_node_is_one_change():
     assert changes(nested("1"), nested("1", (2, pair("rack", "a"))), "nodes") == {"labels.rack": (None, "a")}
+
+
+def test_a_node_update_that_only_resets_the_membership_is_no_change():
+    """Node{spec=3}, NodeSpec{membership=3, availability=4} in moby/swarmkit. The Engine API always writes membership 0."""
+
+    def fields(*spec):
+        return object_fields("nodes", Region.of(message((3, message(*spec)))))
+
+    assert changed_fields(fields((3, 1)), fields()) == {}
+    assert changed_fields(fields((3, 1)), fields((4, 2))) == {"availability": ("active", "drain")}

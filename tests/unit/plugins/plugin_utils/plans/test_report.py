@@ -296,3 +296,12 @@ def test_the_last_changes_and_how_far_a_restore_goes_back() -> None:
     ]
     (notes,) = [part["notes"] for part in found["cards"][0]["sections"] if part["title"] == "Backups"]
     assert notes == ["A restore can go back to any point in time from 2026-11-20T03:00:00Z to 2026-11-25T03:00:00Z."]
+
+
+def test_only_long_cells_may_wrap_and_each_cell_names_its_column() -> None:
+    path = f"/var/backups/quorate-swarm/swarm_{CLUSTER}_20261125T113000Z.tar.gz"
+    text = rendered("html", page(archives=[archive("2026-11-25T11:30:00Z", path=path)]))
+    root = ElementTree.fromstring(re.sub(r"<!DOCTYPE html>|<meta[^>]*>|<style>.*?</style>", "", text, flags=re.DOTALL))
+    row = root.findall(".//details[summary='Backups']//td")
+    assert [cell.get("data-column") for cell in row] == ["created", "age", "manager", "size", "archive", "problem"]
+    assert [cell.text for cell in row if "long" in cell.get("class", "").split()] == [path]

@@ -146,6 +146,15 @@ class Impact:
         if refusal is not None:
             raise refusal
 
+    def with_idle_nodes(self, node_ids: t.Container[str]) -> Impact:
+        """The impact if these nodes run nothing any more: nothing stops there, but their data still matters."""
+        effects = [
+            effect
+            for effect in self.effects
+            if effect.node_id not in node_ids or effect.fate in (Fate.KEPT, Fate.LEAVES_DATA)
+        ]
+        return dataclasses.replace(self, effects=tuple(effects))
+
     def lines(self) -> list[str]:
         """The answer for a plan. Services with the same prospect on a node share a line, and so do such nodes."""
         names: dict[tuple[str, str], list[str]] = collections.defaultdict(list)

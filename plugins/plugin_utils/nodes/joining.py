@@ -103,7 +103,10 @@ def plan_join(
     workloads = _with_shared_storage(workloads, info, replaces)
     impact = impact_on_unparked(workloads, replaces, Event.RESTART)
     impact.require_data_stays(attempted, prefix=SITE_PREFIX)
-    lines += _impact_lines(host, impact)
+    if info.state == "inactive":  # it runs no task, listens on no published port, and has no overlay network
+        lines += dataclasses.replace(impact.with_idle_nodes(replaces), ports=(), containers=()).lines()
+    else:
+        lines += _impact_lines(host, impact)
     places = [place for place in workloads.places if place.node.id in replaces]
     for place in places:
         lines += check_data(host, info, workloads, place, is_same_host=bool(own_ids), attempted=attempted)

@@ -144,7 +144,8 @@ class ParkingPlan:
 
     def lines(self) -> list[str]:
         """What will happen to the applications."""
-        lines = [*self._renaming.lines, *self.impact.lines()]
+        idle = self._workloads.nodes.keys() - {host.node_id for host in self._hosts}
+        lines = [*self._renaming.lines, *self.impact.with_idle_nodes(idle).lines()]
         here = [host for host in self._hosts if host.hostname == self._here.hostname]  # also as it is about to be
         for effect in self.global_impact.effects:
             if effect.node_id == self._node_id and not any(host.has(effect.data) for host in here):

@@ -17,7 +17,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.engine_star
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import rejoin_phases
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import report_rejoins
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import Baseline, status_lines
-from ansible_collections.quorate.swarm.tests.unit import hosts
+from ansible_collections.quorate.swarm.tests.unit import hosts, workloads
 from ansible_collections.quorate.swarm.tests.unit.hosts import LOST, UNREACHABLE, address_of, fragile, info, node
 
 #: A manager that a forced new cluster has left out.
@@ -376,3 +376,12 @@ def test_old_managers_that_would_not_find_the_moved_one_stay_stopped(address: st
     infos = {name: knowing(info(name, "daemon_down"), address, raft=raft) for name in ("m2", "m3")}
     found = module.wake(play({"m1": knowing(leader(ALONE), address_of("m1"), raft=raft), **infos}))
     assert list(found.start) == expected
+
+
+@pytest.mark.parametrize(("state", "stops"), [("inactive", False), ("pending", True)])
+def test_a_join_announces_stopping_tasks_only_on_a_host_that_is_in_a_swarm(state: str, stops: bool) -> None:
+    infos = {"m1": leader(ALONE), "m2": info("m2", state)}
+    infos = workloads.with_workloads(infos, [workloads.api_service("web")], workloads.running("web", "m1", "m2"))
+    plan = module.managers(play(infos))
+    assert plan.joining["m2"].replaces == ["id-m2"]
+    assert any("web" in line for line in plan.lines) == stops

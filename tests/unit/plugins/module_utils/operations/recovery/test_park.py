@@ -151,3 +151,9 @@ def test_a_stopped_task_that_had_left_its_data_is_parked_for_that_data(store, ru
     store.write(store.plan(here, [HostStorage("w1", "id-w1", ["data1"], tasks=[container], copies=[new])]).entries())
     (slot,) = store.parking().slots
     assert slot.hostname == hostname
+
+
+def test_the_plan_announces_no_stop_on_a_host_that_runs_nothing(store):
+    assert store.plan(FRESH, disposable=("data*",)).lines() == []
+    (line,) = store.plan(HostStorage("m1", store.node_id), disposable=("data*",)).lines()
+    assert line.startswith("m1: web will be down")

@@ -64,6 +64,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_opti
 PLANNER = Planner(settings=["data"])
 #: Stands for the ID of a swarm where all keys of the escrow are tried.
 ANY = "any"
+_RENEW = "ansible-playbook quorate.swarm.renew_trust -e renew_trust_older_than=0 -e renew_trust_confirmed=true"
+_TRUST_NOTICE = (
+    f"The archive brings back its root CA and join tokens. If you rotated them since, run after the restore: {_RENEW}"
+)
 #: Fields of a service that a restore changes itself, to keep tasks on their nodes.
 _PLACEMENT_FIELDS = ("constraints", "platforms", "force_update", "order")
 #: The labels that mark a temporary placement, which changes the update settings too.
@@ -117,7 +121,7 @@ class RestorePlan(Plan):
     tidy: bool  #: whether to clean up after an earlier run
     check_point: bool = False  #: whether to compare the running swarm with restore_at
     rotate: dict[str, str | None]  #: the fingerprint of the unlock key to replace, by cluster ID
-    trust: list[str] = dataclasses.field(default_factory=list)  #: lines on revoked credentials, for the report
+    trust: list[str] = dataclasses.field(default_factory=list)  #: warnings of revoked credentials, for the report
 
 
 @dataclasses.dataclass(frozen=True)
@@ -419,7 +423,7 @@ def _add_restore(restore: RestorePlan, play: Play, checked: RestoreResult) -> No
         f"declared lost: {', '.join(fence.lost) or 'none'}",
         *(checked.point.summary if checked.point else ()),
         *checked.impact,
-        *restore.trust,
+        *(restore.trust or [_TRUST_NOTICE]),
     ]
     restore.intent = _intent(play, checked)
     if play.check:
@@ -459,7 +463,7 @@ def _not_fenced(swarm: ArchivedSwarm, reasons: t.Sequence[str]) -> Refused:
 
 def _intent(play: Play, checked: RestoreResult) -> str:
     options, host = _options(play), _host(play)
-    when = checked.manifest.created or "when the archive was made"
+    when = f"at {checked.manifest.created}" if checked.manifest.created else "when the archive was made"
     if checked.point:
         when = f"at raft log entry {checked.point.index} (restore_at: {options.at})"
     steps = [f"The restore will make {host} the first manager of swarm {checked.cluster_id} as it was {when}"]
@@ -486,17 +490,14 @@ def _trust_lines(play: Play, restored: RestoreResult) -> list[str]:
         for host, info in play.infos.items()
         if info.cluster_id == restored.cluster_id and info.state_directory.root_ca_sha256 not in (None, archived_ca)
     ]
-    renew = "ansible-playbook quorate.swarm.renew_trust -e renew_trust_older_than=0 -e renew_trust_confirmed=true"
     if archived_ca and with_other_ca:
         revoked = f"a revoked root CA and its join tokens (another root CA was found on {', '.join(with_other_ca)})"
     elif restored.revoked_join_tokens:
         revoked = " and ".join(f"a revoked {role} join token" for role in restored.revoked_join_tokens)
     else:
-        return [
-            f"The archive brings back its root CA and join tokens. If you rotated them since, run after the restore: {renew}"
-        ]
+        return []
     return [
-        f"WARNING: the archive brings back {revoked}. Whoever has such a token can join. Run after the restore: {renew}"
+        f"WARNING: the archive brings back {revoked}. Whoever has such a token can join. Run after the restore: {_RENEW}"
     ]
 
 

@@ -133,7 +133,7 @@ def test_it_is_restored_when_all_others_are_proven_stopped() -> None:
     found = module.plan(play({**FRESH, "m2": info("m2", "daemon_down")}))
     assert (found.through, found.restore, found.tidy) == ("m1", True, False)
     assert found.intent == (
-        "The restore will make m1 the first manager of swarm blue as it was 2026-01-31, and bring the managers and "
+        "The restore will make m1 the first manager of swarm blue as it was at 2026-01-31, and bring the managers and "
         "workers of the inventory back."
     )
     assert found.lines[0] == "verified as stopped or outside this swarm: m2"
@@ -283,3 +283,10 @@ def test_expectations_that_are_not_met_are_a_failure() -> None:
         "cluster_id": "blue",
         "restored": False,
     }
+
+
+@pytest.mark.parametrize(("tokens", "warnings"), [([], 0), (["manager"], 1)])
+def test_the_report_repeats_only_a_warning_about_revoked_credentials(tokens: list[str], warnings: int) -> None:
+    plan = module.plan(play(FRESH, checked={**CHECKED, "revoked_join_tokens": tokens}))
+    assert sum("renew_trust" in line for line in plan.lines) == 1
+    assert len(plan.trust) == warnings

@@ -26,11 +26,12 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_const
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import NodeMap
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.placing_label import recorded_slots
-from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.registry import lasting_spec
-from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import (
-    excluded_nodes,
-    with_constraints,
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.registry import (
+    TASK_COUNT_OVERRIDES,
+    original_spec,
 )
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import excluded_nodes
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.spec_edits import with_constraints
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import Target, name_on
@@ -218,7 +219,7 @@ class LiveRestore:
 
     def _own_spec(self, service: Service) -> tuple[Json, list[str] | None]:
         """The spec as the user wrote it, and its constraints if they have to name the nodes that replace lost ones."""
-        spec = lasting_spec(service.spec)
+        spec = original_spec(service.spec, keep=TASK_COUNT_OVERRIDES)
         carried = carried_over(spec, self._successors)[0]
         # An exclusion of the lost node must not become one of its replacement.
         pairs = [(old, old if "!=" in old else new) for old, new in zip(constraints_of(spec), constraints_of(carried))]

@@ -9,7 +9,9 @@ import typing as t
 
 from ..address import host_of
 from ..errors import BadArchive
-from ..raft.store import RaftContents, RaftPosition
+
+if t.TYPE_CHECKING:  # every module imports this file, and few need the raft readers
+    from ..raft.store import RaftContents, RaftPosition
 
 #: The kinds of objects in an inventory.
 KINDS = ("nodes", "services", "networks", "secrets", "configs")

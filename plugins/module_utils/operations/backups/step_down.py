@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from ...engine.model import Node
 from ...module import Host
-from ..nodes.change import CHANGES, NodeChange
 
 
 def step_down_through(peer_docker_host: str, host: Host, node: Node, *, check: bool) -> None:
@@ -15,6 +14,8 @@ def step_down_through(peer_docker_host: str, host: Host, node: Node, *, check: b
 
     With C(check), only the guards run. Raises SwarmError.
     """
+    from ..nodes.change import CHANGES, NodeChange  # large, and most backups do not need it
+
     options = {
         **host.params,
         **dict.fromkeys(CHANGES),

@@ -79,6 +79,10 @@ def as_list(chunks: t.Iterable[bytes]) -> bytes:
     return b"[" + b",".join(b"".join(chunks).splitlines()) + b"]"
 
 
+def _decoded(content: bytes) -> t.Any:
+    return json.loads(content) if content.strip() else None
+
+
 def _causes(error: BaseException) -> t.Iterator[BaseException]:
     """An error and, where the SDK has only wrapped it, the original."""
     yield error
@@ -122,6 +126,8 @@ class Engine:
         self.base_url, self._tls, self._api_version = base_url, tls, api_version
         self._timeout, self._guard = timeout, guard
         self._client: t.Any = None
+        #: The answers by request, inside reading_once().
+        self._answers: dict[t.Hashable, bytes] | None = None
 
     @classmethod
     def from_params(cls, params: t.Mapping[str, t.Any], *, guard: Guard | None = None) -> Engine:
@@ -142,6 +148,15 @@ class Engine:
             with contextlib.suppress(Exception):
                 self._client.close()
             self._client = None
+
+    @contextlib.contextmanager
+    def reading_once(self) -> t.Iterator[None]:
+        """Answer a repeated GET from memory. For a block that neither changes anything nor waits for a change."""
+        self._answers = {}
+        try:
+            yield
+        finally:
+            self._answers = None
 
     def _connect(self, attempted: str, timeout: float) -> t.Any:
         if not HAS_DOCKER:
@@ -213,6 +228,10 @@ class Engine:
             timeout: Seconds for each step; by default the engine's timeout.
             keep: Takes a good answer in chunks as it comes in, and returns as much of it as is to be decoded.
         """
+        answers = self._answers if method == "GET" else None
+        request = (path, str(params), keep)
+        if answers is not None and request in answers:
+            return _decoded(answers[request])
         timeout = self._timeout if timeout is None else timeout
         client = self._connect(attempted, timeout)
         url = f"{client.base_url}/v{client.api_version}{path}"
@@ -230,7 +249,9 @@ class Engine:
             except ValueError:
                 message = answer.text
             raise error_from_answer(attempted=attempted, status=answer.status_code, message=message)
-        return json.loads(content) if content.strip() else None
+        if answers is not None:
+            answers[request] = content
+        return _decoded(content)
 
     # -- reads ---------------------------------------------------------------------------------------------------
 

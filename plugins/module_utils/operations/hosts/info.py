@@ -49,11 +49,11 @@ from ...results.info import (
     UnfinishedRejoin,
     WorkloadInfo,
 )
+from ...results.overlay import OverlayInfo
 from ...state import certificates, rejoin_record
 from ...state.facts import StateFacts, read_state
 from ...workloads.workload import Workloads, read_workloads, shared_storage, volumes_of
 from .applications import Services, application_facts, await_services
-from .overlay import overlay_facts
 from .reported_errors import engine_error, service_problems
 
 T = t.TypeVar("T")
@@ -76,8 +76,17 @@ def report(host: Host) -> SwarmInfo:
     overlay = None
     if "overlay" in gather:  # first, because it may wait
         patience = deadline - time.time() if host.params["await_overlay"] else 0
-        overlay = attempt(host, lambda: overlay_facts(host, found, timeout=patience))
-    is_manager = found.state == "manager"
+        overlay = attempt(host, lambda: overlay_subset(host, found, timeout=patience))
+    start_problems = attempt(host, lambda: start_subset(host)) if "start" in gather else None  # it may wait too
+    with engine.reading_once():
+        info = read_subsets(host, found, gather)
+    clock = ClockInfo(started, time.time()) if "clock" in gather else None
+    return dataclasses.replace(info, overlay=overlay, start_problems=start_problems, clock=clock)
+
+
+def read_subsets(host: Host, found: Survey, gather: t.Container[str]) -> SwarmInfo:
+    """Gather the subsets that wait for nothing."""
+    engine, is_manager = host.engine, found.state == "manager"
     services = Services(engine, found.nodes)
 
     def from_host(subset: str, read: t.Callable[[], T]) -> T | None:
@@ -106,7 +115,6 @@ def report(host: Host) -> SwarmInfo:
         workloads=from_engine("workloads", lambda: workload_facts(engine, is_manager)),
         volumes=from_engine("volumes", lambda: sorted(volume["Name"] for volume in volumes_of(engine))),
         data=from_engine("data", lambda: data_subset(host, is_manager)),
-        start_problems=from_host("start", lambda: start_subset(host)),
         stopped_containers=from_engine("start", lambda: stopped_container_names(host)),
         state_directory=state_directory_facts(host) if "disk" in gather or "identity" in gather else None,
         addresses=from_host("addresses", lambda: address_facts(host)),
@@ -124,8 +132,6 @@ def report(host: Host) -> SwarmInfo:
             lambda: application_facts(host, services if is_manager else None, is_worker=found.state == "worker"),
         ),
         ports=from_host("ports", lambda: ports_subset(host, found)),
-        overlay=overlay,
-        clock=from_host("clock", lambda: ClockInfo(started, time.time())),
     )
 
 
@@ -179,6 +185,12 @@ def data_subset(host: Host, is_manager: bool) -> DataInfo:
     from ..data.survey import data_facts
 
     return data_facts(host.engine, is_manager, host.state.path.parent)
+
+
+def overlay_subset(host: Host, found: Survey, *, timeout: float) -> OverlayInfo | None:
+    from .overlay import overlay_facts
+
+    return overlay_facts(host, found, timeout=timeout)
 
 
 def ports_subset(host: Host, found: Survey) -> PortsInfo | None:

@@ -101,6 +101,13 @@ def info(run_module: RunModule, **options: Any) -> dict[str, Any]:
     return result
 
 
+def test_the_subsets_share_one_reading_of_each_list(run_module: RunModule, api: FakeApi) -> None:
+    api.answers = {**recorded(ENGINES[-1], "leader"), "/containers/json": [200, []], "/volumes": [200, {}]}
+    info(run_module, gather=["services", "tasks", "workloads", "volumes", "applications"])
+    paths = [request.path for request in api.requests]
+    assert [paths.count(path) for path in ("/services", "/tasks", "/volumes")] == [1, 1, 1]
+
+
 # -- states ------------------------------------------------------------------------------------------------------
 
 

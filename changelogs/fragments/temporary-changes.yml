@@ -9,3 +9,5 @@ bugfixes:
   - A damaged label of a temporary change, or one of a newer release, is no longer overwritten, removed or copied.
     The operation refuses, and names the label.
   - A drain no longer removes a service's own ``node.id!=`` constraint on a node that is drained or avoided.
+  - restore, recover_quorum - a service whose tasks an operation was holding keeps its own ``update_config``. It was
+    left with a parallelism of 1 and the order ``stop-first``.

@@ -24,12 +24,13 @@ from ...engine.placement import ENDED, REPLACED, Place, qualifies
 from ...engine.storage import Policy, mounts_of
 from ...moment import moment
 from ...raft import edits
+from ...raft.update_config import with_update_config
 from ...raft.workloads import StoredWorkloads, api_node, api_service, api_task, has_container, has_other_spec, is_plugin
 from ...workloads.current_copy import Stay
 from ...workloads.data_location import DataLocator
 from ...workloads.impact import Event, Impact, impact_of
 from ...workloads.node_map import Machine, successor_of
-from ...workloads.overrides.hold_label import HOLD, Hold
+from ...workloads.overrides.hold_label import HOLD, Hold, replaced_settings
 from ...workloads.overrides.parking_label import NO_PLATFORM, PARKED, Parking, Slot
 from ...workloads.overrides.registry import without_readable
 from ...workloads.workload import Workloads
@@ -182,15 +183,14 @@ class ParkingPlan:
 
     def _entries(self, service: Json, parking: Parking) -> t.Iterator[bytes]:
         stored, now = self._stored.services[service["ID"]], int(time.time())
-        spec = self._services[service["ID"]]["Spec"]
         labels = {**service["Spec"]["Labels"], PARKED: parking.label()}
-        held = Hold.of(spec["Labels"])
-        if held is not None and held.reviving:  # its label has the UpdateConfig to put back
-            labels[HOLD] = spec["Labels"][HOLD]
         own = service["Spec"]["TaskTemplate"].get("Placement") or {}
         placement = {**own, "Platforms": [{"OS": NO_PLATFORM}]} if parking.blocked else own
         parked = edits.changed_spec(stored, labels=labels, placement=placement)
         free = edits.changed_spec(stored, labels=service["Spec"]["Labels"], placement=own)
+        replaced = replaced_settings(self._services[service["ID"]]["Spec"])
+        if "UpdateConfig" in replaced:  # the parking takes the place of a hold
+            parked, free = (with_update_config(spec, replaced["UpdateConfig"]) for spec in (parked, free))
         is_updating = any(slot.outdated for slot in parking.slots)  # the user may still want to roll that back
         yield edits.pause_service(stored, parked, previous=None if is_updating else free, reason=_REASON, now=now)
         homes = {slot.number: slot.node for slot in parking.slots}

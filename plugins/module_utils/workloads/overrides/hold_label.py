@@ -11,7 +11,7 @@ import typing as t
 
 from ...engine.model import Json
 from .parking_label import PARKED
-from .record_label import PARSE_ERRORS, json_record, read_label
+from .record_label import PARSE_ERRORS, json_record, labels_of, read_label
 from .spec_edits import (
     exclusions,
     placement_of,
@@ -75,6 +75,14 @@ def _parse(value: str) -> tuple[Hold, dict[str, t.Any]]:
     for name in ("tasks", "slots", "constraints"):
         fields[name] = tuple(fields.get(name, ()))
     return Hold(**fields), dict(record.get("former", {}))
+
+
+def replaced_settings(spec: Json) -> dict[str, t.Any]:
+    """The service's own MaxReplicas and UpdateConfig, where a readable hold has replaced them. None stands for unset."""
+    try:
+        return _parse(labels_of(spec)[HOLD])[1]
+    except PARSE_ERRORS:
+        return {}
 
 
 def with_hold(spec: Json, hold: Hold) -> dict[str, t.Any]:

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import dataclasses
+import json
 
 import pytest
 
@@ -157,3 +158,29 @@ def test_the_plan_announces_no_stop_on_a_host_that_runs_nothing(store):
     assert store.plan(FRESH, disposable=("data*",)).lines() == []
     (line,) = store.plan(HostStorage("m1", store.node_id), disposable=("data*",)).lines()
     assert line.startswith("m1: web will be down")
+
+
+@pytest.mark.parametrize(
+    ("own", "stored"),
+    [
+        (None, []),
+        (
+            {"Parallelism": 2, "Delay": 1_500_000_000, "FailureAction": "rollback", "MaxFailureRatio": 0.25},
+            ["0802120808011080cab5ee0118022d0000803e"],
+        ),
+        ({"Parallelism": 0, "Monitor": 7_000_000_000, "Order": "start-first"}, ["1200220208073001"]),
+    ],
+)
+def test_parking_a_held_service_gives_it_its_own_update_config_back(store, own, stored):
+    """ServiceSpec{update=6} and Service{previous_spec=6}; the release of the parking is a rollback to the latter."""
+    label = json.dumps(
+        {"version": 1, "node": "id-w1", "since": "2026-12-25T07:00:00Z", "former": {"UpdateConfig": own}}
+    )
+    service = store.read().services[store.service_id]
+    held = Region.of(edits.changed_spec(service, labels={"quorate.swarm.hold": label}, placement={}))
+    store.write([creation("services", service.replaced({3: [held.replaced({6: [message((1, 1))]})]}))])
+    store.write(store.plan().entries())
+    parked = store.read().services[store.service_id]
+    for spec in (parked.part(3), parked.part(6)):
+        assert [config.octets().hex() for config in spec.parts(6)] == stored
+    assert list(api_service(parked)["Spec"]["Labels"]) == ["quorate.swarm.parked"]

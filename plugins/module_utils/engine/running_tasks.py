@@ -12,7 +12,7 @@ from __future__ import annotations
 import collections
 import typing as t
 
-from .model import Json, Node, Task, seconds_since
+from .model import Json, Node, Task, replicas_of, seconds_since
 from .placement import ENDED, REPLACED
 
 #: Seconds that a new task has to run before it is trusted. Twice Swarm's default delay between two restarts.
@@ -64,6 +64,37 @@ def is_on_probation(task: Task) -> bool:
 def desired_count(service: Json) -> int:
     """The number of tasks that an entry of GET /services?status=true should have."""
     return int((service.get("ServiceStatus") or {}).get("DesiredTasks") or 0)
+
+
+def is_restarted(spec: Json, state: str) -> bool:
+    """Whether the restart policy of a service replaces a task that has ended in this state."""
+    condition = (spec["TaskTemplate"].get("RestartPolicy") or {}).get("Condition") or "any"
+    return condition == "any" or (condition == "on-failure" and state != "complete")
+
+
+def completed_count(spec: Json, tasks: t.Iterable[Task]) -> int:
+    """How many slots of a service have exited with status 0, and are not restarted. `tasks` is its task history."""
+    if is_restarted(spec, "complete"):
+        return 0
+    return sum(group[0].state == "complete" for group in by_position(tasks))
+
+
+def update_state(service: Json) -> str:
+    """The state of the last update of a service; empty if there was none."""
+    return str((service.get("UpdateStatus") or {}).get("State") or "")
+
+
+def has_all_tasks(service: Json, tasks: t.Iterable[Task] = ()) -> bool:
+    """Whether all tasks of a service run, or have completed for good. A job only has to exist."""
+    spec, status = service["Spec"], service["ServiceStatus"]
+    if update_state(service) == "updating":
+        return False
+    working = status["RunningTasks"] + completed_count(spec, tasks)
+    if "Replicated" in spec["Mode"]:
+        return bool(working >= replicas_of(spec))
+    if "Global" in spec["Mode"]:
+        return bool(status["RunningTasks"] == status["DesiredTasks"] and working > 0)
+    return True
 
 
 def with_true_counts(services: t.Iterable[Json], tasks: t.Iterable[Task], running: t.Iterable[Task]) -> list[Json]:

@@ -175,3 +175,9 @@ def is_named(source: str, patterns: t.Iterable[str]) -> bool:
 def rendered(source: str, values: t.Mapping[str, str]) -> str:
     """The name of a volume with these values for its templates, such as C(Task.Slot). Others stay as they are."""
     return TEMPLATE.sub(lambda match: values.get(match[1], match[0]), source)
+
+
+def bind_paths(services: t.Iterable[Json]) -> list[str]:
+    """The host paths that services mount."""
+    mounts = (mount for service in services for mount in mounts_of(service["Spec"]))
+    return sorted({mount["Source"] for mount in mounts if mount.get("Type") == "bind"})

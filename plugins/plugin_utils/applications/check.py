@@ -131,6 +131,9 @@ class Comparison:
             return "swarm_allow_empty_volumes is set"
         if service in self._parked and not self._running_before.get(service):
             return "parked"
+        # A server that a restart has ended may exit with status 0 too.
+        if kind == tasks.BELOW_REPLICAS and service in self._completed and not self._running_before.get(service):
+            return "its tasks have completed, and its restart policy starts no others"
         return self.expected.excused_kinds.get(kind) or self.expected.excused_services.get(service, "")
 
     def _is_required(self, kind: str, service: str) -> bool:
@@ -163,6 +166,10 @@ class Comparison:
         """The number of running tasks of each service."""
         services = self.before.swarm.view.facts.services if self.before else None
         return {service.name: service.running or 0 for service in services or () if not service.is_job}
+
+    @functools.cached_property
+    def _completed(self) -> set[str]:
+        return tasks.completed_services(self.now)
 
     @functools.cached_property
     def _parked(self) -> set[str]:

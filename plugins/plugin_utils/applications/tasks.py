@@ -8,6 +8,7 @@ from __future__ import annotations
 import collections
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.running_tasks import completed_count
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.task_problems import TaskProblem
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import ServiceInfo
@@ -71,6 +72,20 @@ def on_probation(seen: Observation) -> list[Task]:
     return [task for task in seen.history if task.id in new]
 
 
+def completed_services(seen: Observation) -> set[str]:
+    """Name the services that lack only tasks which exited with status 0, and which their restart policy leaves ended."""
+    history = collections.defaultdict(list)
+    for task in seen.history:
+        history[task.service_id].append(task)
+    specs = {service["ID"]: service["Spec"] for service in seen.workloads.services}
+    names = set()
+    for service in seen.swarm.view.facts.services or ():
+        missing = (service.desired or 0) - (service.running or 0)
+        if missing > 0 and service.id in specs and completed_count(specs[service.id], history[service.id]) >= missing:
+            names.add(service.name)
+    return names
+
+
 def _missing_tasks(seen: Observation, unproven: t.Collection[Task]) -> t.Iterator[Problem]:
     causes: dict[str, list[TaskProblem]] = collections.defaultdict(list)
     for cause in seen.swarm.view.facts.task_problems or ():
@@ -100,6 +115,8 @@ def _below_replicas(seen: Observation, service: ServiceInfo, running: int, cause
 
 def _closed_ports(seen: Observation) -> t.Iterator[Problem]:
     """Every engine binds the ports of the routing mesh as long as their service has a task (moby libnetwork)."""
+    if seen.applications is None:
+        return
     serving = {service.id: service.name for service in seen.swarm.view.facts.services or () if service.running}
     listening: dict[str, set[str]] = {}
     for node in seen.nodes:
@@ -107,11 +124,10 @@ def _closed_ports(seen: Observation) -> t.Iterator[Problem]:
         if info is None or info.facts.applications is None or node.state != "ready":
             continue
         ports, overlay = info.facts.applications.listening, info.facts.overlay
-        if ports is not None and (
-            overlay is None or overlay.ipvs
-        ):  # without IPVS, which network.py reports, none opens
+        # Without IPVS, which network.py reports, no port opens.
+        if ports is not None and (overlay is None or overlay.ipvs):
             listening[seen.name_of(node)] = set(ports)
-    for published in seen.applications.published if seen.applications else ():
+    for published in seen.applications.published:
         if published.mode != "ingress" or published.protocol not in _LISTED_PROTOCOLS:
             continue
         if published.service_id not in serving:

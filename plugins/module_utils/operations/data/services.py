@@ -11,6 +11,7 @@ from __future__ import annotations
 import functools
 import typing as t
 
+from ...engine.running_tasks import has_all_tasks
 from ...engine.model import Json, Node, replicas_of
 from ...engine.placement import constraints_of
 from ...errors import ELECTION_ERRORS, Refused, TimedOut, UpdateFailed
@@ -27,7 +28,6 @@ from ...workloads.overrides.restoring_label import (
     without_restoring,
 )
 from ...workloads.overrides.spec_edits import with_constraints, with_replicas
-from ..objects.recreate import runs
 from ..workloads.place import Placer, occupied_slots, resume_nodes, write_final_spec, write_spec
 
 
@@ -152,7 +152,7 @@ def _not_running(host: Host, service_ids: t.Container[str]) -> dict[str, str]:
         own = [task for task in tasks if task.service_id == service["ID"]]
         # Right after the update, a global service does not yet want a task on the nodes that it was taken off.
         has_tasks = wanted_nodes[service["ID"]] <= {task.node_id for task in own if task.desired == "running"}
-        if not runs(service, own) or ("Global" in service["Spec"]["Mode"] and not has_tasks):
+        if not has_all_tasks(service, own) or ("Global" in service["Spec"]["Mode"] and not has_tasks):
             failed = max((task for task in own if task.error), key=lambda task: task.created, default=None)
             status = service["ServiceStatus"]
             text = f"{service['Spec']['Name']}: {status['RunningTasks']} of {status['DesiredTasks']} tasks run"

@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ...engine.running_tasks import has_all_tasks, update_state
 from ...engine.client import Engine
 from ...engine.creation import VXLAN_IDS, body_of, differences, id_of, is_restarted, name_of, with_ids
 from ...engine.model import Task
@@ -60,26 +61,8 @@ def differences_from(kind: str, wanted: Json, found: Json) -> list[str]:
     return [path for path in differences(wanted, has) if path != "Data"]
 
 
-def runs(service: Json, tasks: t.Iterable[Task] = ()) -> bool:
-    """Whether a service has all its tasks running, or completed for good. A job only has to exist."""
-    spec, status = service["Spec"], service["ServiceStatus"]
-    if _update_state(service) == "updating":
-        return False
-    newest = {task.slot or task.node_id: task for task in sorted(tasks, key=lambda task: task.created)}
-    completed = 0 if is_restarted(spec, "complete") else sum(task.state == "complete" for task in newest.values())
-    if "Replicated" in spec["Mode"]:
-        return bool(status["RunningTasks"] + completed >= (spec["Mode"]["Replicated"].get("Replicas") or 0))
-    if "Global" in spec["Mode"]:
-        return bool(status["RunningTasks"] == status["DesiredTasks"] and status["RunningTasks"] + completed > 0)
-    return True
-
-
-def _update_state(service: Json) -> str:
-    return str((service.get("UpdateStatus") or {}).get("State") or "")
-
-
 def _has_failed(service: Json) -> bool:
-    return _update_state(service).startswith(("paused", "rollback"))
+    return update_state(service).startswith(("paused", "rollback"))
 
 
 class Recreation:
@@ -150,7 +133,7 @@ class Recreation:
         write_spec(self._engine, id_of(change.now), self._first_body(change), registry_login=change.registry_login)
         if change.replaces_tasks and not change.homes.slots and change.now["ServiceStatus"]["RunningTasks"]:
             # Until the leader begins the rolling update, the old tasks would pass for the new ones.
-            watch(lambda: _update_state(self._engine.service(id_of(change.now))), bool, first="", timeout=_UPDATE_START)
+            watch(lambda: update_state(self._engine.service(id_of(change.now))), bool, first="", timeout=_UPDATE_START)
 
     def _require_allocated(self, network_id: str, name: str) -> None:
         """The engine accepts a network before the leader allocates it. One that fails there stays without a driver."""
@@ -179,7 +162,7 @@ class Recreation:
                 if service_id not in started:
                     continue
                 own = [task for task in tasks if task.service_id == service_id]
-                if _has_failed(service) or runs(service, own):
+                if _has_failed(service) or has_all_tasks(service, own):
                     waiting.pop(service_id, None)
                 else:
                     waiting[service_id] = self._standing(service, own)
@@ -221,6 +204,6 @@ class Recreation:
                 continue
             entry.differences = differences_from(entry.kind, with_ids(change.body, self._ids), found)
             if _has_failed(found):
-                cause = found["UpdateStatus"].get("Message") or _update_state(found)
+                cause = found["UpdateStatus"].get("Message") or update_state(found)
                 remedy = f"See docker service ps --no-trunc {entry.name}"
                 self._failures.append(UpdateFailed(f"update the service {entry.name}", cause, remedy))

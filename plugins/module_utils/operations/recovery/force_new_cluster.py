@@ -22,6 +22,7 @@ import time
 import typing as t
 from pathlib import Path
 
+from ...engine.storage import bind_paths
 from ...address import host_of
 from ...argspec import VOLUMES
 from ...engine.host_storage import HOST_STORAGE, HostStorage
@@ -56,7 +57,7 @@ from . import settings_file
 from .changed_settings import changed_settings, put_back
 from .fence import probe_all
 from .lone_manager import LoneManager, other_managers
-from .park import ParkingPlan, bind_paths
+from .park import ParkingPlan
 from .read_storage import read_storage
 from .unpark import Unpark
 

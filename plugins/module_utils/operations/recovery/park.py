@@ -40,12 +40,6 @@ _REASON = "parked after a forced new cluster; the playbook quorate.swarm.bring_n
 _UNFINISHED = ("updating", "paused", "rollback_started", "rollback_paused")
 
 
-def bind_paths(services: t.Iterable[Json]) -> list[str]:
-    """The host paths that services mount."""
-    mounts = (mount for service in services for mount in mounts_of(service["Spec"]))
-    return sorted({mount["Source"] for mount in mounts if mount.get("Type") == "bind"})
-
-
 class ParkingPlan:
     """Which services of a store are parked, and where the data of each slot is. It does no I/O.
 

@@ -13,6 +13,7 @@ import functools
 import time
 import typing as t
 
+from ...engine.storage import bind_paths
 from ...engine.host_storage import HostStorage
 from ...engine.model import Json, Node
 from ...engine.placement import REPLACED
@@ -29,7 +30,6 @@ from ...workloads.overrides.registry import without_readable
 from ...workloads.parked_service import ParkedService, State, Verdict
 from ...workloads.workload import read_workloads
 from ..workloads.hold import REPORTED, release_leftovers
-from .park import bind_paths
 from .read_storage import read_storage
 
 #: Seconds for a worker to find the managers. It took up to 25.

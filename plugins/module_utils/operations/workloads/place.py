@@ -17,7 +17,7 @@ import collections
 import typing as t
 
 from ...engine.client import Engine
-from ...engine.creation import is_restarted
+from ...engine.running_tasks import is_restarted
 from ...engine.model import Json, Task
 from ...errors import Unsettled, UpdateFailed
 from ...wait import wait_for
@@ -43,8 +43,7 @@ def occupied_slots(spec: Json, tasks: t.Iterable[Task]) -> dict[int, str]:
         for slot, task in newest.items()
         if task.node_id
         and (
-            task.desired in ("ready", "running")
-            or (task.desired == "shutdown" and not is_restarted(dict(spec), task.state))
+            task.desired in ("ready", "running") or (task.desired == "shutdown" and not is_restarted(spec, task.state))
         )
     }
 

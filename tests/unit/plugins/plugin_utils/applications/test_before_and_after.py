@@ -77,6 +77,34 @@ def test_a_parked_service_is_named_without_failing() -> None:
     assert verdict({}, swarm(0, label="quorate.swarm.parked"), all_services=True) == {BELOW: False}
 
 
+def ended(condition: str, state: str, desired: int = 1) -> Results:
+    """The task of s1 has ended in this state, under this restart condition."""
+    results = swarm(0, desired)
+    manager = results["n0"]
+    manager["workloads"]["services"][1]["Spec"]["TaskTemplate"]["RestartPolicy"] = {"Condition": condition}
+    del manager["workloads"]["tasks"][1], manager["applications"]["running"][1]
+    manager["applications"]["history"][1].update(state=state, desired="shutdown")
+    return results
+
+
+@pytest.mark.parametrize(
+    ("after", "fails"),
+    [
+        (ended("none", "complete"), False),
+        (ended("on-failure", "complete"), False),
+        (ended("any", "complete"), True),
+        (ended("none", "failed"), True),
+        (ended("none", "complete", desired=2), True),
+    ],
+)
+def test_a_one_shot_service_that_has_completed_does_not_fail_the_run(after: Results, fails: bool) -> None:
+    assert verdict({}, after, services=["s1"]) == {BELOW: fails}
+
+
+def test_a_service_that_ran_before_must_not_end_even_with_exit_status_0() -> None:
+    assert verdict(swarm(), ended("on-failure", "complete")) == {BELOW: True}
+
+
 def test_a_requested_service_must_exist_and_have_replicas() -> None:
     assert verdict({}, swarm(), services=["s9"]) == {"service_missing": True}
     assert verdict({}, swarm(0, 0), services=["s1"]) == {"service_stopped": True}

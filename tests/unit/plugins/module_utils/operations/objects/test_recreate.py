@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.objects.recreate import runs
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.running_tasks import has_all_tasks
 
 
 @pytest.mark.parametrize(
@@ -26,7 +26,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.operations.objects.r
 )
 def test_a_service_runs_with_all_its_tasks(mode: dict[str, Any], running: int, desired: int, does: bool) -> None:
     status = {"RunningTasks": running, "DesiredTasks": desired}
-    assert runs({"Spec": {"Mode": mode, "TaskTemplate": {}}, "ServiceStatus": status}) is does
+    assert has_all_tasks({"Spec": {"Mode": mode, "TaskTemplate": {}}, "ServiceStatus": status}) is does
 
 
 @pytest.mark.parametrize(
@@ -41,4 +41,4 @@ def test_a_service_runs_with_all_its_tasks(mode: dict[str, Any], running: int, d
 def test_a_task_that_has_completed_for_good_counts(condition, state, does):
     spec = {"Mode": {"Replicated": {"Replicas": 1}}, "TaskTemplate": {"RestartPolicy": {"Condition": condition}}}
     task = Task.from_api({"ID": "t", "Slot": 1, "Status": {"State": state}})
-    assert runs({"Spec": spec, "ServiceStatus": {"RunningTasks": 0, "DesiredTasks": 1}}, [task]) is does
+    assert has_all_tasks({"Spec": spec, "ServiceStatus": {"RunningTasks": 0, "DesiredTasks": 1}}, [task]) is does

@@ -150,11 +150,13 @@ def ansible(tmp_path_factory: pytest.TempPathFactory) -> Iterator[subprocess.Pop
         "ANSIBLE_COLLECTIONS_PATH": str(COLLECTIONS),
         "ANSIBLE_DISPLAY_SKIPPED_HOSTS": "false",
         "ANSIBLE_HOME": str(folder),
+        "ANSIBLE_INTERNAL_POLL_INTERVAL": "0.005",
         "ANSIBLE_NOCOLOR": "1",
         "LC_ALL": "C.UTF-8",
         "PATH": os.defpath,
         "PYTHONPYCACHEPREFIX": str(COLLECTIONS / "pycache"),
         "PYTHONWARNINGS": "ignore",
+        "QUORATE_FEWER_FORKS": os.environ.get("QUORATE_FEWER_FORKS", ""),
         "QUORATE_RESULTS": "../world/results",
     }
     command, pipe = [python, HERE / "simulated_ansible.py"], subprocess.PIPE

@@ -211,6 +211,8 @@ def play(run: Json) -> NoReturn:
 
 
 restic.install()
+if os.environ.get("QUORATE_FEWER_FORKS"):
+    importlib.import_module("fewer_forks").install()
 real_begin = basic.AnsibleModule.__init__
 real_run_command = basic.AnsibleModule.run_command
 basic.AnsibleModule.__init__ = begin

@@ -73,7 +73,7 @@ class FakeRestic:
         self._log = directory / "log"
         program = directory / "bin" / "restic"
         program.parent.mkdir()
-        program.write_text(f"#!{sys.executable}\n{PROGRAM}")
+        program.write_text(f"#!{sys.executable} -IS\n{PROGRAM}")
         program.chmod(program.stat().st_mode | stat.S_IXUSR)
         monkeypatch.setenv("PATH", f"{program.parent}{os.pathsep}{os.environ['PATH']}")
         monkeypatch.setenv("FAKE_RESTIC_LOG", str(self._log))

@@ -6,21 +6,23 @@
 from __future__ import annotations
 
 import os
+import random
 import tempfile
 from collections import Counter
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
+from functools import partial
+from itertools import product
 from pathlib import Path
 
 import conftest
 import pytest
 from cases import CASES, KEY, RED, Case, all_up, replay_with_data, restore_with_data
-from hypothesis import HealthCheck, given, settings
-from hypothesis import strategies as st
 from interpreter import Killed, Run
 from simulated_swarm import NEW
 
 EXAMPLES = int(os.environ.get("QUORATE_EXAMPLES", "15"))
+THOROUGH = pytest.mark.thorough
 #: What happens to a host between two steps. "killed" happens to the run.
 TROUBLES = ("killed", "dies", "cut off", "is back")
 #: Runs after which an operation has to be done, when all hosts are up.
@@ -113,25 +115,16 @@ def play(site: Site, operation: str, options: dict[str, object], watch: Callable
     return run if run.left else None
 
 
-def in_trouble(test: Callable[..., None]) -> Callable[..., None]:
-    """Run a test with troubles of all kinds."""
-    trouble = st.builds(Trouble, st.integers(1, 12), st.sampled_from(TROUBLES), st.integers(0, 5))
-    limits = settings(max_examples=EXAMPLES, deadline=None, suppress_health_check=list(HealthCheck))
-    return limits(given(troubles=st.lists(trouble, max_size=3))(test))
-
-
-@pytest.mark.parametrize("how", ["restart", "replace"])
-@in_trouble
-def test_a_remedy_is_safe_at_every_step(how: str, troubles: list[Trouble]) -> None:
-    with tempfile.TemporaryDirectory() as folder:
-        site = Site(Path(folder), None)  # type: ignore[arg-type]
-        site.world.add_swarm(RED, ["m1", "m2", "m3", "m4", "m5"], ["w1", "w2"])
-        for name in ("m2", "m4"):
-            site.world.stop(name)
-        options: dict[str, object] = {"health_remedy": how, "health_confirmed": True}
-        play(site, "health", options, Watch(site, troubles))
-        play(site, "health", options, Watch(site, []))
-        assert troubles or all(site.world.members(RED).values())
+def remedy_is_safe(how: str, site: Site, troubles: list[Trouble]) -> int:
+    site.world.add_swarm(RED, ["m1", "m2", "m3", "m4", "m5"], ["w1", "w2"])
+    for name in ("m2", "m4"):
+        site.world.stop(name)
+    options: dict[str, object] = {"health_remedy": how, "health_confirmed": True}
+    watch = Watch(site, troubles)
+    play(site, "health", options, watch)
+    play(site, "health", options, Watch(site, []))
+    assert troubles or all(site.world.members(RED).values())
+    return watch.steps
 
 
 def many_survivors(site: Site) -> Case:
@@ -192,56 +185,103 @@ def many_workers(site: Site) -> Case:
     )
 
 
-@pytest.mark.parametrize(
-    ("operation", "begin"),
-    [
-        ("maintain", many_workers),
-        ("recover_quorum", many_survivors),
-        ("move_manager", new_addresses),
-        ("move_manager", only_manager),
-        ("restore", new_site),
-        ("restore", restore_with_data),
-        ("replay", replay_with_data),
-    ],
-)
-@in_trouble
-def test_managers_come_back_in_the_end(operation: str, begin: Callable[[Site], Case], troubles: list[Trouble]) -> None:
-    with tempfile.TemporaryDirectory() as folder:
-        site = Site(Path(folder), None)  # type: ignore[arg-type]
-        case = begin(site)
-        play(site, operation, case.options, Watch(site, troubles))
-        for name, host in site.world.hosts.items():
-            host["unreachable"] = ""
-            site.world.start(name)
-        for dummy in range(RUNS):
-            last = play(site, operation, case.options, Watch(site, []))
-        assert last and not last.failures, last and last.failures
-        assert case.done()
+def managers_come_back(operation: str, begin: Callable[[Site], Case], site: Site, troubles: list[Trouble]) -> int:
+    case = begin(site)
+    watch = Watch(site, troubles)
+    play(site, operation, case.options, watch)
+    for name, host in site.world.hosts.items():
+        host["unreachable"] = ""
+        site.world.start(name)
+    for dummy in range(RUNS):
+        last = play(site, operation, case.options, Watch(site, []))
+    assert last and not last.failures, last and last.failures
+    assert case.done()
+    return watch.steps
 
 
-@pytest.mark.parametrize("operation", OPERATIONS)
-@in_trouble
-def test_it_is_safe_at_every_step_and_comes_to_its_end(operation: str, troubles: list[Trouble]) -> None:
+def operation_completes(operation: str, site: Site, troubles: list[Trouble]) -> int:
+    case = CASES[operation](site)
+    rotates = operation in ("renew_trust", "rotate_unlock_key")
+    if rotates:  # the escrow has the key to begin with
+        assert play(site, "rotate_unlock_key", {**case.options, "rotate_unlock_key_policy": "never"}, Watch(site, []))
+    watch = Watch(site, troubles)
+    play(site, operation, case.options, watch)
+    for name, host in site.world.hosts.items():
+        host["unreachable"] = ""
+        if rotates:
+            site.world.stop(name)
+        site.world.start(name)
+    if rotates:  # whatever has happened, the escrow opens all managers after a power cut
+        assert play(site, "unlock", case.options, Watch(site, []))
+        assert not [name for name, host in site.world.hosts.items() if host["locked"]]
+    for dummy in range(RUNS):
+        last = play(site, operation, case.options, Watch(site, []))
+        if last and not last.failures:
+            break
+    assert last and not last.failures, last and last.failures
+    assert case.done()
+    return watch.steps
+
+
+#: Each runs an operation with these troubles, checks that reruns finish it, and returns the steps of the first run.
+TRIALS: dict[str, Callable[[Site, list[Trouble]], int]] = {
+    **{operation: partial(operation_completes, operation) for operation in OPERATIONS},
+    **{f"health-{how}": partial(remedy_is_safe, how) for how in ("restart", "replace")},
+    **{
+        f"{operation}-{begin.__name__}": partial(managers_come_back, operation, begin)
+        for operation, begin in (
+            ("maintain", many_workers),
+            ("recover_quorum", many_survivors),
+            ("move_manager", new_addresses),
+            ("move_manager", only_manager),
+            ("restore", new_site),
+            ("restore", restore_with_data),
+            ("replay", replay_with_data),
+        )
+    },
+}
+
+
+def attempt(trial: str, *troubles: Trouble) -> tuple[int, int]:
+    """Run a trial in a new world, and return its numbers of steps and of hosts."""
     with tempfile.TemporaryDirectory() as folder:
         site = Site(Path(folder), None)  # type: ignore[arg-type]
-        case = CASES[operation](site)
-        rotates = operation in ("renew_trust", "rotate_unlock_key")
-        if rotates:  # the escrow has the key to begin with
-            assert play(
-                site, "rotate_unlock_key", {**case.options, "rotate_unlock_key_policy": "never"}, Watch(site, [])
-            )
-        play(site, operation, case.options, Watch(site, troubles))
-        for name, host in site.world.hosts.items():
-            host["unreachable"] = ""
-            if rotates:
-                site.world.stop(name)
-            site.world.start(name)
-        if rotates:  # whatever has happened, the escrow opens all managers after a power cut
-            assert play(site, "unlock", case.options, Watch(site, []))
-            assert not [name for name, host in site.world.hosts.items() if host["locked"]]
-        for dummy in range(RUNS):
-            last = play(site, operation, case.options, Watch(site, []))
-            if last and not last.failures:
-                break
-        assert last and not last.failures, last and last.failures
-        assert case.done()
+        try:
+            return TRIALS[trial](site, list(troubles)), len(site.world.hosts)
+        except AssertionError as failure:
+            raise AssertionError(f"{trial} with {troubles}: {failure}") from failure
+
+
+@pytest.mark.parametrize("trial", [pytest.param(name, marks=THOROUGH if "-" in name else ()) for name in TRIALS])
+def test_a_trouble_at_each_step_is_survived(trial: str) -> None:
+    """The kinds and the hosts take turns."""
+    steps, dummy = attempt(trial)
+    assert steps
+    for step in range(1, steps + 1):
+        attempt(trial, Trouble(step, TROUBLES[step % 3], host=step // 3))
+
+
+@THOROUGH
+@pytest.mark.parametrize("trial", TRIALS)
+def test_every_trouble_on_every_host_at_each_step_is_survived(trial: str) -> None:
+    steps, hosts = attempt(trial)
+    for step in range(1, steps + 1):
+        attempt(trial, Trouble(step, "killed", 0))
+        for kind, host in product(TROUBLES[1:], range(hosts)):
+            attempt(trial, Trouble(step, kind, host))
+
+
+@THOROUGH
+@pytest.mark.parametrize("trial", TRIALS)
+def test_several_troubles_in_one_run_are_survived(trial: str) -> None:
+    steps, hosts = attempt(trial)
+    chance = random.Random(trial)
+    for dummy in range(EXAMPLES):
+        count = chance.randint(2, 3)
+        attempt(
+            trial,
+            *(
+                Trouble(chance.randint(1, steps), chance.choice(TROUBLES), chance.randrange(hosts))
+                for dummy in range(count)
+            ),
+        )

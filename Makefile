@@ -7,7 +7,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help demo test lint unit integration long soak kernel faults docs bench size matrix update generate lab lab-down build clean
+.PHONY: help demo test check lint unit integration long thorough soak kernel faults docs bench size matrix update generate lab lab-down build clean
 .PHONY: checks-ready demo-ready lab-ready scenarios-ready
 
 PYTHON := .venv/bin/python
@@ -24,20 +24,26 @@ help: ## show the targets
 demo: demo-ready ## back up a swarm with a database, lose every host, bring both back
 	@$(ROOT) QUORATE_ANSIBLE="$(CURDIR)/build/demo-environment/bin" tools/demo/demo $(ARGS)
 
-test: scenarios-ready ## run all checks and all tests
-	@$(CHECKS)
+test: scenarios-ready ## run the unit tests, the simulations and the essential tests on real hosts
+	@$(CHECKS) test
+
+check: checks-ready ## run the linters, the type checker and ansible-test sanity, and build the tarball and the site
+	@$(CHECKS) lint sanity distribution
 
 lint: checks-ready ## run the checks that only read the files
 	@$(CHECKS) lint
 
-unit: checks-ready ## run the unit tests on the newest Python, and what runs on managed nodes on the oldest
+unit: checks-ready ## run the unit tests
 	@$(CHECKS) units
 
-integration: scenarios-ready ## run the tests on real hosts; ARGS="tests/scenarios -k backup" runs some of them
-	@$(CHECKS) scenarios alone -- $(ARGS)
+integration: scenarios-ready ## run the essential tests on real hosts; ARGS="tests/scenarios -k backup" runs others
+	@$(CHECKS) scenarios -- $(ARGS)
 
-long: scenarios-ready ## run those tests on real hosts that take too long for "make test"
-	@$(CHECKS) long long-alone
+long: scenarios-ready ## run the other tests on real hosts, resumable; ARGS="backup keys" runs some shards
+	@$(PYTHON) tools/long_tests.py $(ARGS)
+
+thorough: checks-ready ## run the simulations that "make test" leaves out
+	@$(CHECKS) thorough
 
 soak: scenarios-ready ## test the promises with random histories on real hosts, resumable; ARGS="--seeds 1-30"
 	@$(ROOT) $(PYTHON) tests/soak $(ARGS)
@@ -46,7 +52,7 @@ kernel: scenarios-ready ## test the routing mesh, cgroup v2 and NFS on hosts wit
 	@tools/setup tests/kernel/packages.txt
 	@$(ROOT) $(PYTHON) -m pytest -p no:cacheprovider tests/kernel $(ARGS)
 
-faults: scenarios-ready ## hit every operation with faults at its steps, for two hours, and write docs/faults.md; ARGS="--list"
+faults: scenarios-ready ## inject faults at the steps of some operations, for two hours, and write docs/faults.md; ARGS="--list"
 	@$(ROOT) $(PYTHON) tests/faults $(ARGS)
 
 docs: checks-ready ## build the documentation site

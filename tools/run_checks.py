@@ -3,13 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Runs the checks of the collection, one line a step, and counts what passed and what failed.
 
-Usage: .venv/bin/python tools/run_checks.py [STEP...] [-- PYTEST_ARGUMENT...]
+Usage: .venv/bin/python tools/run_checks.py STEP... [-- PYTEST_ARGUMENT...]
 
-Without a STEP all of them run but "long" and "long-alone". "lint" stands for the steps that only read the files. With arguments behind
-"--", pytest runs with them on real hosts, and nothing else. The exit status is 0 when nothing failed.
-
-Steps do not depend on each other. The scenarios mostly wait for their hosts, so the other steps run beside them, with
-what the processors have left.
+"test", "thorough", "lint" and "distribution" stand for groups of steps. With arguments behind "--", pytest runs with them on real
+hosts, and nothing else. The exit status is 0 when nothing failed.
 """
 
 from __future__ import annotations
@@ -21,6 +18,7 @@ import time
 from collections.abc import Callable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 
+from checks.branch_coverage import coverage
 from checks.distribution import build, docs, package
 from checks.linters import (
     ansible_lint,
@@ -36,7 +34,7 @@ from checks.linters import (
     yamllint,
 )
 from checks.running import BUILD, Outcome, StepFailed, prepare_home
-from checks.suites import alone, interface, long_alone, long_scenarios, plans, playbooks, scenarios, units
+from checks.suites import interface, plans, playbooks, scenarios, thorough_plans, thorough_playbooks, units
 from stage import ROOT, stage
 
 Steps = Mapping[str, Callable[[], Outcome]]
@@ -52,19 +50,29 @@ LINT: Steps = {
     "documentation": documentation,
     "ansible-lint": ansible_lint,
 }
-#: One after the other, because both write to one place.
-ANSIBLE_TEST: Steps = {"sanity": sanity, "units": units}
-#: These lanes run at the same time, each one step after the other.
+DISTRIBUTION: Steps = {"package": package, "docs": docs}
+FAST_TESTS: Steps = {
+    "units": units,
+    "plans": plans,
+    "coverage": coverage,
+    "interface": interface,
+    "playbooks": playbooks,
+}
+THOROUGH: Steps = {"thorough-plans": thorough_plans, "thorough-playbooks": thorough_playbooks}
+#: These lanes run at the same time, each one step after the other. The others take the CPU time that real hosts leave.
 LANES: tuple[Steps, ...] = (
     {"scenarios": scenarios},
-    ANSIBLE_TEST,
-    {**LINT, "interface": interface, "package": package, "docs": docs, "plans": plans, "playbooks": playbooks},
+    {**FAST_TESTS, **THOROUGH},
+    {"sanity": sanity, **DISTRIBUTION},
+    LINT,
 )
-#: These follow, with nothing beside them.
-AFTERWARDS: Steps = {"alone": alone, "long": long_scenarios, "long-alone": long_alone}
-#: Steps that only run when they are named.
-LONG = {"long", "long-alone"}
-STEPS: Steps = {**{name: action for lane in LANES for name, action in lane.items()}, **AFTERWARDS}
+STEPS = [name for lane in LANES for name in lane]
+GROUPS = {
+    "test": ["scenarios", *FAST_TESTS],
+    "lint": list(LINT),
+    "distribution": list(DISTRIBUTION),
+    "thorough": list(THOROUGH),
+}
 
 
 class Report:
@@ -90,8 +98,10 @@ class Report:
         numbers += [
             f"{count} {word}" for count, word in ((outcome.failed, "failed"), (outcome.skipped, "skipped")) if count
         ]
+        if outcome.remark:
+            numbers.append(outcome.remark)
         verdict = "FAILED" if outcome.failed else "ok"
-        line = f"{verdict:<7} {name:<14} {seconds:7.1f} s  {', '.join(numbers)}".rstrip()
+        line = f"{verdict:<7} {name:<18} {seconds:7.1f} s  {', '.join(numbers)}".rstrip()
         with self._lock:
             self.passed += outcome.passed
             self.failed += outcome.failed
@@ -113,9 +123,9 @@ def main() -> int:
     cut = words.index("--") if "--" in words else len(words)
     arguments = words[cut + 1 :]
     parser = argparse.ArgumentParser(description="Run the checks of the collection.")
-    parser.add_argument("steps", nargs="*", metavar="STEP", help=", ".join(["lint", *STEPS, "build"]))
+    parser.add_argument("steps", nargs="+", metavar="STEP", help=", ".join([*GROUPS, *STEPS, "build"]))
     named = set(parser.parse_args(words[:cut]).steps)
-    unknown = named - {"lint", *STEPS, "build"}
+    unknown = named - {*GROUPS, *STEPS, "build"}
     if unknown:
         parser.error(f"unknown step {', '.join(sorted(unknown))}")
 
@@ -125,7 +135,7 @@ def main() -> int:
         print(build(BUILD).relative_to(ROOT))
         return 0
 
-    wanted = (named or set(STEPS) - LONG) | (set(LINT) if "lint" in named else set())
+    wanted = {step for name in named for step in GROUPS.get(name, [name])}
     report = Report()
     if arguments:
         report.step("scenarios", lambda: scenarios(arguments))
@@ -133,7 +143,6 @@ def main() -> int:
     with ThreadPoolExecutor(max_workers=len(LANES)) as pool:
         for lane in LANES:
             pool.submit(report.lane, {name: action for name, action in lane.items() if name in wanted})
-    report.lane({name: action for name, action in AFTERWARDS.items() if name in wanted})
     if report.failed_steps:
         print(f"Failed steps: {', '.join(report.failed_steps)}")
     print(f"{report.passed} passed, {report.failed} failed")

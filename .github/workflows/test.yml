@@ -29,7 +29,7 @@ jobs:
           persist-credentials: false
       - if: inputs.newest
         run: make update
-      - run: make lint docs build
+      - run: make check
 
   # Every playbook, the unit tests and the sanity tests.
   core:
@@ -54,14 +54,19 @@ jobs:
       - if: inputs.newest
         run: make update
       - run: make matrix ARGS="core --only ${{ matrix.core }}"
+      - if: matrix.core == '2.16'
+        run: make matrix ARGS=python
 
-  hosts:
+  test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+      - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
+        with:
+          python-version: "3.11"
       - if: inputs.newest
         run: make update
-      - run: make integration
+      - run: make test

@@ -22,8 +22,11 @@ jobs:
     with:
       newest: true
 
+  long:
+    uses: $/.github/workflows/long.yml
+
   tell:
-    needs: [locked, newest]
+    needs: [locked, newest, long]
     if: failure()
     runs-on: ubuntu-24.04
     permissions:

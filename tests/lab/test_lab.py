@@ -95,7 +95,6 @@ def left_on_machine(prefix: str) -> list[str]:
     return found
 
 
-@pytest.mark.essential
 def test_up_forms_a_swarm(lab: Lab) -> None:
     assert nodes(lab.hosts["m1"]) == {"m1": "reachable", "m2": "reachable", "m3": "reachable", "w1": "ready"}
     status, cluster = lab.hosts["m2"].api("GET", "/swarm")
@@ -144,7 +143,6 @@ def test_service_from_the_local_image(lab: Lab) -> None:
     manager.docker("service", "rm", "probe")
 
 
-@pytest.mark.essential
 def test_kill_and_start(lab: Lab) -> None:
     lab.hosts["m3"].kill()
     assert lab.hosts["m3"].power() == "stopped"
@@ -262,7 +260,6 @@ def test_upgrade_by_packages_without_a_network() -> None:
         wait_for(host, "m1", "reachable")
 
 
-@pytest.mark.essential
 def test_down_leaves_nothing(lab: Lab) -> None:
     assert len(left_on_machine(lab.prefix)) > 20
     lab.hosts["m1"].pause()

@@ -22,7 +22,6 @@ def has_started(site: Site) -> bool:
     return any("data_at_start" in swarm or swarm.get("brought_back") for swarm in site.world.swarms.values())
 
 
-@pytest.mark.trap
 @each_recovery
 def test_no_task_starts_before_every_host_has_its_data(site: Site, playbook, begin) -> None:
     """The name of a volume and the commands have braces, which ansible-core 2.16 must not take for templates."""
@@ -64,7 +63,6 @@ def test_the_plan_finds_a_missing_snapshot_before_any_change(site: Site, playboo
     assert site.everything() == before
 
 
-@pytest.mark.trap
 @each_recovery
 def test_a_failed_dump_holds_back_only_its_service(site: Site, playbook, begin) -> None:
     case = begin(site)

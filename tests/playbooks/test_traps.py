@@ -17,8 +17,6 @@ TRAPS = {
     + 10000 * "x",
 }
 
-pytestmark = pytest.mark.trap
-
 each_trap = pytest.mark.parametrize("trap", TRAPS)
 each_playbook = pytest.mark.parametrize("playbook", CASES)
 

@@ -130,7 +130,6 @@ def test_addresses_that_a_manager_must_not_have(scene: Scene) -> None:
     scene.refused("bootstrap", "no escrow is configured for the unlock key", autolock=True)
 
 
-@pytest.mark.essential
 def test_hosts_become_a_swarm_with_its_managers_spread_over_the_zones(scene: Scene, formed: AnsibleRun) -> None:
     assert "3 of 3 managers reachable, 1 may fail" in text_of(formed)
     assert nodes(scene.lab.hosts["m1"]) == {"m1": "leader", "m2": "reachable", "w2": "reachable", "w1": "ready"}

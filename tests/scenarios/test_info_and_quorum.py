@@ -56,7 +56,6 @@ def swarm_state(host: Host) -> str:
 # -- swarm_info --------------------------------------------------------------------------------------------------
 
 
-@pytest.mark.essential
 def test_managers_agree(lab: Lab, module: RunModule) -> None:
     found = {name: module(lab, name, "swarm_info") for name in ("m1", "m2", "m3")}
     first = lab.hosts["m1"]
@@ -78,7 +77,6 @@ def test_managers_agree(lab: Lab, module: RunModule) -> None:
     assert clusters == {ask(first, "GET", "/swarm")["ID"]}
 
 
-@pytest.mark.essential
 def test_what_a_manager_shows(lab: Lab, module: RunModule) -> None:
     result = module(lab, "m1", "swarm_info")
     first = lab.hosts["m1"]
@@ -226,7 +224,6 @@ def test_without_permission(lab: Lab, playbook: RunPlaybook) -> None:
 # -- swarm_quorum ------------------------------------------------------------------------------------------------
 
 
-@pytest.mark.essential
 def test_a_good_quorum_passes(lab: Lab, module: RunModule) -> None:
     for name, zone in {"m1": "a", "m2": "b", "m3": "c"}.items():
         module(lab, "m1", "swarm_node", node=name, labels={"zone": zone})

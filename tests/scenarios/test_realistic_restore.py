@@ -9,7 +9,6 @@ from __future__ import annotations
 import json
 import re
 
-import pytest
 from helpers.backup import ask, wait_until_healthy
 from helpers.interruption import interruption
 from helpers.realistic import realistic_swarm
@@ -42,7 +41,6 @@ def containers(host):
     return {each["Id"] for each in ask(host, "GET", "/containers/json")}
 
 
-@pytest.mark.essential
 def test_all_managers_are_lost_and_restored(lab_factory, playbook, tmp_path):
     """w1 runs on undisturbed. The tasks of w2 end while there is no manager, and must return to their data."""
     place = {"db": "w2", "once": "w2", "web": ["w1", "m1"]}

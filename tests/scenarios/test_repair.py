@@ -101,7 +101,6 @@ def test_each_kind_of_damage(lab_factory, playbook, kind, autolock):
         damage.check_second_manager(m1, lab.add("m2"))
 
 
-@pytest.mark.essential
 def test_damage_in_the_middle_needs_its_own_confirmation(lab_factory, playbook):
     with lab_factory(1, 0) as lab:
         m1 = lab.hosts["m1"]

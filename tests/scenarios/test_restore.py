@@ -96,7 +96,7 @@ class Variant:
 
 
 VARIANTS = [
-    pytest.param(Variant(DEFAULT_ENGINE, autolock=True, same_names=False), marks=pytest.mark.essential),
+    Variant(DEFAULT_ENGINE, autolock=True, same_names=False),
     pytest.param(Variant("20.10", autolock=True, same_names=False), marks=pytest.mark.matrix),
     Variant("28.5", autolock=True, same_names=True),
     pytest.param(Variant("20.10", autolock=False, same_names=False), marks=pytest.mark.matrix),

@@ -87,7 +87,6 @@ def survive_a_power_cut(lab: Lab, playbook: RunPlaybook) -> None:
     assert is_healthy(lab.hosts["m1"])
 
 
-@pytest.mark.essential
 def test_power_cut(lab: Lab, playbook: RunPlaybook) -> None:
     survive_a_power_cut(lab, playbook)
 

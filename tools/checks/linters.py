@@ -11,7 +11,8 @@ from pathlib import Path
 
 import environments
 import yaml
-from environments import CORES, available_cores
+from environments import CORES
+from long_tests import SHARDS
 from stage import COPY, ROOT
 
 from checks.running import BUILD, HOME, VENV_BIN, Outcome, StepFailed, run
@@ -77,8 +78,9 @@ def ansible_lint() -> Outcome:
 
 
 def generated() -> Outcome:
-    """What is written from the specifications of the roles: their defaults, and the tables of their README files."""
+    """What is written from the specifications of the roles, and from the results of the benchmarks."""
     run(sys.executable, "tools/generate.py", "--check")
+    run(sys.executable, "benchmarks/page.py", "--check")
     return Outcome()
 
 
@@ -91,6 +93,9 @@ def workflows() -> Outcome:
     jobs = yaml.safe_load((ROOT / ".github/workflows/test.yml").read_text())["jobs"]
     if jobs["core"]["strategy"]["matrix"]["core"] != list(CORES):
         raise StepFailed(f".github/workflows/test.yml: the job core has to run with ansible-core {', '.join(CORES)}.\n")
+    jobs = yaml.safe_load((ROOT / ".github/workflows/long.yml").read_text())["jobs"]
+    if jobs["shard"]["strategy"]["matrix"]["shard"] != list(SHARDS):
+        raise StepFailed(f".github/workflows/long.yml: the job shard has to run {', '.join(SHARDS)}.\n")
     return Outcome()
 
 
@@ -107,7 +112,7 @@ def documentation() -> Outcome:
 
 
 def sanity(environment: Path = VENV_BIN.parent, copy: Path = COPY) -> Outcome:
-    """ansible-test sanity: the rules for collections, on the oldest and the newest Python, and for the matrix on all."""
+    """ansible-test sanity: the rules for collections, on the Python of .venv, and for the matrix on all."""
     provide_pip_bootstrap(environment)
     exclude = [word for name in DEVELOPMENT_DIRECTORIES if (copy / name).is_dir() for word in ("--exclude", f"{name}/")]
     # Programs, whose first line sanity does not want where no module is.
@@ -116,8 +121,7 @@ def sanity(environment: Path = VENV_BIN.parent, copy: Path = COPY) -> Outcome:
     # ansible-core 2.22.0 has pylint with a package from GitHub.
     needed = environment.glob("lib/python*/site-packages/ansible_test/_data/requirements/sanity.*.txt")
     skip = [f"--skip-test={path.name.split('.')[1]}" for path in needed if "@ https:" in path.read_text()]
-    ends = (environments.PYTHONS["python-3.8"], CORES[available_cores()[-1]]) if copy == COPY else ()
-    pythons = [f"--target-python={python}" for python in ends]
+    pythons = [f"--python={sys.version_info.major}.{sys.version_info.minor}"] if copy == COPY else []
     try:
         run(environment / "bin/ansible-test", "sanity", "--color", "no", *exclude, *skip, *pythons, cwd=copy)
     except StepFailed as failed:

@@ -32,6 +32,7 @@ class Outcome:
     failed: int = 0
     skipped: int = 0
     output: str = ""
+    remark: str = ""  #: shown on the line of the step
 
 
 class StepFailed(Exception):

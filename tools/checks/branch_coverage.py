@@ -1,0 +1,58 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Keeps the coverage of lines and branches, by the unit tests and the plans, from falling."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+from stage import COPY, ROOT
+
+from checks.running import BUILD, Outcome, StepFailed, run
+
+#: The options with which pytest records coverage, in the file that COVERAGE_FILE names.
+RECORDING = (f"--cov={COPY / 'plugins'}", f"--cov-config={ROOT / 'pyproject.toml'}", "--cov-report=")
+#: The code that deletes, overwrites, pauses or stops something, below plugins/.
+DESTRUCTIVE = (
+    "module_utils/operations/",
+    "module_utils/data/",
+    "module_utils/raft/editor/",
+    "module_utils/archive/pruning.py",
+    "module_utils/archive/retention.py",
+    "module_utils/host/daemon.py",
+    "module_utils/state/directory.py",
+    "plugin_utils/data/directory.py",
+    "plugin_utils/data/pruning.py",
+    "plugin_utils/data/retention.py",
+)
+#: For each part, its paths and its floor in percent. Raise a floor when the tests reach more.
+PARTS = {"all code": (("",), 0), "destructive code": (DESTRUCTIVE, 0)}
+
+
+def record_of(suite: str) -> Path:
+    """Return the file with the coverage of a suite."""
+    return BUILD / f"coverage-{suite}.sqlite"
+
+
+def coverage() -> Outcome:
+    """Compare what the steps "units" and "plans" have recorded with the floors."""
+    options = (f"--rcfile={ROOT / 'pyproject.toml'}", f"--data-file={record_of('all')}", "--quiet")
+    report = BUILD / "coverage.json"
+    run("coverage", "combine", *options, "--keep", record_of("units"), record_of("plans"))
+    run("coverage", "json", *options, "-o", report, cwd=COPY / "plugins")
+    files = json.loads(report.read_text())["files"]
+    figures, too_low = [], []
+    for part, (paths, floor) in PARTS.items():
+        counts = [file["summary"] for path, file in files.items() if path.startswith(paths)]
+        covered = sum(count["covered_lines"] + count["covered_branches"] for count in counts)
+        percent = 100 * covered / sum(count["num_statements"] + count["num_branches"] for count in counts)
+        figures.append(f"{percent:.1f} % of {part}")
+        if percent < floor:
+            too_low.append(
+                f"The tests cover {figures[-1]}, and the floor is {floor} %. {report} has the missed lines.\n"
+            )
+    if too_low:
+        raise StepFailed("".join(too_low))
+    return Outcome(remark=", ".join(figures))

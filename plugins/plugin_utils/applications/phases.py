@@ -18,6 +18,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check i
     not_checked,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.notices import Notice, merged_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, PlannerPhase
@@ -167,25 +168,31 @@ def _still_unproven(play: Play, comparison: Comparison) -> list[Task]:
 def _report(plan: ApplicationsPlan, title: str, seen: Observation, judged: list[Judged]) -> None:
     cluster_id, unchecked = seen.swarm.cluster_id, not_checked(seen)
     count = len(seen.swarm.view.facts.services or ())
-    summary = f"{len(judged) or 'no'} problem{'s' * (len(judged) != 1)} in {count} service{'s' * (count != 1)}"
+    summary = f"{count} service{'s' * (count != 1)} checked, {len(judged) or 'no'} problem{'s' * (len(judged) != 1)}"
     if unchecked:
         summary += f"; data, ports and networks were not checked on {abridged(unchecked, _MOST_NAMES)}"
     plan.lines.append(f"{title}: {summary}")
     plan.lines += [f"WARNING: {sentence}." for sentence in tasks.unconfirmed(seen)]
     plan.lines += network.not_checked(seen)
     plan.stats.not_checked.extend(unchecked)
+    warnings = []
     for each in judged:
         problem = each.problem
         reason = f" ({each.reason})" if each.reason else ""
-        text = f"{problem.kind} ({problem.subject}): {problem.message}{reason}. {problem.remedy}"
-        plan.lines.append(f"{'FAILED' if each.fails else 'WARNING'} {text}")
         plan.stats.problems.append(
             Reported(
                 cluster_id, problem.kind, problem.subject, problem.service, problem.message, problem.remedy, each.fails
             )
         )
         if each.fails:
+            text = f"{problem.kind} ({problem.subject}): {problem.message}{reason}. {problem.remedy}"
+            plan.lines.append(f"FAILED {text}")
             _fail(plan, cluster_id, text)
+        else:
+            warnings.append(
+                Notice(f"WARNING {problem.kind}", problem.subject, problem.message + reason, problem.remedy)
+            )
+    plan.lines += merged_lines(warnings)
 
 
 def _report_unseen(

@@ -39,6 +39,7 @@ def wanted_images(selection: Selection, selectors: t.Sequence[Selector]) -> Want
     """
     swarm, wanted, dumping = selection.swarm, WantedImages(), _dumping_nodes(selection)
     images = {node_id: _NodeImages(facts.images) for node_id, facts in swarm.facts.items()}
+    at_risk: dict[tuple[str, str], list[str]] = {}  # the services, by image and reason
     for name, service in swarm.services.items():
         setting = selection.settings[name].image
         is_selected = setting or any(each.selects_service(service.names) for each in selectors)
@@ -49,7 +50,7 @@ def wanted_images(selection: Selection, selectors: t.Sequence[Selector]) -> Want
             found = {node_id: image for node_id, image in found.items() if node_id in dumping[name]}
         elif not is_selected:
             if risk := _risk(service, found.values(), swarm.nodes.values()):
-                wanted.skipped.append(f"image {service.facts.image.partition('@')[0]} ({name}): {risk}")
+                at_risk.setdefault((service.facts.image.partition("@")[0], risk), []).append(name)
             continue
         if is_selected:
             wanted.selected.add(name)
@@ -65,6 +66,7 @@ def wanted_images(selection: Selection, selectors: t.Sequence[Selector]) -> Want
                 node_ids=list(dict.fromkeys([*known.node_ids, node_id])),
                 limitation=known.limitation or (_digest_is_lost(service) if is_lossy else ""),
             )
+    wanted.skipped = [f"image {image} ({', '.join(names)}): {risk}" for (image, risk), names in at_risk.items()]
     return wanted
 
 

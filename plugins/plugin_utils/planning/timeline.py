@@ -19,17 +19,24 @@ class Phase:
     """A part of a run. It lasts until the next one begins, so no time is left out."""
 
     title: str
-    began: float  #: seconds since 1970, such as C(decided_at) in a result of swarm_plan
-    steps: t.Sequence[Step] = ()  #: the C(steps) of the module that does the work
+    began: float  #: seconds since 1970, such as decided_at in a result of swarm_plan
+    steps: t.Sequence[Step] = ()  #: the steps of the module that does the work
+    is_idle: bool = False  #: whether it found nothing to do
 
 
 def timeline(phases: t.Sequence[Phase], now: float) -> list[str]:
-    """Return the total time and a line for each phase. The printed seconds add up to the total."""
+    """Return the total time and a line for each phase with work. The printed seconds add up to the total."""
     times = [*(phase.began for phase in phases), now]
     elapsed = [round(time - times[0]) for time in times]
     lines = [f"{elapsed[-1]} s in all:"]
+    idle_seconds = 0
     for phase, start, end in zip(phases, elapsed, elapsed[1:]):
+        if phase.is_idle:
+            idle_seconds += end - start
+            continue
         steps = [f"{step.step} {step.seconds:.0f} s" for step in phase.steps if step.seconds > _SHORTEST_STEP]
         details = f" ({', '.join(steps)})" if steps else ""
         lines.append(f"{end - start:5} s  {phase.title}{details}")
+    if idle_seconds:
+        lines.append(f"{idle_seconds:5} s  other steps")
     return lines

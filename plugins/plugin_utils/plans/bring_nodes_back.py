@@ -236,6 +236,8 @@ def workers(play: Play) -> WorkersPlan:
     view = after_wait if after_wait.nodes else play.everybody()[through.host]
     expected = [node.id for node in view.nodes if node.is_back or node.is_reachable]
     plan = WorkersPlan(through=through, expected=expected, wait_began=decided_at(play, "wait"))
+    wait_plan = play.outcome("wait", WaitPlan).value
+    plan.has_waited = bool(wait_plan and (wait_plan.awaited or wait_plan.reconnect))
     plan.releases_tasks = has_outage_holds(view)
     add_joins(plan, play, "worker", view)
     handled = {*plan.joining, *plan.kept_out, *plan.not_joined}

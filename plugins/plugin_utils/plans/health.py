@@ -40,6 +40,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import
     VolumeHealth,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.settling import unsettled_reasons
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.notices import Notice, merged_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.health import HealthOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
@@ -216,14 +217,15 @@ def _stray_host(host: str, troubles: Troubles, problem: str) -> StrayHost:
 def report(play: Play) -> HealthResult:
     """Add the printed report, the failures and the statistic to the result of judge()."""
     result = play.required("result", HealthResult)
-    lines = _report_lines(result)
-    failures = _failures(result, _FATAL[play.options_for(HealthOptions).fail_on]) + _broken_by_remedy(play)
+    fatal = _FATAL[play.options_for(HealthOptions).fail_on]
+    lines = _report_lines(result, fatal)
+    failures = _failures(result, fatal) + _broken_by_remedy(play)
     swarms = [SwarmStats.of(swarm) for swarm in result.swarms]
     stats = HealthStats(swarms, result.worst, result.others, result.unsettled, lines, failures)
     return dataclasses.replace(result, lines=lines, failures=failures, stats=stats)
 
 
-def _report_lines(result: HealthResult) -> list[str]:
+def _report_lines(result: HealthResult, fatal: t.Container[str]) -> list[str]:
     lines = []
     for swarm in result.swarms:
         lines.append(swarm.summary)
@@ -231,7 +233,7 @@ def _report_lines(result: HealthResult) -> list[str]:
             lines.append(f"  {swarm.restore_window}")
         if swarm.data:
             lines += [f"  {_volume_line(swarm.data, volume)}" for volume in swarm.data.volumes]
-        lines += [f"  {finding.severity.upper()} {_describe(finding)}" for finding in swarm.findings]
+        lines += [f"  {line}" for line in _finding_lines(swarm.findings, fatal)]
     lines += [f"ERROR {error}" for error in _inventory_errors(result)]
     for other in result.others:
         if not other.problem:
@@ -239,6 +241,17 @@ def _report_lines(result: HealthResult) -> list[str]:
             data_root = f" (data root {other.data_root})" if other.data_root and other.state == "inactive" else ""
             lines.append(f"host {other.host}: nothing to check, {reason}{data_root}")
     return lines
+
+
+def _finding_lines(findings: t.Sequence[Finding], fatal: t.Container[str]) -> list[str]:
+    """A finding that fails the run keeps its own line, which the error refers to. Others share one if they are alike."""
+    lines = [f"{finding.severity.upper()} {_describe(finding)}" for finding in findings if finding.severity in fatal]
+    notices = (
+        Notice(f"{finding.severity.upper()} {finding.id}", finding.object, finding.what, f"{finding.remedy}.")
+        for finding in findings
+        if finding.severity not in fatal
+    )
+    return [*lines, *merged_lines(notices)]
 
 
 def _volume_line(data: DataHealth, volume: VolumeHealth) -> str:

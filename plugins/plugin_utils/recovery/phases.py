@@ -65,6 +65,7 @@ class WaitPlan(Plan):
 class WorkersPlan(JoinsPlan):
     expected: list[str]  #: IDs of the nodes that should be ready at the end
     wait_began: float | None
+    has_waited: bool = False  #: whether any node was awaited before these joins
     leader: str = ""  #: the node ID of a leader that steps down first
     steps_down_on: str = ""  #: the host that makes it step down
     #: Why each worker is still cut off that the managers list as ready, because its heartbeat has not expired yet.
@@ -93,13 +94,15 @@ def decided_at(play: Play, name: str) -> float | None:
 
 def rejoin_phases(play: Play) -> list[Phase]:
     """Return the phases that have run, for a timeline."""
-    workers = play.outcome("workers", WorkersPlan).value
-    phases = [
-        ("start and unlock nodes", decided_at(play, "wake")),
-        ("join managers", decided_at(play, "managers")),
-        ("wait for nodes to reconnect", workers.wait_began if workers else None),
-        ("join workers", decided_at(play, "workers")),
-    ]
-    if not play.outcome("unparked", object).skipped:
-        phases.append(("start tasks on their data", decided_at(play, "hosts")))
-    return [Phase(title, began) for title, began in phases if began is not None]
+    phases = []
+    if wake := play.outcome("wake", WakePlan).value:
+        phases.append(Phase("start and unlock nodes", wake.decided_at, is_idle=not (wake.start or wake.unlock)))
+    if managers := play.outcome("managers", ManagersPlan).value:
+        phases.append(Phase("join managers", managers.decided_at, is_idle=not managers.joining))
+    if workers := play.outcome("workers", WorkersPlan).value:
+        if workers.wait_began is not None:
+            phases.append(Phase("wait for nodes to reconnect", workers.wait_began, is_idle=not workers.has_waited))
+        phases.append(Phase("join workers", workers.decided_at, is_idle=not workers.joining))
+    if not play.outcome("unparked", object).skipped and (began := decided_at(play, "hosts")) is not None:
+        phases.append(Phase("start tasks on their data", began))
+    return phases

@@ -179,3 +179,13 @@ def test_a_swarm_without_an_answering_manager_is_named(result: dict[str, Any], f
     after["n0"] = {**after["n0"], **result} if fails else result
     plan = phases.decide(play_of(swarm(), after), Expected(), may_wait=True)
     assert (plan.stats.not_checked, bool(plan.failures)) == (["red"], fails)
+
+
+def test_a_warning_about_every_node_is_one_line_but_a_statistic_for_each() -> None:
+    results = swarm()
+    for result in results.values():
+        result["overlay"] = {"checked_at": 0, "networks": [], "absent": [], "ipvs": False, "firewall_rules": True}
+    plan = phases.decide(play_of(results, results), Expected(), may_wait=False)
+    assert [each.subject for each in plan.stats.problems] == ["n0", "n1"]
+    (line,) = [line for line in plan.lines if "ipvs_missing" in line]
+    assert line.startswith("WARNING ipvs_missing (n0, n1): ")

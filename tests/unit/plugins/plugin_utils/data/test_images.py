@@ -62,3 +62,10 @@ def test_the_image_that_makes_a_dump_is_saved_unless_the_service_declines(label,
     found = wanted_images(Selection(swarm_of(play), play.site), [])
     assert {key: each.node_ids for key, each in found.images.items()} == saved
     assert not any(each.limitation for each in found.images.values()) and not found.selected
+
+
+def test_an_image_of_several_services_is_skipped_in_one_line():
+    services = [app(name, image="shop:1") for name in ("api", "web")]
+    play = data_play(*services, images={"w1": [ImageInfo(NEW, ["shop:1"], ["id-api", "id-web"])]})
+    (line,) = wanted_images(Selection(swarm_of(play), play.site), []).skipped
+    assert line.startswith("image shop:1 (api, web): ")

@@ -385,3 +385,10 @@ def test_a_join_announces_stopping_tasks_only_on_a_host_that_is_in_a_swarm(state
     plan = module.managers(play(infos))
     assert plan.joining["m2"].replaces == ["id-m2"]
     assert any("web" in line for line in plan.lines) == stops
+
+
+def test_only_phases_with_work_are_named_in_the_timeline() -> None:
+    infos, said = {"m1": leader(ALONE[:2]), "m2": info("m2", "inactive")}, {"back": {}}
+    for phase in ("wake", "managers", "wait", "workers"):
+        said[phase] = {"m1": {**getattr(module, phase)(play(infos, said)).result_fields(), "decided_at": 100}}
+    assert [phase.title for phase in rejoin_phases(play(infos, said)) if not phase.is_idle] == ["join managers"]

@@ -240,3 +240,11 @@ def test_impossible_probes_are_named_with_their_hosts() -> None:
     for host in TASKS:
         infos[host]["overlay"]["not_checked"] = ["names"]
     assert network.not_checked(observed(infos)) == ["m2, w1: not checked: names"]
+
+
+def test_a_warning_about_all_hosts_is_one_line() -> None:
+    infos = converged()
+    for each in infos.values():
+        each["overlay"]["ipvs"] = False
+    (line,) = [line for line in judge(infos)["lines"] if "ipvs_missing" in line]
+    assert "WARNING ipvs_missing (m1, m2, m3, w1): " in line

@@ -1,0 +1,37 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Prints a problem that several hosts or services share as one line."""
+
+from __future__ import annotations
+
+import dataclasses
+import re
+import typing as t
+
+
+@dataclasses.dataclass(frozen=True)
+class Notice:
+    """A problem of one host, service or network."""
+
+    heading: str  #: severity and kind
+    subject: str
+    message: str
+    remedy: str
+
+
+def merged_lines(notices: t.Iterable[Notice]) -> list[str]:
+    """One line for each group of notices that differ only in their subject, in the order of their first."""
+    groups: dict[tuple[str, ...], list[Notice]] = {}
+    for notice in notices:
+        around_subject = re.split(rf"(?<![\w-]){re.escape(notice.subject)}(?![\w-])", notice.remedy)
+        groups.setdefault((notice.heading, notice.message, *around_subject), []).append(notice)
+    return [_line(group) for group in groups.values()]
+
+
+def _line(group: list[Notice]) -> str:
+    first = group[0]
+    remedy = first.remedy
+    if any(notice.remedy != remedy for notice in group):
+        remedy = f"For {first.subject}, and likewise for the others: {remedy}"
+    return f"{first.heading} ({', '.join(notice.subject for notice in group)}): {first.message}. {remedy}"

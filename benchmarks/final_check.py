@@ -37,7 +37,7 @@ def operation(file: Path, *, with_check: bool) -> str:
     inspect = {"quorate.swarm.swarm_info": {"gather": gather}, "register": "__rebalance_info"}
     check = {
         "ansible.builtin.include_role": {"name": "quorate.swarm.swarm", "tasks_from": "applications/after.yml"},
-        "vars": {"swarm_operation": "rebalance", "swarm_seen": ["__rebalance_info"]},
+        "vars": {"swarm_operation": "rebalance", "swarm_first_info": "__rebalance_info"},
     }
     tasks = [inspect, check] if with_check else [inspect]
     file.write_text(json.dumps([{"hosts": "swarm_managers:swarm_workers", "gather_facts": False, "tasks": tasks}]))
@@ -74,7 +74,7 @@ def judging(nodes: int, services: int) -> Callable[[], float]:
 
     def run() -> float:
         began = time.process_time()
-        plan = phases.decide("applications", play_of(results, results), Expected())
+        plan = phases.decide(play_of(results, results), Expected(), may_wait=True)
         if plan.stats != phases.Statistics():
             raise RuntimeError(plan)
         return time.process_time() - began

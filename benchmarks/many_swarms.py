@@ -21,7 +21,7 @@ from common import ROOT, Bench, Series, environment_of_ansible, execute, tool
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup import BackupResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import SwarmInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_results import decode_partial
 
 COUNTS = (1, 100, 300)
 #: A run of 300 swarms takes minutes, and varies little.
@@ -60,7 +60,7 @@ def answers() -> dict[str, str]:
     """The JSON of swarm_backup, and that of swarm_info on each manager. SWARM stands for the cluster ID."""
 
     def complete(kind: type, **fields: object) -> str:
-        return json.dumps(encode(decode(kind, fields, partial=True)))
+        return json.dumps(encode(decode_partial(kind, fields)))
 
     ready = {"role": "manager", "availability": "active", "state": "ready"}
     nodes = [{"id": f"SWARM-{number}", "hostname": f"SWARM-{number}", **ready} for number in range(3)]

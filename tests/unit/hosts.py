@@ -12,6 +12,7 @@ from typing import Any
 
 import yaml
 
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_results import PartialPlay
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 
 UNREACHABLE: dict[str, Any] = {"unreachable": True, "msg": "Failed to connect to the host via ssh"}
@@ -109,9 +110,8 @@ def play(
     **options: Any,
 ) -> Play:
     """A play on these hosts, which have said this as C(info), and perhaps more, with these options."""
-    return Play(
+    return PartialPlay(
         hosts=list(infos),
-        partial=True,
         groups={
             "all": [*infos, "w1"],
             "swarm_managers": [host for host in infos if host[0] != "w"],
@@ -120,4 +120,11 @@ def play(
         options={**defaults("swarm"), **options},
         said={"info": infos, **(said or {})},
         variables={host: {"ansible_host": address_of(host), **(variables or {}).get(host, {})} for host in infos},
+    )
+
+
+def strict(lenient: Play) -> Play:
+    """The same play as swarm_plan makes it, in which a missing field of a result is an error."""
+    return Play(
+        lenient.hosts, lenient.groups, lenient.options, lenient.said, lenient.variables, lenient.check, lenient.now
     )

@@ -8,8 +8,8 @@ from __future__ import annotations
 import collections
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.running_tasks import completed_count
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.running_tasks import completed_count
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.task_problems import TaskProblem
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import ServiceInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import task_causes

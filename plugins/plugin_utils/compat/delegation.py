@@ -11,15 +11,10 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json
 
 #: The operations whose roles all set the fact first. For any other it may be left over from an earlier role.
 _OPERATIONS = frozenset({"bring_nodes_back", "membership", "move_manager", "recover_quorum", "restore"})
-
-
-def delegates_of(play: Play) -> t.Sequence[str]:
-    """The hosts that run no tasks of their own."""
-    return play.delegates
 
 
 def requested(operation: str, task_vars: t.Mapping[str, t.Any]) -> list[str]:

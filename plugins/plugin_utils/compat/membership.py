@@ -12,6 +12,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Match
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_results import PartialHostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining, node_changes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.steps import HeldNode, JoinStep, delegated_info
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
@@ -122,6 +123,6 @@ def _with_host(play: Play, attempted: str) -> Play:
     if found.is_silent:
         if not options.info:
             raise Refused(attempted, found.why, "Repair the host, or correct membership_host")
-        supplied = HostInfo(options.info, path="membership_info", partial=True)  # may be written by hand
+        supplied = PartialHostInfo(options.info, path="membership_info")  # may be written by hand
         found = supplied if supplied.is_silent else HostInfo(encode(supplied.facts))
     return play.with_infos({options.host: found.raw})

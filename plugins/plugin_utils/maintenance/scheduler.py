@@ -23,7 +23,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.rounds i
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.upgrades import upgrade_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.work import needs_tasks_or_reboot, plan_reboot
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import (
+    SILENT_STATES,
+    HostInfo,
+    describe_state,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.maintain import MaintainOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import shared_volumes, workloads_of
@@ -90,11 +94,12 @@ class SwarmScheduler:
             if host is None:
                 self._plan.lines.append(f"{node.name} is skipped: it is not a host of this run")
                 continue
-            status = HostInfo({"state": self._members[node.id].state}, partial=True)
-            problem = status.why if status.is_silent else upgrade.problem
+            state = self._members[node.id].state or "failed"
+            is_silent = state in SILENT_STATES
+            problem = describe_state(state) if is_silent else upgrade.problem
             if problem:
                 self._plan.left_out.append(f"{host} is skipped: {problem}")
-            if node in self._in_maintenance and not status.is_silent:
+            if node in self._in_maintenance and not is_silent:
                 due["begun"].append(node)
             elif not problem and (upgrade.summary or needs_tasks_or_reboot(node, self._options, self._play.now)):
                 due[_turn_of(node)].append(node)

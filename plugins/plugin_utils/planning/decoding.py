@@ -21,9 +21,9 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmE
 T = t.TypeVar("T")
 
 #: For each annotation of a collection, the class that is built.
-_COLLECTIONS: dict[t.Any, type] = {list: list, abc.Sequence: list, tuple: tuple, set: set, frozenset: frozenset}
-_MAPPINGS = (dict, abc.Mapping)
-_UNIONS = (t.Union, types.UnionType)
+COLLECTIONS: dict[t.Any, type] = {list: list, abc.Sequence: list, tuple: tuple, set: set, frozenset: frozenset}
+MAPPINGS = (dict, abc.Mapping)
+UNIONS = (t.Union, types.UnionType)
 
 
 class BadResult(SwarmError):
@@ -33,41 +33,38 @@ class BadResult(SwarmError):
         super().__init__(f"read {path}", problem, "Report this as a defect, unless you supplied the value yourself")
 
 
-def decode(kind: type[T], value: t.Any, path: str = "", *, partial: bool = False) -> T:
-    """Parse a value. Unknown keys are ignored. A class whose JSON differs from its fields defines C(from_json).
+def decode(kind: type[T], value: t.Any, path: str = "") -> T:
+    """Parse a value. Unknown keys are ignored. A class whose JSON differs from its fields defines from_json.
 
     Args:
-        kind: A dataclass, or an annotation such as C(list[Node]).
+        kind: A dataclass, or an annotation such as list[Node].
         value: The JSON.
         path: What to call the value in an error.
-        partial: Give missing fields an empty value instead of raising BadResult. For input that people write by hand.
     """
-    return t.cast(T, _decode(kind, value, path or kind.__name__, partial))
+    return t.cast(T, _decode(kind, value, path or kind.__name__))
 
 
-def _decode(kind: t.Any, value: t.Any, path: str, partial: bool) -> t.Any:
+def _decode(kind: t.Any, value: t.Any, path: str) -> t.Any:
     origin, arguments = _parts(kind)
     if kind is t.Any:
         return value
-    if value is None and partial:
-        return _empty(kind, path)
-    if origin in _UNIONS:
-        return _decode_union(arguments, value, path, partial)
+    if origin in UNIONS:
+        return _decode_union(arguments, value, path)
     if origin is t.Literal:
         if value not in arguments:
             raise BadResult(path, f"expected one of {', '.join(map(str, arguments))}")
         return value
-    if origin in _COLLECTIONS:
+    if origin in COLLECTIONS:
         _require((list, tuple), value, path)
-        items = (_decode(arguments[0], item, f"{path}[{index}]", partial) for index, item in enumerate(value))
-        return _COLLECTIONS[origin](items)
-    if origin in _MAPPINGS:
+        items = (_decode(arguments[0], item, f"{path}[{index}]") for index, item in enumerate(value))
+        return COLLECTIONS[origin](items)
+    if origin in MAPPINGS:
         _require((dict, abc.Mapping), value, path)
-        return {key: _decode(arguments[1], item, f"{path}.{key}", partial) for key, item in value.items()}
-    return _decode_instance(kind, value, path, partial)
+        return {key: _decode(arguments[1], item, f"{path}.{key}") for key, item in value.items()}
+    return _decode_instance(kind, value, path)
 
 
-def _decode_instance(kind: t.Any, value: t.Any, path: str, partial: bool) -> t.Any:
+def _decode_instance(kind: t.Any, value: t.Any, path: str) -> t.Any:
     if isinstance(value, kind):
         return value
     if hasattr(kind, "from_json"):
@@ -76,7 +73,7 @@ def _decode_instance(kind: t.Any, value: t.Any, path: str, partial: bool) -> t.A
         except KeyError as error:
             raise BadResult(f"{path}.{error.args[0]}", "the field is missing") from None
     if dataclasses.is_dataclass(kind):
-        return _decode_fields(kind, value, path, partial)
+        return _decode_fields(kind, value, path)
     if issubclass(kind, enum.Enum):
         try:
             return kind(value)
@@ -86,40 +83,33 @@ def _decode_instance(kind: t.Any, value: t.Any, path: str, partial: bool) -> t.A
     return value
 
 
-def _decode_fields(kind: t.Any, value: t.Any, path: str, partial: bool) -> t.Any:
+def _decode_fields(kind: t.Any, value: t.Any, path: str) -> t.Any:
     _require((dict, abc.Mapping), value, path)
     values = {}
-    for field, annotation in _fields(kind):
+    for field, annotation in typed_fields(kind):
         key = key_of(field)
-        is_required = field.default is dataclasses.MISSING and field.default_factory is dataclasses.MISSING
-        if key in value or (is_required and partial):
-            values[field.name] = _decode(annotation, value.get(key), f"{path}.{key}", partial)
-        elif is_required:
+        if key in value:
+            values[field.name] = _decode(annotation, value[key], f"{path}.{key}")
+        elif is_required(field):
             raise BadResult(f"{path}.{key}", "the field is missing")
     return kind(**values)
 
 
-def _decode_union(kinds: tuple[t.Any, ...], value: t.Any, path: str, partial: bool) -> t.Any:
+def _decode_union(kinds: tuple[t.Any, ...], value: t.Any, path: str) -> t.Any:
     if value is None and types.NoneType in kinds:
         return None
     *others, last = (kind for kind in kinds if kind is not types.NoneType)
     for kind in others:
         try:
-            return _decode(kind, value, path, partial)
+            return _decode(kind, value, path)
         except BadResult:
             continue
-    return _decode(last, value, path, partial)
+    return _decode(last, value, path)
 
 
-def _empty(kind: t.Any, path: str) -> t.Any:
-    origin, arguments = _parts(kind)
-    if origin in _UNIONS:
-        return None if types.NoneType in arguments else _empty(arguments[0], path)
-    if origin is t.Literal:
-        return arguments[0]
-    if origin:
-        return _COLLECTIONS.get(origin, dict)()
-    return _decode_fields(kind, {}, path, partial=True) if dataclasses.is_dataclass(kind) else kind()
+def is_required(field: dataclasses.Field[t.Any]) -> bool:
+    """Whether a field has no default."""
+    return field.default is dataclasses.MISSING and field.default_factory is dataclasses.MISSING
 
 
 def _require(kinds: tuple[type, ...], value: t.Any, path: str) -> None:
@@ -133,6 +123,7 @@ def _parts(kind: t.Any) -> tuple[t.Any, tuple[t.Any, ...]]:
 
 
 @functools.cache
-def _fields(kind: t.Any) -> list[tuple[dataclasses.Field[t.Any], t.Any]]:
+def typed_fields(kind: t.Any) -> list[tuple[dataclasses.Field[t.Any], t.Any]]:
+    """Return the fields that the constructor of a dataclass takes, each with its type."""
     annotations = t.get_type_hints(kind)
     return [(field, annotations[field.name]) for field in dataclasses.fields(kind) if field.init]

@@ -19,6 +19,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.info import 
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 
+#: The states of a host that reported nothing about its swarm.
+SILENT_STATES = ("unreachable", "failed")
 _STATE_DESCRIPTIONS = {
     "unreachable": "the host cannot be reached",
     "daemon_down": "its engine is down",
@@ -34,6 +36,13 @@ _STATE_DESCRIPTIONS = {
 }
 
 
+def describe_state(state: str, message: str = "") -> str:
+    """Return a host's state as a phrase. The message is that of the task, if it failed."""
+    if state == "failed":
+        return f"its state could not be read ({message or 'no answer'})"
+    return _STATE_DESCRIPTIONS.get(state, state)
+
+
 class HostInfo:
     """The registered result of swarm_info on a host, however the task ended.
 
@@ -43,42 +52,36 @@ class HostInfo:
         outcome: How the task ended.
     """
 
+    OUTCOME: t.ClassVar[type[Outcome[t.Any]]] = Outcome
+
     def __init__(
-        self,
-        raw: t.Mapping[str, t.Any] | None = None,
-        aliases: t.Iterable[str] = (),
-        *,
-        path: str = "",
-        partial: bool = False,
+        self, raw: t.Mapping[str, t.Any] | None = None, aliases: t.Iterable[str] = (), *, path: str = ""
     ) -> None:
         self.raw = raw or {}
         self.aliases = frozenset(aliases)
-        self.outcome = Outcome(SwarmInfo, self.raw, path, partial=partial)
-        self._partial = partial
+        self.outcome: Outcome[SwarmInfo] = self.OUTCOME(SwarmInfo, self.raw, path)
 
     @functools.cached_property
     def facts(self) -> SwarmInfo:
         """The module's result, even if the task counts as failed. Empty if the module returned none."""
-        if self._partial or self.raw.get("state"):
+        if self.raw.get("state"):
             return self.outcome.read_as(SwarmInfo)
         return SwarmInfo("", OwnNode(), EngineInfo())
 
     @property
     def state(self) -> str:
-        """A state of swarm_info, or C(unreachable) or C(failed)."""
+        """A state of swarm_info, or one of SILENT_STATES."""
         return "unreachable" if self.outcome.unreachable else self.facts.state or "failed"
 
     @property
     def is_silent(self) -> bool:
         """Whether the host reported nothing about its swarm."""
-        return self.state in ("unreachable", "failed")
+        return self.state in SILENT_STATES
 
     @property
     def why(self) -> str:
         """The state as a phrase, to explain why an operation cannot use the host."""
-        if self.state == "failed":
-            return f"its state could not be read ({self.outcome.message or 'no answer'})"
-        return _STATE_DESCRIPTIONS.get(self.state, self.state)
+        return describe_state(self.state, self.outcome.message)
 
     @property
     def cause(self) -> str:

@@ -15,18 +15,16 @@ U = t.TypeVar("U")
 
 
 class Outcome(t.Generic[T_co]):
-    """A task's result. Use the type C(object) where only its success matters."""
+    """A task's result. Use the type object where only its success matters."""
 
-    def __init__(
-        self, kind: type[T_co], registered: t.Mapping[str, t.Any], path: str = "", *, partial: bool = False
-    ) -> None:
-        self._kind, self._registered, self._path, self._partial = kind, registered, path, partial
+    def __init__(self, kind: type[T_co], registered: t.Mapping[str, t.Any], path: str = "") -> None:
+        self._kind, self._registered, self._path = kind, registered, path
         self.skipped = not registered or bool(registered.get("skipped"))
         self.unreachable = bool(registered.get("unreachable"))  #: also if nothing was registered for the host
         self.failed = bool(registered.get("failed"))
         self.changed = bool(registered.get("changed"))
         self.message: str = registered.get("msg") or ""
-        self.error: str = registered.get("error") or ""  #: the kind of a SwarmError, such as C(refused)
+        self.error: str = registered.get("error") or ""  #: the kind of a SwarmError, such as "refused"
 
     @property
     def succeeded(self) -> bool:
@@ -49,7 +47,7 @@ class Outcome(t.Generic[T_co]):
     def items(self) -> list[Outcome[T_co]]:
         """The outcomes of a loop's items."""
         return [
-            Outcome(self._kind, item, f"{self._path}[{index}]", partial=self._partial)
+            type(self)(self._kind, item, f"{self._path}[{index}]")
             for index, item in enumerate(self._registered.get("results") or ())
             if isinstance(item, t.Mapping)  # the module dnf returns strings under the same key
         ]
@@ -57,8 +55,11 @@ class Outcome(t.Generic[T_co]):
     def loop_item(self, kind: type[U]) -> U:
         """Return the item of the loop that this outcome belongs to."""
         variable = self._registered.get("ansible_loop_var", "item")
-        return decode(kind, self._registered.get(variable), f"{self._path}.{variable}", partial=self._partial)
+        return self._decode(kind, self._registered.get(variable), f"{self._path}.{variable}")
 
     def read_as(self, kind: type[U]) -> U:
         """Parse the result however the task ended, for the facts that a module also returns when it fails."""
-        return decode(kind, self._registered, self._path, partial=self._partial)
+        return self._decode(kind, self._registered, self._path)
+
+    def _decode(self, kind: type[U], value: t.Any, path: str) -> U:
+        return decode(kind, value, path)

@@ -59,6 +59,9 @@ class HostVariables:
 class Play:
     """The input of a planner. Planners read options, results and variables through the methods, which parse them."""
 
+    OUTCOME: t.ClassVar[type[Outcome[t.Any]]] = Outcome
+    HOST_INFO: t.ClassVar[type[HostInfo]] = HostInfo
+
     hosts: t.Sequence[str]  #: in inventory order
     groups: t.Mapping[str, t.Sequence[str]]  #: the inventory's groups, including hosts outside the play
     #: The role's variables without its prefix (backup_hosts is hosts), and the site's variables with their full names.
@@ -68,9 +71,6 @@ class Play:
     variables: t.Mapping[str, t.Mapping[str, t.Any]]  #: for each host, the HostVariables that the inventory sets
     check: bool = False  #: check mode
     now: float = 0.0  #: seconds since 1970
-    partial: bool = False  #: whether results may lack fields, because they were written by hand
-    #: For each host, other names and addresses by which a swarm may know it. By default they come from the inventory.
-    aliases: t.Mapping[str, t.Sequence[str]] | None = None
     #: The results that are not given, but may be read as skipped. Reading any other is an error. None allows all.
     ignored: t.Collection[str] | None = None
     delegates: t.Sequence[str] = ()  #: those of the hosts that run no tasks, and are reached by delegation
@@ -94,7 +94,7 @@ class Play:
     def options_for(self, kind: type[T]) -> T:
         """Return the variables of the running role. Those that it does not have keep their defaults."""
         if kind not in self._options:
-            self._options[kind] = decode(kind, self.options, partial=self.partial)
+            self._options[kind] = decode(kind, self.options)
         return t.cast(T, self._options[kind])
 
     def inventory(self, host: str) -> HostVariables:
@@ -114,21 +114,21 @@ class Play:
         """Return a registered result for each host that did not skip the task."""
         if (name, kind) not in self._outcomes:
             self._outcomes[name, kind] = {
-                host: Outcome(kind, registered, f"{host}.{name}", partial=self.partial)
+                host: self.OUTCOME(kind, registered, f"{host}.{name}")
                 for host, registered in self._results(name).items()
             }
         return self._outcomes[name, kind]
 
     def outcome(self, name: str, kind: type[T], host: str | None = None) -> Outcome[T]:
-        """Return the result on one host, or that of a task with C(run_once). It is C(skipped) if none is registered."""
+        """Return the result on one host, or that of a task with run_once. It is skipped if none is registered."""
         registered = self._results(name)
         for candidate in registered if host is None else [host]:
             if registered.get(candidate, NO_ANSWER) != NO_ANSWER:
                 return self.outcomes(name, kind)[candidate]
-        return Outcome(kind, {}, name, partial=self.partial)
+        return self.OUTCOME(kind, {}, name)
 
     def required(self, name: str, kind: type[T]) -> T:
-        """Return the result of a task with C(run_once) that must have run, such as an earlier plan. Raises BadResult."""
+        """Return the result of a task with run_once that must have run, such as an earlier plan. Raises BadResult."""
         outcome = self.outcome(name, kind)
         return outcome.value or outcome.read_as(kind)
 
@@ -140,14 +140,13 @@ class Play:
         """Return a registered result of swarm_info for each host that did not skip the task."""
         if name not in self._host_infos:
             self._host_infos[name] = {
-                host: HostInfo(raw, self._aliases_of(host), path=f"{host}.{name}", partial=self.partial)
+                host: self.HOST_INFO(raw, self._aliases_of(host), path=f"{host}.{name}")
                 for host, raw in self._results(name).items()
             }
         return self._host_infos[name]
 
     def _aliases_of(self, host: str) -> list[str]:
-        if self.aliases is not None:
-            return [host, *self.aliases.get(host, ())]
+        """The names and addresses by which a swarm may know a host."""
         return [str(alias) for alias in (host, self.inventory(host).ansible_host, self.address_of(host)) if alias]
 
     @property
@@ -172,11 +171,11 @@ class Play:
         return str(self.inventory(host).swarm_advertise_address or "")
 
     def members(self, group: str) -> list[str]:
-        """Return the play's hosts in the group that a variable such as C(swarm_managers_group) names, in group order."""
+        """Return the play's hosts in the group that a variable such as swarm_managers_group names, in group order."""
         return [host for host in self.groups.get(self.options[group], ()) if host in self.hosts]
 
     def latest(self, group: str) -> dict[str, HostInfo]:
-        """Return the newest result of swarm_info (C(later), else C(info)) for all inventory hosts in such a group."""
+        """Return the newest result of swarm_info (later, else info) for all inventory hosts in such a group."""
         newest = dict(self.infos)
         if self.has_result("later"):
             newest.update(self.host_infos("later"))

@@ -18,7 +18,11 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload i
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.failed_results import if_returned
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import (
+    HostInfo,
+    HostInfos,
+    describe_state,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.unlock import UnlockOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
@@ -251,7 +255,7 @@ def _status_after_unlock(outcome: Outcome[UnlockResult]) -> HostStatus:
         state = facts.state if facts and facts.state else "failed"
     return HostStatus(
         state=state,
-        description=HostInfo({"state": state}, partial=True).why,
+        description=describe_state(state),
         error=outcome.cause,
         quorum=facts.quorum if facts else QuorumNumbers(),
         key_matches=result is not None and result.outcome == "unlocked",

@@ -19,6 +19,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_setti
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining, node_changes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.steps import JoinStep
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.completion import complete
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.machines import machine_of
@@ -134,7 +135,7 @@ def _with_known_hosts(play: Play) -> Play:
     """Use bring_nodes_back_known for the hosts that were in no swarm and have not answered now."""
     given = play.options_for(BringNodesBackOptions).known
     known = {
-        host: encode(decode(SwarmInfo, given[host], f"bring_nodes_back_known.{host}", partial=True))
+        host: encode(decode(SwarmInfo, complete(SwarmInfo, given[host]), f"bring_nodes_back_known.{host}"))
         for host, info in play.infos.items()
         if info.is_silent and given.get(host, {}).get("state") == "inactive"
     }

@@ -10,7 +10,6 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest import Manifest
 from ansible_collections.quorate.swarm.plugins.module_utils.results.unpark import UnparkResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat import delegation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.lost_swarm import DataPlan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point, PointNode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.succession import Succession
@@ -23,7 +22,7 @@ def _matched(play: Play, nodes: t.Sequence[PointNode], cluster_id: str, host: st
     infos = {
         name: info
         for name, info in play.infos.items()
-        if name not in delegation.delegates_of(play) and (info.cluster_id in ("", cluster_id) or name == host)
+        if name not in play.delegates and (info.cluster_id in ("", cluster_id) or name == host)
     }
     return Succession.of(nodes, infos, play.options_for(RestoreOptions).nodes, "restore_nodes")
 

@@ -11,9 +11,9 @@ from __future__ import annotations
 import functools
 import typing as t
 
-from ...engine.running_tasks import has_all_tasks
 from ...engine.model import Json, Node, replicas_of
 from ...engine.placement import constraints_of
+from ...engine.running_tasks import has_all_tasks
 from ...errors import ELECTION_ERRORS, Refused, TimedOut, UpdateFailed
 from ...module import Host
 from ...results.data_restore import DataServicesResult

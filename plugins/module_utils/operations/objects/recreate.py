@@ -8,10 +8,10 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...engine.running_tasks import has_all_tasks, update_state
 from ...engine.client import Engine
-from ...engine.creation import VXLAN_IDS, body_of, differences, id_of, is_restarted, name_of, with_ids
+from ...engine.creation import VXLAN_IDS, body_of, differences, id_of, name_of, with_ids
 from ...engine.model import Task
+from ...engine.running_tasks import has_all_tasks, update_state
 from ...errors import EngineError, SwarmError, TimedOut, Unsettled, UpdateFailed
 from ...raft.past import KINDS
 from ...results.bring_back import Entry

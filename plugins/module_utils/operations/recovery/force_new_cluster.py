@@ -22,12 +22,11 @@ import time
 import typing as t
 from pathlib import Path
 
-from ...engine.storage import bind_paths
 from ...address import host_of
 from ...argspec import VOLUMES
 from ...engine.host_storage import HOST_STORAGE, HostStorage
 from ...engine.model import Node, version_tuple
-from ...engine.storage import Policy
+from ...engine.storage import Policy, bind_paths
 from ...engine.survey import DECISIVE
 from ...errors import DaemonFailed, Refused, SwarmError
 from ...file_names import NODE_KEY

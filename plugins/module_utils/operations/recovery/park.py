@@ -21,7 +21,7 @@ import typing as t
 from ...engine.host_storage import HostStorage
 from ...engine.model import Json, Task
 from ...engine.placement import ENDED, REPLACED, Place, qualifies
-from ...engine.storage import Policy, mounts_of
+from ...engine.storage import Policy
 from ...moment import moment
 from ...raft import edits
 from ...raft.update_config import with_update_config

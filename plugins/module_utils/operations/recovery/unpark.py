@@ -13,12 +13,11 @@ import functools
 import time
 import typing as t
 
-from ...engine.storage import bind_paths
 from ...engine.host_storage import HostStorage
 from ...engine.model import Json, Node
 from ...engine.placement import REPLACED
 from ...engine.previous_spec import forget_previous_spec
-from ...engine.storage import Policy
+from ...engine.storage import Policy, bind_paths
 from ...errors import ELECTION_ERRORS
 from ...module import Host
 from ...moment import moment_text

@@ -17,8 +17,8 @@ import collections
 import typing as t
 
 from ...engine.client import Engine
-from ...engine.running_tasks import is_restarted
 from ...engine.model import Json, Task
+from ...engine.running_tasks import is_restarted
 from ...errors import Unsettled, UpdateFailed
 from ...wait import wait_for
 from ...workloads.node_rules import changed_spec

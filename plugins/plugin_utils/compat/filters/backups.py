@@ -17,7 +17,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.filters.plays
     other_host,
     play_of,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_results import PartialHostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm, api_host, strays, swarms_of
 
@@ -34,7 +34,7 @@ def backup_plan(
     problems = strays(play.infos, found)
     others = []
     for host in sorted({*infos, *hosts}.difference(*(swarm["hosts"] for swarm in swarms))):
-        info = play.infos.get(host, HostInfo({"state": "absent"}, partial=True))
+        info = play.infos.get(host, PartialHostInfo({"state": "absent"}))
         others.append(other_host(host, info, f"it was named, but {info.why}" if host in hosts else problems.get(host)))
     return {"swarms": swarms, "others": others}
 

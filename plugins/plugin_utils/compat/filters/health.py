@@ -23,6 +23,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.filters.plays
     register,
     set_variable,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_results import decode_partial
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.engine_trouble import Troubles
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.gauges import health_metrics
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.repair import (
@@ -38,7 +39,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics impor
     backup_metrics,
     verification_metrics,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import swarms_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import health
@@ -126,8 +126,8 @@ def _old_swarm(swarm: SwarmHealth) -> Json:
 def _parse_swarm(swarm: Document) -> SwarmStats:
     """Accept a swarm of health_result, which lists its nodes, or of health_verdict, which counts them."""
     if isinstance(swarm.get("nodes"), list):
-        return SwarmStats.of(decode(SwarmHealth, swarm, partial=True))
-    return decode(SwarmStats, swarm, partial=True)
+        return SwarmStats.of(decode_partial(SwarmHealth, swarm))
+    return decode_partial(SwarmStats, swarm)
 
 
 def remedy_plan(verdict: Document, infos: Infos, remedy: str) -> list[Json]:
@@ -141,7 +141,7 @@ def remedy_plan(verdict: Document, infos: Infos, remedy: str) -> list[Json]:
         for member in managers_to_repair(swarm, remedy):
             replacement, obstacle = "", troubles.obstacle(member.host)
             if remedy == "replace":
-                nodes = decode(list[Node], infos[swarm.host]["nodes"], "nodes", partial=True)
+                nodes = decode_partial(list[Node], infos[swarm.host]["nodes"], "nodes")
                 replacement = choose_replacement(nodes, member.node_id, {step["replacement"] for step in steps})
             steps.append(
                 {
@@ -164,7 +164,7 @@ def prometheus_metrics(result: Document, kind: str, *, now: float | None = None)
     if kind == "backup":
         files = [_backup_file(result)]
     elif kind == "verify":
-        archives = decode(BackupInfo, result, partial=True).archives
+        archives = decode_partial(BackupInfo, result).archives
         files = verification_metrics(list(_verified(archives)), result["level"], now)
     else:
         files = [health_metrics(_parse_swarm(swarm), now) for swarm in result["swarms"]]
@@ -172,7 +172,7 @@ def prometheus_metrics(result: Document, kind: str, *, now: float | None = None)
 
 
 def _backup_file(result: Document) -> MetricsFile:
-    backup = decode(BackupResult, result, partial=True)
+    backup = decode_partial(BackupResult, result)
     if backup.manifest is None:
         raise Refused("read the arguments", "the result has no manifest", "Pass the result of a completed backup")
     return backup_metrics(

@@ -19,9 +19,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.filters.plays
     play_of,
     set_variable,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_results import (
+    PartialHostInfo,
+    decode_partial,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.node_changes import node_refs
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import quorate_swarms
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import (
@@ -129,7 +131,7 @@ def remove_plan(infos: Infos, *, node: str, addresses: Addresses) -> Json:
 def rejoin_plan(infos: Infos, *, target: str, addresses: Addresses, even_if_healthy: bool = False) -> Json:
     """How a host becomes a manager of its swarm again."""
     play = play_of("rejoin_manager", infos, addresses, host=target, even_if_healthy=even_if_healthy)
-    info = play.infos.get(target, HostInfo({"state": "absent"}, partial=True))
+    info = play.infos.get(target, PartialHostInfo({"state": "absent"}))
     result: Json = {
         "problem": None,
         "needed": False,
@@ -176,13 +178,13 @@ def rejoin_plan(infos: Infos, *, target: str, addresses: Addresses, even_if_heal
 
 def succession(nodes: t.Sequence[Json], *, node_id: str, former: t.Sequence[Json]) -> Json:
     """What a new node inherits from the former nodes of its host."""
-    listed = {node.id: node for node in decode(list[Node], nodes, "nodes", partial=True)}
+    listed = {node.id: node for node in decode_partial(list[Node], nodes, "nodes")}
     if node_id not in listed:
         return {"give": {}, "remove": []}
     # The entries of former nodes may have been read before they were demoted or removed.
     named = {
         node.id: dataclasses.replace(node, manager=None)
-        for node in decode(list[Node], former, "former", partial=True)
+        for node in decode_partial(list[Node], former, "former")
         if node.hostname == listed[node_id].hostname
     }
     spec, replaced = node_rules.succession(list({**listed, **named}.values()), listed[node_id], list(named))

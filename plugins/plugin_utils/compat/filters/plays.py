@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_results import PartialHostInfo, PartialPlay
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json, Play, RawResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import SITE, options_of
@@ -19,9 +20,7 @@ Addresses = t.Mapping[str, t.Sequence[str]]
 
 def answers_of(infos: Infos, addresses: Addresses | None = None) -> dict[str, HostInfo]:
     """The results of the hosts, each with the aliases of its host."""
-    return {
-        host: HostInfo(info, (host, *(addresses or {}).get(host, ())), partial=True) for host, info in infos.items()
-    }
+    return {host: PartialHostInfo(info, (host, *(addresses or {}).get(host, ()))) for host, info in infos.items()}
 
 
 def play_of(operation: str, infos: Infos, addresses: Addresses | None = None, **options: t.Any) -> Play:
@@ -29,13 +28,12 @@ def play_of(operation: str, infos: Infos, addresses: Addresses | None = None, **
     documented = {**options_of(SITE), **options_of(operation)}
     defaults = {name.removeprefix(f"{operation}_"): option.get("default") for name, option in documented.items()}
     hosts = list(infos)
-    return Play(
+    return PartialPlay(
         hosts=hosts,
         groups={"all": hosts, defaults["swarm_managers_group"]: hosts},
         options={**defaults, **options},
         said={"info": infos},
         aliases=addresses or {},
-        partial=True,
         variables={host: {} for host in hosts},
     )
 

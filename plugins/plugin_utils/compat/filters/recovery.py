@@ -18,8 +18,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.filters.plays
     register,
     set_variable,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_results import decode_partial
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import manager_addresses, node_changes
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import move_manager, recover_quorum
@@ -46,9 +46,7 @@ def fence_plan(
         target=target,
         cluster_id=cluster_id,
         node_id=target_node_id,
-        managers=[
-            decode(fencing.KnownNode, manager, "archived_managers", partial=True) for manager in archived_managers
-        ],
+        managers=[decode_partial(fencing.KnownNode, manager, "archived_managers") for manager in archived_managers],
         peers={peer["address"]: peer["state"] for peer in peers},
         lost=parse_list(lost),
         variable=variable,

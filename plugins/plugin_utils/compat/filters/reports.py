@@ -14,7 +14,11 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.rebalance import RebalanceResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.results import BackupStats, CopyResult, SwarmBackup
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.filters.plays import Infos
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_results import (
+    PartialHostInfo,
+    PartialOutcome,
+    decode_partial,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json
@@ -64,7 +68,7 @@ def _backup_outcome(outcome: t.Mapping[str, t.Any]) -> Outcome[_CopiedBackup]:
     if outcome.get("problem") or not outcome.get("result"):
         return Outcome(_CopiedBackup, {"failed": True, "msg": outcome.get("problem") or "it was not backed up"})
     steps = [{"seconds": float(outcome["seconds"])}] if outcome.get("seconds") else []
-    return Outcome(_CopiedBackup, {**outcome["result"], "steps": steps, "copies": outcome.get("copies")}, partial=True)
+    return PartialOutcome(_CopiedBackup, {**outcome["result"], "steps": steps, "copies": outcome.get("copies")})
 
 
 def backup_table(result: Json) -> list[str]:
@@ -86,7 +90,7 @@ def backup_table(result: Json) -> list[str]:
 def rebalance_report(plan: Json, outcomes: Infos) -> Json:
     """The outcome of a rebalance as lines."""
     results = {
-        host: rebalance.with_progress(Outcome(RebalanceResult, each, partial=True))
+        host: rebalance.with_progress(PartialOutcome(RebalanceResult, each))
         for host, each in outcomes.items()
         if each.get("failed") or "services" in each
     }
@@ -116,7 +120,7 @@ def _report(
             failures.append(f"host {other['host']}: FAILED: {other['problem']}")
             lines.append(failures[-1])
         elif other["state"] in ("worker", "inactive"):
-            lines.append(f"host {other['host']}: {idle}, {HostInfo(other, partial=True).why}")
+            lines.append(f"host {other['host']}: {idle}, {PartialHostInfo(other).why}")
     if not swarms and not failures:
         return {"lines": lines + report.failures, "failures": report.failures}
     return {"lines": lines, "failures": failures}
@@ -126,7 +130,7 @@ def swarm_report(swarm: Json, *, before: Json | None = None) -> list[str]:
     """The objects and nodes of a swarm, compared with an earlier inventory."""
     quorum = swarm["quorum"]
     return [
-        *status_lines(HostInfo({"state": "manager", **swarm}, partial=True), Baseline.from_variable(before or {}))[:-1],
+        *status_lines(PartialHostInfo({"state": "manager", **swarm}), Baseline.from_variable(before or {}))[:-1],
         f"quorum: {quorum['reachable']} of {quorum['managers']} managers reachable, majority {quorum['majority']}, "
         f"{quorum['can_lose']} may fail",
         *(f"{reason['message']}: {reason['remedy']}" for reason in quorum["reasons"]),
@@ -154,5 +158,5 @@ def _verification(host: str, entry: Json) -> verify_backup.Verification:
     if boot := entry.get("boot"):  # these filters only count the objects, so they accept items of any form
         inventory: Json = {kind: [{}] * len(items) for kind, items in boot.get("inventory", {}).items()}
         entry = {**entry, "boot": {**boot, "inventory": inventory}}
-    info = decode(ArchiveInfo, entry, partial=True)
+    info = decode_partial(ArchiveInfo, entry)
     return verify_backup.Verification(host, info.path, info.problem, info)

@@ -16,16 +16,15 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.filters.plays
     answers_of,
     other_host,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_results import PartialOutcome, decode_partial
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.rotation import (
     Rotation,
     new_rotations,
     verification_failures,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.rotate_unlock_key import (
     RotateUnlockKeyOptions,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm, strays
 
@@ -66,7 +65,7 @@ def rotation_step(
 ) -> Json:
     """The options for swarm_unlock_key, given the entries of the escrow."""
     rotation = Rotation(_NO_SWARM, missing=list(missing), current=current)
-    rotation.record_escrow(decode(EscrowEntry, entry, partial=True) for entry in entries)
+    rotation.record_escrow(decode_partial(EscrowEntry, entry) for entry in entries)
     interrupted = rotation.interrupted and not anew and autolock == "unchanged"
     return {
         "rotate": "never" if interrupted or autolock != "unchanged" else policy,
@@ -80,9 +79,7 @@ def rotation_step(
 def rotation_unproven(results: t.Sequence[Json], *, current: str | None) -> list[str]:
     """A reason for each manager whose disk does not show the current key."""
     outcomes = {
-        each["__rotate_unlock_key_host"]: Outcome(
-            UnlockKeyResult, {**each, "failed": not each.get("key_file")}, partial=True
-        )
+        each["__rotate_unlock_key_host"]: PartialOutcome(UnlockKeyResult, {**each, "failed": not each.get("key_file")})
         for each in results
     }
     return verification_failures(outcomes, outcomes, current)

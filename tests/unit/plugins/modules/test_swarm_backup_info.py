@@ -17,9 +17,9 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Engine
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchiveInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.state import facts as state_facts
 from ansible_collections.quorate.swarm.plugins.modules import swarm_backup_info as module
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_results import decode_partial
 from ansible_collections.quorate.swarm.tests.unit import real_states
 from ansible_collections.quorate.swarm.tests.unit.conftest import RunModule
-from ansible_collections.quorate.swarm.tests.unit.controller import decode
 from ansible_collections.quorate.swarm.tests.unit.fake_host import KEY, UNLOCK_KEY
 
 FACTS: dict[str, Any] = {
@@ -199,7 +199,7 @@ def test_level_boot_lets_each_archive_come_back(
         asked.append((path, how["unlock_keys"], how["place"].path, how["wait_timeout"]))
         if path == archives[0]:
             raise EngineError("let it come back", "it does not")
-        return decode(ArchiveInfo, {"good": True, "manifest": FACTS, "boot": {"key": "proven"}}, partial=True)
+        return decode_partial(ArchiveInfo, {"good": True, "manifest": FACTS, "boot": {"key": "proven"}})
 
     monkeypatch.setattr(module, "require_programs", lambda: None)
     monkeypatch.setattr(module.check, "boot", boot)
@@ -232,7 +232,7 @@ def test_another_engine_is_unpacked_for_the_drill(
 
     def boot(path: Path, **how: Any) -> ArchiveInfo:
         how["unpack"](tmp_path)
-        return decode(ArchiveInfo, {"good": True, "manifest": FACTS}, partial=True)
+        return decode_partial(ArchiveInfo, {"good": True, "manifest": FACTS})
 
     monkeypatch.setattr(module, "require_programs", lambda: None)
     monkeypatch.setattr(module, "package_manager", Manager)

@@ -12,18 +12,18 @@ import pytest
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat import membership
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
-from ansible_collections.quorate.swarm.tests.unit.hosts import UNREACHABLE, info, play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_results import PartialHostInfo
+from ansible_collections.quorate.swarm.tests.unit.hosts import UNREACHABLE, info, play, strict
 
 
 def complete(result):
-    return encode(HostInfo(result, partial=True).facts)
+    return encode(PartialHostInfo(result).facts)
 
 
 def strict_play(found, **options):
     lenient = play({"m1": complete(info("m1"))}, said={"found": {"m1": found}}, host="m4", cluster_id="blue", **options)
     options = {name: value for name, value in lenient.options.items() if value is not None}
-    return dataclasses.replace(lenient, options=options, partial=False)
+    return strict(dataclasses.replace(lenient, options=options))
 
 
 def test_a_new_host_joins_through_the_host_of_the_play():

@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_results import PartialHostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.upgrades import Upgrade, upgrade_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
@@ -35,7 +36,7 @@ def upgrade(running: str = "28.1.0", *, reboot_required: bool = False, **changes
         "upgrades": ["docker.io", "libc6"],
         **changes,
     }
-    said = HostInfo({"state": "manager", "packages": facts, "reboot_required": reboot_required}, partial=True)
+    said = PartialHostInfo({"state": "manager", "packages": facts, "reboot_required": reboot_required})
     return upgrade_of(decode(Node, {**node("m1"), "engine_version": running}), said, MaintainOptions(**options))
 
 

@@ -13,6 +13,7 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.filters.health import prometheus_metrics
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_results import decode_partial
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.gauges import health_metrics
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import (
     DataHealth,
@@ -22,7 +23,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import
     VolumeHealth,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics import HELP, data_run_metrics, point_metrics
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.tests.unit.recovery_points import POINT, copy, point
 
 COLLECTION = Path(__file__).resolve().parents[5]
@@ -179,7 +179,7 @@ def test_every_metric_is_written_by_some_run() -> None:
         LastVerification("1970-01-01T00:00:07Z", POINT, "checked"),
     )
     data = DataHealth([VolumeHealth("id-m1", "m1", "volume", "data", [], "", False, *last)], POINT, [], POINT, "", "")
-    of_data = health_metrics(decode(SwarmStats, {}, partial=True), 100.0, data)
+    of_data = health_metrics(decode_partial(SwarmStats, {}), 100.0, data)
     files += encode([of_data, data_run_metrics("blue", True, 100.0), point_metrics(point(copy()), 9, 0.5)])
     assert {name.partition("{")[0] for name in samples(*files)} == set(HELP)
 

@@ -10,6 +10,7 @@ import typing as t
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import OMIT_NONE, encode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.completion import complete
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import BadResult, decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 
@@ -53,7 +54,7 @@ def test_a_mismatch_is_named_without_its_value(change, message):
 
 
 def test_partial_input_is_completed():
-    assert decode(Backup, {"copies": [{}]}, partial=True) == Backup([Copy("", None)], "hot")
+    assert decode(Backup, complete(Backup, {"copies": [{}]})) == Backup([Copy("", None)], "hot")
 
 
 def test_strings_keep_their_marking():

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_results import PartialHostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import bring_nodes_back as module
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.engine_starts import running_managers
@@ -239,9 +239,7 @@ def test_what_is_there_stands_beside_what_was_archived() -> None:
     reasons = [{"code": "x", "message": "m2 does not answer", "remedy": "Start it"}]
     quorum = {"reachable": 1, "managers": 2, "can_lose": 0, "reasons": reasons}
     nodes = [node("w1", role="worker"), node("m2", manager=LOST), node("m1")]
-    swarm = HostInfo(
-        info("m1", nodes=nodes, cluster={"id": "blue", "autolock": True}, quorum=quorum, **kinds), partial=True
-    )
+    swarm = PartialHostInfo(info("m1", nodes=nodes, cluster={"id": "blue", "autolock": True}, quorum=quorum, **kinds))
     before = {"services": [AGENT, WEB], "networks": [], "secrets": [KEY], "configs": []}
     assert status_lines(swarm, Baseline.from_variable(before)) == [
         "swarm blue, autolock on",

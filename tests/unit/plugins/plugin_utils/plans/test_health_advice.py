@@ -12,10 +12,10 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.repair import RepairResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_results import decode_partial
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.commands import removal_advice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.engine_trouble import Troubles
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import health
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair import description
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.choice import Choice
@@ -173,7 +173,7 @@ def test_a_rotation_that_a_node_blocks_is_a_warning_with_its_removal() -> None:
 def test_a_repair_warns_about_an_address_that_the_host_lacks(address: str, warnings: int) -> None:
     infos = lone("error", addresses=[{"address": "192.0.2.1", "kind": "permanent"}])
     result = diagnosis("m1", "raft_log", managers=[{"id": "id-m1", "address": address}])
-    diagnoses = {"m1": decode(RepairResult, result, partial=True)}
+    diagnoses = {"m1": decode_partial(RepairResult, result)}
     lines = description.address_warnings(played(infos), Choice("blue", alone="m1"), diagnoses)
     assert [commands(line)["move_manager"]["move_manager_hosts"] for line in lines] == ["m1"] * warnings
 

@@ -13,6 +13,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import enco
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.releases import Profile
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_results import PartialPlay
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import NO_ANSWER, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import maintain
@@ -50,14 +51,13 @@ def three(**changes: Any) -> dict[str, Any]:
 def play(*swarms: dict[str, Any], said: dict[str, Any] | None = None, **options: Any) -> Play:
     hosts = [member["host"] for found in swarms for member in found["members"] if member["host"]]
     result: dict[str, Any] = {host: {"swarms": list(swarms)} for host in hosts}
-    return Play(
+    return PartialPlay(
         hosts=hosts,
         groups={"all": hosts},
         options={**defaults("swarm"), **defaults("maintain"), "tasks": "/srv/patch.yml", **options},
         said={"health_result": result, **(said or {})},
         variables={host: {} for host in hosts},
         now=NOW,
-        partial=True,
     )
 
 
@@ -182,7 +182,7 @@ def test_without_a_swarm_it_refuses() -> None:
     with pytest.raises(Refused, match="no swarm was found"):
         options = {**defaults("maintain"), "tasks": "/srv/patch.yml"}
         maintain.plan(
-            Play(hosts=["m1"], groups={}, options=options, said={"health_result": result}, variables={}, partial=True)
+            PartialPlay(hosts=["m1"], groups={}, options=options, said={"health_result": result}, variables={})
         )
 
 

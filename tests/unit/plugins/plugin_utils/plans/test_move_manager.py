@@ -10,12 +10,12 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_results import PartialHostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.manager_addresses import (
     address_traces,
     own_address,
     parse_interface,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import move_manager as phases
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans.move_manager import Step
@@ -246,7 +246,7 @@ def test_no_address_to_join_with() -> None:
 )
 def test_own_address(addresses: Any, wanted: str, expected: str) -> None:
     assert (
-        own_address(HostInfo({"state": "manager", "addresses": addresses}, partial=True), wanted=wanted, near=OLD["n1"])
+        own_address(PartialHostInfo({"state": "manager", "addresses": addresses}), wanted=wanted, near=OLD["n1"])
         == expected
     )
 

@@ -14,8 +14,8 @@ from xml.etree import ElementTree
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_results import decode_partial
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import Member
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import report as module
 from ansible_collections.quorate.swarm.tests.unit.hosts import defaults, fleet, play
 
@@ -104,7 +104,7 @@ def rows(found: dict[str, Any], title: str) -> list[list[str]]:
 
 
 def zones_of(members):
-    return encode(module.managers_by_zone(decode(list[Member], members, partial=True)))
+    return encode(module.managers_by_zone(decode_partial(list[Member], members)))
 
 
 def test_a_box_for_each_zone() -> None:

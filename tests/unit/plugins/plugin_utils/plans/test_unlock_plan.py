@@ -11,7 +11,7 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import unlock
-from ansible_collections.quorate.swarm.tests.unit.hosts import UNREACHABLE, info, node, play
+from ansible_collections.quorate.swarm.tests.unit.hosts import UNREACHABLE, info, node, play, strict
 
 KEY = "uk1:5f"
 NO_KEY = "Could not unlock this manager: none of these keys matches"
@@ -187,7 +187,7 @@ def test_only_unfinished_restarts_are_completed() -> None:
 
 def test_strict_parsing_accepts_failures_without_facts() -> None:
     scene = seen({}, tried={"m1": {"failed": True, "msg": "the escrow is gone"}, "m2": UNREACHABLE})
-    lines = told(unlock.report(dataclasses.replace(scene, partial=False)))
+    lines = told(unlock.report(strict(scene)))
     assert (lines["m1"], lines["m2"]) == ("FAILED: the escrow is gone", "skipped, it cannot be reached")
 
 

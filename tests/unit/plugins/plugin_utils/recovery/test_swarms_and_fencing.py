@@ -12,6 +12,7 @@ import pytest
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import store as raft_store
 from ansible_collections.quorate.swarm.plugins.modules import swarm_info
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_results import PartialHostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import BadResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import strays, swarms_of
@@ -68,7 +69,7 @@ def ill(state: str, *, of: str = "", host: str = "") -> dict[str, Any]:
 
 def answers(infos: dict[str, Any], aliases: dict[str, list[str]] | None = None) -> dict[str, HostInfo]:
     """The hosts' results, with the names and addresses by which a swarm may know them."""
-    return {host: HostInfo(info, [host, *(aliases or {}).get(host, ())], partial=True) for host, info in infos.items()}
+    return {host: PartialHostInfo(info, [host, *(aliases or {}).get(host, ())]) for host, info in infos.items()}
 
 
 BLUE = {"m1": manager("m1", leader=True), "m2": manager("m2"), "m3": manager("m3")}
@@ -89,7 +90,7 @@ BLUE = {"m1": manager("m1", leader=True), "m2": manager("m2"), "m3": manager("m3
     ],
 )
 def test_a_host_is_known_by_its_engine_and_else_by_its_disk(info: dict[str, Any], cluster: str, own: str) -> None:
-    assert (HostInfo(info, partial=True).cluster_id, HostInfo(info, partial=True).node_id) == (cluster, own)
+    assert (PartialHostInfo(info).cluster_id, PartialHostInfo(info).node_id) == (cluster, own)
 
 
 @pytest.mark.parametrize(
@@ -104,7 +105,7 @@ def test_a_host_is_known_by_its_engine_and_else_by_its_disk(info: dict[str, Any]
     ],
 )
 def test_a_host_without_an_answer_is_not_one_without_a_swarm(info: dict[str, Any], state: str) -> None:
-    assert HostInfo(info, partial=True).state == state
+    assert PartialHostInfo(info).state == state
 
 
 # Fencing: is every other manager of the archive stopped?

@@ -217,6 +217,22 @@ releases:
         - health - no remedy separates a task from its data.
         - Engine restarts remove leftover VXLAN interfaces, which kept tasks from
           starting.
+        - move_manager - ``move_manager_hosts`` accepts subscripts and regular expressions.
+        - restore, recover_quorum - fail if tasks that were held during the outage
+          cannot be released. A held service keeps its ``update_config``.
+        - bring_back, replay - a service that was archived during a drain or rebalance
+          comes back without the temporary constraint or replica count.
+        - Operations refuse to overwrite a damaged label of a temporary change, or
+          one of a newer release.
+        - A drain keeps a service's own ``node.id!=`` constraint.
+        - history, report - no longer list a change of ``membership`` after the first
+          update of a node.
+      deprecated_features:
+        - The filters ``archive_copies``, ``cron_fields``, ``host_addresses``, ``name_list``,
+          ``needs_become``, ``prometheus_metrics``, ``schedule_command``, ``superseded_copies``
+          and ``time_spent`` print a warning that names their replacement. They will
+          not be removed.
+        - swarm_plan - the option ``seen`` is no longer needed. It keeps working.
       major_changes:
         - Operations that change a swarm end by checking its applications, and fail
           if they made something worse. ``maintain`` checks after each node. The statistic
@@ -250,6 +266,14 @@ releases:
           marks the new options of all modules.
         - The collection installs from a checkout with ``ansible-galaxy collection
           install .``, and the links of its manual work in the installed copy.
+        - Playbooks and modules start faster.
+        - health - report what an interrupted operation has left on a service, with
+          the command that finishes or undoes it.
+        - A warning about several hosts is printed once. Plans announce no stopping
+          tasks on empty hosts, and timelines name only phases that had work.
+        - report - tables fit the page, also on narrow screens.
+        - The manual is shorter, has a glossary, and quotes the error messages. ``ansible-doc``
+          marks deprecated and internal names.
       release_summary: Reliable dumps, database recipes, and a check of the applications
         after every operation. If any service has a dump, make a new recovery point
         after the upgrade. Read ``docs/porting.md`` first.
@@ -260,11 +284,13 @@ releases:
           a directory. Archives were written to a local directory of that name; delete
           it.
     modules:
-      - description: Bring the nodes of a Docker Swarm into the gossip of a manager
-          that has restarted
+      - description: 'Internal: reconnect the gossip of a restarted manager'
         name: swarm_gossip
         namespace: ''
-      - description: Move Docker Swarm tasks back to the nodes that have their data
+      - description: 'Internal: read a join token from a manager'
+        name: swarm_join_token_info
+        namespace: ''
+      - description: 'Internal: move tasks back to the nodes that have their data'
         name: swarm_send_back
         namespace: ''
     release_date: '2026-12-27'

@@ -14,6 +14,7 @@ from typing import Any
 import pytest
 from conftest import LabFactory
 from helpers.backup import archives, ask, changes, is_healthy, manifest_of, summary, unit, untouched, write_inventory
+from helpers.health import ACCEPTED
 from helpers.runner import AnsibleRun, RunPlaybook
 
 from quorate_lab import Host, Lab
@@ -107,7 +108,7 @@ def test_report_on_both_swarms(large: Lab, small: Lab, inventory: Path, playbook
     names = {cluster_id(large.hosts["m1"]): "large <one>", cluster_id(small.hosts["m1"]): "small"}
     report = {"report_directory": str(reports), "report_names": names}
     site = {"swarm_backup_directory": DIRECTORY, "swarm_metrics_directory": str(metrics)}
-    role = {"role": "quorate.swarm.report", "vars": {**report, **site}}
+    role = {"role": "quorate.swarm.report", "vars": {**report, **site, **ACCEPTED}}
     plays = [{"name": "Morning page", "hosts": "engines", "roles": [role]}]
     run = playbook(large, plays, inventory=inventory)
     assert set(changes(run)) == {"Write the metrics", "Write the report"}

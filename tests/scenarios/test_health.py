@@ -17,6 +17,7 @@ import pytest
 from conftest import LabFactory
 from helpers.backup import ask, has_lost, leader, node_id, nodes, wait_until_healthy
 from helpers.escrow import Escrow
+from helpers.health import ACCEPTED, DEFECT
 from helpers.prometheus import prometheus
 from helpers.restore import MANIFEST, pack, unpack
 from helpers.runner import STATS, AnsibleRun, RunPlaybook
@@ -29,9 +30,6 @@ ADDRESS_FOR = (
     "valid_lft {seconds} preferred_lft {seconds}"
 )
 METRICS = Path(__file__).resolve().parents[2] / "docs" / "metrics"
-#: A known defect of every lab engine but 20.10. Runs accept it unless they set the variable themselves.
-DEFECT = "cve_2026_115539"
-ACCEPTED = {"swarm_accepted_findings": [DEFECT]}
 
 
 class Scene:

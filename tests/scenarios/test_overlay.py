@@ -14,8 +14,8 @@ from pathlib import Path
 import pytest
 from conftest import LabFactory
 from helpers import gossip
+from helpers.health import Scene
 from helpers.runner import RunModule, RunPlaybook
-from test_health_causes import Scene
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.running_tasks import PROBATION
 from quorate_lab import Host, Lab

@@ -37,13 +37,14 @@ options:
         connections and, as root, sends ICMP echo requests through the ingress network. A blocked port costs 2.5 seconds.
       - V(clock) reads the clocks of the host and the controller.
       - V(workloads) is used by the roles to predict how a restart or a drain affects applications.
+      - V(storage) is used by the roles to locate application data, even if the engine is down. Added in 1.1.0.
       - V(data) is used by the roles to plan data backups. It includes the backup commands in service labels.
       - V(applications) and V(overlay) are used by the roles to check the applications. V(applications) includes
         V(services), V(networks), V(workloads) and RV(task_problems). Both were added in 1.1.0.
     type: list
     elements: str
     choices: [nodes, services, networks, secrets, configs, disk, identity, containers, addresses, packages, reboot, workloads, volumes, start, tasks,
-              errors, ports, clock, data, applications, overlay]
+              errors, ports, clock, data, applications, overlay, storage]
     default: [nodes, services, networks, secrets, configs, disk]
   await_nodes:
     description:
@@ -311,6 +312,13 @@ data:
     writers: {description: The writable mounts of standalone containers., type: list, elements: dict}
     lock: {description: The run that has the data lock of this host. Null if there is none., type: dict, version_added: 1.1.0}
     storage: {description: What M(quorate.swarm.swarm_storage_info) returns as C(storage)., type: dict}
+storage:
+  description:
+    - The volumes and task containers of this host, with O(gather=storage), as M(quorate.swarm.swarm_storage_info) returns them.
+    - Null if the engine hangs.
+  returned: success
+  type: dict
+  version_added: 1.1.0
 applications:
   description: What the applications are judged by, with O(gather=applications). Null when it cannot be read.
   returned: success
@@ -572,6 +580,7 @@ ARGUMENTS: dict[str, t.Any] = {
             "data",
             "applications",
             "overlay",
+            "storage",
         ],
         "default": GATHER,
     },

@@ -326,6 +326,7 @@ class SwarmInfo:
     containers: list[str] | None = None
     workloads: WorkloadInfo | None = None
     volumes: list[str] | None = None
+    storage: HostStorage | None = None
     data: DataInfo | None = None
     start_problems: list[StartProblem] | None = None
     stopped_containers: list[str] | None = None

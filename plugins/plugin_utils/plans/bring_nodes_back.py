@@ -128,6 +128,7 @@ def managers(play: Play) -> ManagersPlan:
     excused = _excluded_hosts(play) if play.options_for(BringNodesBackOptions).join else list(play.everybody())
     plan = ManagersPlan(through=swarm.through, excused=excused)
     add_joins(plan, play, "manager", swarm.view)
+    plan.may_need_release = bool(plan.holds) or parking.may_need_release(swarm.view)
     if not plan.kept_out:  # a host that joins later needs the labels of its entry
         _add_removals(plan, play, swarm.view)
     return plan
@@ -240,6 +241,11 @@ def workers(play: Play) -> WorkersPlan:
     plan.has_waited = bool(wait_plan and (wait_plan.awaited or wait_plan.reconnect))
     plan.releases_tasks = has_outage_holds(view)
     add_joins(plan, play, "worker", view)
+    waited = play.outcome("wait", WaitPlan).value
+    has_holds = (
+        bool(plan.holds or (waited and waited.holds)) or play.required("managers", ManagersPlan).may_need_release
+    )
+    plan.may_need_release = has_holds or parking.may_need_release(view)
     handled = {*plan.joining, *plan.kept_out, *plan.not_joined}
     plan.cut_off = {host: cause for host, cause in _failed_reconnects(play).items() if host not in handled}
     _add_step_down(plan, play, after_wait.nodes)

@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import majority
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import CONFIGURATION, RaftInfo
@@ -66,6 +67,8 @@ class FirstChoice(SurvivorChoice):
     preview_on: str = (
         ""  #: a manager with a quorum, if the plan needs to know what bringing the nodes back would change
     )
+    #: By host, what the inspection has found. A host whose engine was started or unlocked since is asked again.
+    storage: dict[str, HostStorage] = dataclasses.field(default_factory=dict)
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -189,6 +192,10 @@ def choose(play: Play) -> FirstChoice:
     choice = FirstChoice(cluster_id=recovery.cluster_id, survivor=recovery.survivor, network=recovery.network)
     if recovery.with_quorum and play.needs_confirmation:
         choice.preview_on = recovery.through
+    starts = play.required("wake", WakePlan)
+    outdated = {*starts.start, *starts.unlock, *play.delegates}
+    reported = parking.storage_of(play.everybody())
+    choice.storage = {host: storage for host, storage in reported.items() if host not in outdated}
     return choice
 
 

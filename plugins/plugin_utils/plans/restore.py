@@ -92,6 +92,7 @@ class RestoreRequest(Plan):
     lost_swarms: list[str]  #: the cluster IDs that C(latest) may refer to
     network: NetworkSettings  #: what the inventory gives the host
     recovery_point: str = ""  #: its ID
+    storage: list[HostStorage] = dataclasses.field(default_factory=list)  #: what the hosts have now
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -191,6 +192,7 @@ def begin(play: Play) -> RestoreRequest:
         lost_swarms=_lost_swarms(play),
         network=joining.inventory_network(play, host, play.address_of(host)),
         recovery_point=chosen.point.id if chosen else "",
+        storage=list(parking.storage_of(play.infos).values()),
     )
     request.read_specs = bool(options.nodes) or (chosen is not None and needs_service_environment(chosen.point))
     # Without a manifest, the raft store has the same facts. Its swarm is not known yet.
@@ -215,9 +217,7 @@ def _lost_swarms(play: Play) -> list[str]:
     return [swarm.cluster_id for swarm in swarms_of(play.infos) if not swarm.host and swarm.cluster_id != own]
 
 
-@PLANNER.phase(
-    required=["__restore_info", "__restore_point", "__restore_begin", "__restore_archive", "__swarm_storage"]
-)
+@PLANNER.phase(required=["__restore_info", "__restore_point", "__restore_begin", "__restore_archive"])
 def compare(play: Play) -> Comparison:
     """Check whether the host already is the archived manager, so that there is nothing to restore."""
     options, host, archive = _options(play), _host(play), _archive(play)
@@ -272,7 +272,9 @@ def _add_replacements(comparison: Comparison, play: Play, manifest: Manifest) ->
         node_ids[_host(play)] = manifest.node.id
         environments = specs.data_environments if specs else None
         comparison.data = DataPlan.of(play, chosen, succession, node_ids, environments=environments)
-        comparison.storage = [comparison.data.added_to(host, each) for host, each in parking.storage_of(play).items()]
+        comparison.storage = [
+            comparison.data.added_to(host, each) for host, each in parking.storage_of(play.infos).items()
+        ]
 
 
 def _lost_nodes(play: Play, manifest: Manifest, successors: t.Mapping[str, list[str]]) -> list[str]:
@@ -639,12 +641,12 @@ def _caveats(play: Play, restore: RestorePlan) -> t.Iterator[str]:
         "__swarm_wake",
         "__swarm_managers",
         "__swarm_workers",
-        "__swarm_hosts",
         "__swarm_unparked",
         "__restore_checking",
         "__restore_expecting",
         "__restore_report",
-    ]
+    ],
+    optional=["__swarm_hosts"],
 )
 def times(play: Play) -> Plan:
     """Account for the time of the whole run."""

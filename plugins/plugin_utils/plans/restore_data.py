@@ -191,7 +191,8 @@ def downloaded(play: Play) -> Plan:
     """Go on only if every host has all its data at hand, and is reserved for this run."""
     planned = play.required("plan", RestoreDataPlan)
     failures = restoring.describe(play, "downloaded", planned.steps, is_done=False).failures
-    failures = failures or restoring.describe(play, "reserved", planned.steps, is_done=False).failures
+    if not failures and len(planned.steps) > 1:  # a single host has only just been reserved by its download
+        failures = restoring.describe(play, "reserved", planned.steps, is_done=False).failures
     return Plan(failures=[*failures, _RUN_AGAIN if planned.resume else "No service was stopped."] if failures else [])
 
 

@@ -10,6 +10,10 @@ import dataclasses
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage
 from ansible_collections.quorate.swarm.plugins.module_utils.results.storage_info import StorageInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.unpark import UnparkResult
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.hold_label import HOLD
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.parking_label import GATE
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.registry import overrides_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 
 
@@ -20,14 +24,23 @@ class StoragePlan(Plan):
 
 def collect_storage(play: Play) -> StoragePlan:
     """Collect the results of swarm_storage_info from the hosts that answered."""
-    return StoragePlan(storage=list(storage_of(play).values()))
+    outcomes = play.outcomes("storage", StorageInfo).values()
+    return StoragePlan(storage=[outcome.value.storage for outcome in outcomes if outcome.value])
 
 
-def storage_of(play: Play) -> dict[str, HostStorage]:
-    """Return the storage of each host that answered."""
-    return {
-        host: outcome.value.storage for host, outcome in play.outcomes("storage", StorageInfo).items() if outcome.value
-    }
+def storage_of(infos: HostInfos) -> dict[str, HostStorage]:
+    """Return the storage of each host that has reported it to swarm_info."""
+    return {host: info.facts.storage for host, info in infos.items() if info.facts.storage}
+
+
+def may_need_release(view: HostInfo) -> bool:
+    """Whether a swarm may have parked services or held tasks. Only a complete view shows that it has none."""
+    workloads = view.facts.workloads
+    if workloads is None or not workloads.nodes:
+        return True
+    labels = (label for place in workloads.nodes for label in place.node.labels)
+    has_node_labels = any(label.startswith((GATE, HOLD)) for label in labels)
+    return has_node_labels or any(overrides_of(service["Spec"]) for service in workloads.services)
 
 
 def still_parked(play: Play) -> list[str]:

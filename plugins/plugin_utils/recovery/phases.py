@@ -39,6 +39,7 @@ class JoinsPlan(Plan):
     through: JoinEndpoint
     joining: dict[str, JoinStep] = dataclasses.field(default_factory=dict)
     holds: list[HeldNode] = dataclasses.field(default_factory=list)
+    may_need_release: bool = True  #: false if nothing is parked or held, and this run holds nothing either
     kept_out: dict[str, str] = dataclasses.field(default_factory=dict)  #: why each refused host may not join
     not_joined: list[str] = dataclasses.field(default_factory=list)  #: hosts that would join if joins were enabled
 

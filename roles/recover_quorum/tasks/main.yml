@@ -16,7 +16,7 @@
     tasks_from: wake
   vars:
     swarm_operation: recover_quorum
-    swarm_gather: [nodes, disk, start, applications, overlay]
+    swarm_gather: [nodes, disk, start, applications, overlay, storage]
 
 - name: Choose the survivor on which a new cluster would be forced
   quorate.swarm.swarm_plan:
@@ -25,19 +25,19 @@
   register: __recover_quorum_chosen
   run_once: true
 
-- name: Locate the application data
+- name: Locate the application data on the hosts that have not reported it
   ansible.builtin.include_role:
     name: quorate.swarm.swarm
     tasks_from: storage
   vars:
-    swarm_answer: "{{ __swarm_info }}"
+    swarm_answer: "{{ {} if inventory_hostname in __recover_quorum_chosen.storage else __swarm_info }}"
   when: __recover_quorum_chosen.survivor | length > 0
 
 - name: Check the survivor and predict the impact on applications
   quorate.swarm.swarm_recover:
     preview: true
     escrow_cluster_id: "{{ __recover_quorum_chosen.cluster_id }}"
-    host_storage: "{{ __swarm_hosts.storage }}"
+    host_storage: &storage "{{ __recover_quorum_chosen.storage.values() | list + __swarm_hosts.storage }}"
     move_address: "{{ recover_quorum_move_address }}"
     advertise_address: "{{ __recover_quorum_chosen.network.advertise_address }}"
     listen_address: "{{ __recover_quorum_chosen.network.listen_address }}"
@@ -93,7 +93,7 @@
       quorate.swarm.swarm_recover:
         escrow_cluster_id: "{{ __recover_quorum_plan.cluster_id }}"
         down_managers: "{{ __recover_quorum_plan.fenced }}"
-        host_storage: "{{ __swarm_hosts.storage }}"
+        host_storage: *storage
         move_address: "{{ recover_quorum_move_address }}"
         advertise_address: "{{ __recover_quorum_plan.network.advertise_address }}"
         listen_address: "{{ __recover_quorum_plan.network.listen_address }}"

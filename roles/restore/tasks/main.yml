@@ -17,7 +17,7 @@
 
 - name: Inspect every host
   quorate.swarm.swarm_info:
-    gather: [nodes, identity, addresses]
+    gather: [nodes, identity, addresses, storage]
   register: __restore_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- one that cannot answer has to be named as lost
@@ -62,13 +62,6 @@
         swarm_fetched_for: "{{ __restore_begin.lost_swarms }}"
         swarm_fetched_point: "{{ __restore_point.archive | default('') }}"
       when: inventory_hostname == __restore_begin.host
-
-    - name: Locate the application data
-      ansible.builtin.include_role:
-        name: quorate.swarm.swarm
-        tasks_from: storage
-      vars:
-        swarm_answer: "{{ __restore_info }}"
 
     - name: Verify the archive, fence the other managers, and restore
       ansible.builtin.include_tasks: on_host.yml

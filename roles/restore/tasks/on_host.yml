@@ -41,7 +41,7 @@
         allow_missing_manifest: "{{ restore_allow_missing_manifest }}"
         allow_engine_downgrade: "{{ restore_allow_engine_downgrade }}"
         reissue_certificate: "{{ restore_reissue_certificate }}"
-        host_storage: "{{ __restore_compare.storage or __swarm_hosts.storage }}"
+        host_storage: "{{ __restore_compare.storage or __restore_begin.storage }}"
         hostnames: "{{ __restore_compare.hostnames }}"
         lost_nodes: "{{ __restore_compare.lost_nodes }}"
         keep_parked: true # until the other nodes are back

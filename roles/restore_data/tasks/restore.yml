@@ -54,6 +54,7 @@
       ignore_errors: true # noqa ignore-errors -- likewise
       when:
         - inventory_hostname in __restore_data_plan.steps
+        - __restore_data_plan.steps | length > 1
         - __restore_data_downloaded is success
 
     - name: Check that every host has its data

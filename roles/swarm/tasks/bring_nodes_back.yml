@@ -25,6 +25,7 @@
   vars:
     swarm_role: manager
     swarm_joining: "{{ __swarm_managers.joining }}"
+    swarm_may_be_held: "{{ __swarm_managers.may_need_release }}"
     swarm_through: "{{ __swarm_managers.through }}"
   when: inventory_hostname in __swarm_managers.joining
 
@@ -91,6 +92,7 @@
   vars:
     swarm_role: worker
     swarm_joining: "{{ __swarm_workers.joining }}"
+    swarm_may_be_held: "{{ __swarm_workers.may_need_release }}"
     swarm_through: "{{ __swarm_managers.through }}"
   when: inventory_hostname in __swarm_workers.joining
 

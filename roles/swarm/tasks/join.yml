@@ -3,6 +3,7 @@
 #   swarm_joining  the JoinStep of each host (plugins/plugin_utils/nodes/steps.py)
 #   swarm_through  the manager to join through: host, cluster_id and address
 #   swarm_joiner   optional: the host that joins instead of this one, by delegation
+#   swarm_may_be_held  optional: false if the swarm is known to have no held tasks
 # A failed join does not stop the other hosts. __swarm_joined holds each result for the report.
 - name: "Read the join token for a {{ swarm_role }}"
   ansible.builtin.command:
@@ -88,6 +89,7 @@
       register: __swarm_released
       delegate_to: "{{ swarm_through.host }}"
       ignore_errors: true # noqa ignore-errors -- the planner handles failures
+      when: swarm_may_be_held | default(true) | bool
 
     - name: Reconnect the standalone containers
       quorate.swarm.swarm_member:

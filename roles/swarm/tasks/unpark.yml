@@ -7,6 +7,7 @@
   register: __swarm_parked
   delegate_to: "{{ __swarm_managers.through.host }}"
   run_once: true
+  when: __swarm_workers.may_need_release or __swarm_peers.absent | default([]) | length > 0
 
 - name: Locate the data of parked services
   ansible.builtin.include_tasks: storage.yml

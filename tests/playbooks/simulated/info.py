@@ -20,6 +20,7 @@ from simulated.applications import application_facts, await_services, service_fa
 from simulated.call import Call, Failed
 from simulated.data import data_facts
 from simulated.facts import FAR, items_of, nodes_of, quorum_of, root_ca_of
+from simulated.recover import storage_facts
 from simulated.workloads import workload_facts
 
 CERTIFICATE_EXPIRY = 90 * 86400 * 10**9
@@ -54,6 +55,7 @@ def host_facts(call: Call) -> info.SwarmInfo:
         state_directory=state_directory(call) if {"disk", "identity"}.intersection(gather) else None,
         addresses=addresses if "addresses" in gather else None,
         packages=packages(host["installed"]) if "packages" in gather else None,
+        storage=storage_facts(call) if "storage" in gather else None,
         reboot_required=False if "reboot" in gather else None,
     )
 

@@ -64,8 +64,12 @@ def swarm_recover(call: Call) -> Json:
     return encode(CompletedRecovery(**vars(result), inventory=inventory, difference={}, quarantine=quarantine))
 
 
+def storage_facts(call: Call) -> HostStorage:
+    return HostStorage(hostname=call.name, node_id=call.host["node"] or "")
+
+
 def swarm_storage_info(call: Call) -> Json:
-    return encode(StorageInfo(HostStorage(hostname=call.name, node_id=call.host["node"] or "")))
+    return encode(StorageInfo(storage_facts(call)))
 
 
 def swarm_unpark(call: Call) -> Json:

@@ -15,6 +15,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement imp
 from ansible_collections.quorate.swarm.plugins.module_utils.results.hold import HoldResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import WorkloadInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.send_back import SendBackResult
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.hold_label import HOLD, Hold
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.parking_label import PARKED, Parking
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from simulated.call import Call, Failed
@@ -31,6 +33,10 @@ def workload_facts(call: Call):
         for name, node_id in call.world.swarm(call.name).get("databases", {}).items():
             template = {"ContainerSpec": {"Mounts": [{"Type": "volume", "Source": f"{name}-data", "Target": "/data"}]}}
             spec = {"Name": name, "Mode": {"Replicated": {"Replicas": 1}}, "TaskTemplate": template}
+            if name in call.world.swarm(call.name).get("parked", ()):
+                spec["Labels"] = {PARKED: Parking((), blocked=True).label()}
+            elif node_id in call.world.swarm(call.name).get("held", ()):
+                spec["Labels"] = {HOLD: Hold(node_id, "2026-01-01T00:00:00Z").label()}
             services.append({"ID": name, "Spec": spec})
             running = {"Slot": 1, "Status": {"State": "running"}, "DesiredState": "running"}
             tasks.append(Task.from_api({"ID": f"{name}.1", "ServiceID": name, "NodeID": node_id, **running}))

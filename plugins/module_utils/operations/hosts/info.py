@@ -16,6 +16,7 @@ import time
 import typing as t
 
 from ...engine.client import Engine
+from ...engine.host_storage import HostStorage
 from ...engine.model import Cluster, Json, LocalState, Task, item_of, subnets_of
 from ...engine.storage import Policy
 from ...engine.survey import Survey, survey
@@ -53,6 +54,7 @@ from ...results.overlay import OverlayInfo
 from ...state import certificates, rejoin_record
 from ...state.facts import StateFacts, read_state
 from ...workloads.workload import Workloads, read_workloads, shared_storage, volumes_of
+from ..recovery.read_storage import read_storage
 from .applications import Services, application_facts, await_services
 from .reported_errors import engine_error, service_problems
 
@@ -114,6 +116,7 @@ def read_subsets(host: Host, found: Survey, gather: t.Container[str]) -> SwarmIn
         containers=from_engine("containers", engine.plain_containers),
         workloads=from_engine("workloads", lambda: workload_facts(engine, is_manager)),
         volumes=from_engine("volumes", lambda: sorted(volume["Name"] for volume in volumes_of(engine))),
+        storage=from_host("storage", lambda: storage_subset(host, found)),
         data=from_engine("data", lambda: data_subset(host, is_manager)),
         stopped_containers=from_engine("start", lambda: stopped_container_names(host)),
         state_directory=state_directory_facts(host) if "disk" in gather or "identity" in gather else None,
@@ -179,6 +182,16 @@ def forwarded_addresses(host: Host, found: Survey) -> list[str]:
         return sorted(own_addresses(host, own).forwarded)
     except SwarmError:  # address_facts() has warned
         return []
+
+
+def storage_subset(host: Host, found: Survey) -> HostStorage | None:
+    """An engine that hangs would let this wait for long, and the state of the host matters more."""
+    if found.state == "unsettled":
+        return None
+    try:
+        return read_storage(host)
+    except OSError as error:
+        raise SwarmError("read the volumes", str(error), "Run the task with become") from error
 
 
 def data_subset(host: Host, is_manager: bool) -> DataInfo:

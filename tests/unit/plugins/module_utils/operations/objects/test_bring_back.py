@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What bring_back does to a swarm, given what a raft store has. The scenarios read real stores."""
+"""What bring_back and replay do to a swarm, given what a raft store has. The scenarios read real stores."""
 
 from __future__ import annotations
 
@@ -36,7 +36,9 @@ class Store:
     """Takes the place of FormerSwarm."""
 
     def __init__(self):
-        self.cluster_id, self.objects, self.answers = "the-cluster", {}, {"services": [], "secrets": []}
+        self.cluster_id, self.objects = "the-cluster", {}
+        self.answers = {kind: [] for kind in ("services", "secrets", "networks", "nodes", "cluster_volumes")}
+        self.answers["swarm"] = [{"Spec": {}}]
         self.lookup = Lookup(hostnames={f"id-{name}": name for name in ("m1", "w1", "w2", "lost")})
 
     def add_service(self, service, *nodes, removed=9):
@@ -50,6 +52,13 @@ class Store:
     def add_secret(self, value, removed=9):
         self._add("secrets", {"ID": "former-secret", "Spec": {"Name": "password"}}, message((2, value)), removed)
         self.lookup.digests["former-secret"] = value
+
+    def add_network(self, name):
+        self._add("networks", {"ID": f"id-{name}", "Spec": {"Name": name}}, message((1, b"")), 9)
+        self.answers["networks"][-1] = {"Id": f"id-{name}", "Name": name, "Driver": "overlay"}
+
+    def add_node(self, name, **settings):
+        self.answers["nodes"].append({**api_node(name, **settings), "CreatedAt": "2026-01-01T00:00:00Z"})
 
     def _add(self, kind, answer, spec, removed):
         whole = message((1, answer["ID"].encode()), (3, spec))
@@ -89,7 +98,7 @@ def secrets(api):
 @pytest.fixture
 def scheduler(api, clock, secrets):
     empty = {"/networks": [200, []], "/configs": [200, []], "/volumes": [200, {"Volumes": []}]}
-    api.answers.update({**empty, "/swarm": [200, {"ID": "the-cluster"}]})
+    api.answers.update({**empty, "/swarm": [200, {"ID": "the-cluster", "Version": {"Index": 1}, "Spec": {}}]})
     return FakeScheduler(FakeSwarm([*managers(1), api_node("w1"), api_node("w2")], lag=0).install(api), api)
 
 
@@ -202,3 +211,107 @@ def test_a_service_with_an_unreadable_label_is_not_brought_back(bring_back, stor
     result = bring_back(objects=["service/web"])
     assert result["error"] == "refused" and "quorate.swarm.hold" in result["msg"] and not api.asked("POST")
     assert "docker service update" not in result["msg"], "the service does not exist"
+
+
+def test_a_stateless_service_is_set_back_by_one_update(bring_back, store, scheduler, api):
+    store.add_service(api_service("web", container={"Image": "web:1"}), removed=0)
+    web = scheduler.add(api_service("web", container={"Image": "web:2"}), "w1")
+    assert bring_back(objects=["service/web"], archive="/archive")["objects"][0]["created"]
+    assert (web["Spec"]["TaskTemplate"]["ContainerSpec"]["Image"], len(api.asked("POST"))) == ("web:1", 1)
+
+
+def test_a_running_drain_is_no_difference_from_the_archive(bring_back, store, scheduler, api):
+    service, original = archived_during("leaves")
+    store.add_service({**service, "Spec": original}, removed=0)
+    scheduler.add({**service, "Version": {"Index": 1}})
+    assert not bring_back(objects=["service/web"], archive="/archive")["changed"] and not api.asked("POST")
+
+
+def test_an_update_that_swarm_pauses_fails_the_run(bring_back, store, scheduler):
+    store.add_service(api_service("web", container={"Image": "web:1"}), removed=0)
+    scheduler.add(api_service("web", update="paused"), "w1")
+    assert bring_back(objects=["service/web"], archive="/archive")["error"] == "update_failed"
+
+
+def test_a_network_that_the_swarm_does_not_allocate_is_removed_again(bring_back, store, api):
+    store.add_network("front")
+    api.answers["POST /networks/create"] = [201, {"Id": "new"}]
+    api.answers["GET /networks/new"], api.answers["DELETE /networks/new"] = [200, {"Driver": ""}], [204, None]
+    assert bring_back(objects=["network/front"])["error"] == "engine_error"
+    assert [request.path for request in api.asked("DELETE")] == ["/networks/new"]
+
+
+def test_an_object_that_is_removed_during_the_run_fails_it(bring_back, store, api):
+    store.add_secret(b"value")
+    api.answers["/secrets"] = [200, []]
+    result = bring_back(objects=["secret/password"])
+    assert (result["error"], result["objects"][0]["created"]) == ("engine_error", False)
+
+
+def test_a_port_that_is_taken_is_refused_before_any_change(bring_back, store, scheduler, api):
+    ports = [{"PublishedPort": 80, "TargetPort": 80, "Protocol": "tcp", "PublishMode": "ingress"}]
+    store.add_service(api_service("web", ports=ports))
+    scheduler.add({**api_service("other", ports=ports), "Endpoint": {"Ports": ports}})
+    assert bring_back(objects=["service/web"])["error"] == "refused" and not api.asked("POST")
+
+
+@pytest.fixture
+def replay(bring_back, store):
+    store.cluster_id = "another"
+    return functools.partial(bring_back, objects=[], everything=True, archive="/archive")
+
+
+@pytest.mark.parametrize(("mode", "nodes"), [(None, ["w1"]), ({"Global": {}}, ["w1", "w2"])])
+def test_replay_creates_a_service_without_tasks_and_a_later_run_starts_it(replay, store, scheduler, mode, nodes):
+    service = api_service("web", "node.role==worker", mode=mode)
+    store.add_service(service, removed=0)
+    assert replay(start=False)["objects"][0]["held"]
+    (web,) = scheduler.swarm.services
+    assert scheduler.nodes_of(web) == []
+    again = replay(start=False)
+    assert (again["changed"], again["objects"][0]["held"], again["objects"][0]["differences"]) == (False, True, [])
+    assert replay()["objects"][0]["released"]
+    assert (scheduler.nodes_of(web), web["Spec"]) == (nodes, service["Spec"])
+    assert not replay()["changed"]
+
+
+@pytest.mark.parametrize("name", ["leaves", "scaled"])
+def test_replay_neither_copies_a_temporary_change_nor_reports_it(replay, store, scheduler, name):
+    service, original = archived_during(name)
+    store.add_service(service, removed=0)
+    replay()
+    (web,) = scheduler.swarm.services
+    assert web["Spec"] == original
+    web["Spec"] = service["Spec"]
+    assert replay()["objects"][0]["differences"] == []
+
+
+def test_replay_keeps_a_service_that_cannot_run_without_tasks_and_fails(replay, store, scheduler):
+    store.add_service(api_service("web", "node.hostname==lost"), removed=0)
+    result = replay()
+    assert (result["error"], result["objects"][0]["held"]) == ("update_failed", True)
+    assert scheduler.swarm.services[0]["Spec"]["Mode"] == {"Replicated": {"Replicas": 0}}
+
+
+def test_replay_changes_nodes_and_settings_but_not_in_check_mode(replay, store, scheduler, api):
+    store.add_node("w1", labels={"zone": "a", "quorate.swarm.placing-paused": "1"}, availability="pause")
+    store.add_node("lost")
+    store.answers["swarm"] = [{"Spec": {"Orchestration": {"TaskHistoryRetentionLimit": 2}}, "DataPathPort": 7789}]
+    store.answers["cluster_volumes"] = [{"Name": "csi"}]
+    api.answers["POST /swarm/update"] = [200, None]
+    planned = replay(check=True)
+    assert planned["changed"] and not api.asked("POST")
+    assert [(each["name"], each["exists"]) for each in planned["nodes"]] == [("lost", False), ("w1", True)]
+    assert [each["name"] for each in planned["left_out"]] == ["DataPathPort", "csi"]
+    replay()
+    assert scheduler.swarm.nodes["id-w1"]["Spec"] == api_node("w1", labels={"zone": "a"})["Spec"]
+    assert api.asked("POST")[-1].body["Orchestration"] == {"TaskHistoryRetentionLimit": 2}
+
+
+def test_replay_leaves_out_what_is_excluded_and_never_overwrites_a_secret(replay, store, secrets, api):
+    store.add_service(api_service("web"), removed=0)
+    store.add_secret(b"value", removed=0)
+    secrets.append({"ID": "other-secret", "Spec": {"Name": "password"}})
+    result = replay(but=["service/web"])
+    assert result["left_out"] == [{"kind": "services", "name": "web", "reason": "excluded"}]
+    assert result["objects"][0]["differences"] == ["Data"] and not api.asked("POST")

@@ -116,3 +116,22 @@ def test_the_unlock_holds_tasks_on_request(scheduler, run_module, is_asked):
     db = scheduler.add(database(), "w1")
     assert run_module(swarm_unlock.main, hold_tasks=is_asked)["changed"] is is_asked
     assert ("quorate.swarm.hold" in db["Spec"]["Labels"]) is is_asked
+
+
+@pytest.mark.parametrize(("node_state", "task_state"), [("ready", "preparing"), ("drain", "running"), ("", "running")])
+def test_a_hold_stays_until_its_task_can_run_on_its_node(scheduler, run_module, node_state, task_state):
+    db = scheduler.add(database(), "w1")
+    run_module(swarm_hold.main, after_outage=True)
+    node = scheduler.swarm.nodes.pop("id-w1")
+    if node_state:
+        availability = "drain" if node_state == "drain" else "active"
+        scheduler.swarm.nodes[node["ID"]] = api_node("w1", availability=availability)
+    scheduler.swarm.tasks[0].update(ID="new", Status={"State": task_state})
+    result = run_module(swarm_hold.main, after_outage=True, state="absent", wait_timeout=1)
+    assert (result["services"], len(result["waiting"])) == ([], 1) and "quorate.swarm.hold" in db["Spec"]["Labels"]
+
+
+def test_a_hold_that_another_manager_has_just_written_stays(scheduler, run_module, api):
+    scheduler.add(database(), "w1")
+    api.answers["GET /services/id-db"] = [200, database(labels={"quorate.swarm.hold": "{}"})]
+    assert not run_module(swarm_hold.main, after_outage=True)["changed"] and not api.asked("POST")

@@ -24,12 +24,12 @@ from ..engine.host_storage import DataCopy
 _BEFORE_CONTAINER = 2
 #: Seconds for which a task may still write after its successor was created: the default grace period, and a margin.
 _STOPPING = 15
-#: The time of a decision that any other one overrules.
+#: A decision time that is older than any real one.
 _LONG_AGO = 1
 
 
 @dataclasses.dataclass(frozen=True)
-class Stay:
+class TaskRun:
     """A task that was started on a node. Times are in seconds since 1970, and 0 if they are unknown."""
 
     node_id: str
@@ -41,9 +41,9 @@ class Stay:
 class Evidence:
     """What is known of one volume or bind mount of one slot. Keys are the IDs of present nodes."""
 
-    stays: t.Sequence[Stay]  #: oldest first
+    runs: t.Sequence[TaskRun]  #: oldest first
     copies: t.Mapping[str, DataCopy]  #: on the nodes that are known to have it
-    #: Of the nodes in the history or with a label, those of which that is unknown, with whether they are down.
+    #: The nodes in the history or with a label that were not inspected, and whether each is down.
     unknown: t.Mapping[str, bool] = dataclasses.field(default_factory=dict)
     labelled: t.Mapping[str, int] = dataclasses.field(default_factory=dict)  #: when a label chose a node for this slot
     of_others: t.Container[str] = ()  #: the nodes on which other tasks have used a copy of that name
@@ -52,7 +52,7 @@ class Evidence:
 
 @dataclasses.dataclass(frozen=True)
 class Choice:
-    """The node with the current copy; empty if no node has one, or nothing tells the C(candidates) apart."""
+    """The node with the current copy; empty if no node has one, or nothing tells the `candidates` apart."""
 
     node_id: str = ""
     is_certain: bool = True
@@ -61,10 +61,10 @@ class Choice:
 
 def current_copy(evidence: Evidence) -> Choice:
     chosen_at, choice = _last_chosen(evidence)
-    for position, stay in enumerate(evidence.stays):
-        after = _after_stay(evidence, choice, position, chosen_at) if choice.node_id else Choice(stay.node_id)
+    for position, run in enumerate(evidence.runs):
+        after = _after_stay(evidence, choice, position, chosen_at) if choice.node_id else Choice(run.node_id)
         choice = after if choice.is_certain or after.node_id != choice.node_id else choice
-    if evidence.stays and evidence.stays[-1].node_id == choice.node_id:
+    if evidence.runs and evidence.runs[-1].node_id == choice.node_id:
         choice = Choice(choice.node_id)
     if chosen_at and choice.node_id:
         return choice
@@ -83,7 +83,7 @@ def _has_content(evidence: Evidence, node_id: str) -> bool:
 
 def _last_chosen(evidence: Evidence) -> tuple[int, Choice]:
     """The latest decision, and its time; 0 if there is none."""
-    visited = {evidence.claimed, *(stay.node_id for stay in evidence.stays)}
+    visited = {evidence.claimed, *(run.node_id for run in evidence.runs)}
     own = [copy for node_id, copy in evidence.copies.items() if node_id in visited]
     decisions = [(time, Choice(key)) for key, time in evidence.labelled.items() if _may_have(evidence, key)]
     for node_id, copy in evidence.copies.items():
@@ -102,34 +102,34 @@ def _last_chosen(evidence: Evidence) -> tuple[int, Choice]:
 
 def _after_stay(evidence: Evidence, home: Choice, position: int, chosen_at: int) -> Choice:
     """Where the current copy is after one more task of the history."""
-    stay = evidence.stays[position]
-    if stay.node_id == home.node_id:
+    run = evidence.runs[position]
+    if run.node_id == home.node_id:
         return Choice(home.node_id)
-    if stay.created < chosen_at:
+    if run.created < chosen_at:
         return home
-    old, new = evidence.copies.get(home.node_id), evidence.copies.get(stay.node_id)
+    old, new = evidence.copies.get(home.node_id), evidence.copies.get(run.node_id)
     if not _may_have(evidence, home.node_id) or (old and old.is_empty):
-        return Choice(stay.node_id)
-    if stay.node_id in evidence.of_others or any(each.node_id == stay.node_id for each in evidence.stays[:position]):
+        return Choice(run.node_id)
+    if run.node_id in evidence.of_others or any(each.node_id == run.node_id for each in evidence.runs[:position]):
         return home
-    if new and position and new.since > chosen_at and _was_prepared(new, evidence.stays[position - 1], stay):
-        if new.filled < stay.container_created:
-            return Choice(stay.node_id)
+    if new and position and new.since > chosen_at and _was_prepared(new, evidence.runs[position - 1], run):
+        if new.filled < run.container_created:
+            return Choice(run.node_id)
         return Choice(home.node_id, is_certain=False)  # copied by hand and rewritten since, or only created in advance
     if chosen_at:
         return home
     if old is None:
-        arrived = min(each.created for each in evidence.stays if each.node_id == home.node_id)
+        arrived = min(each.created for each in evidence.runs if each.node_id == home.node_id)
         may_have_returned = new is not None and not new.is_empty and 0 < new.since < arrived
         return Choice(home.node_id, evidence.unknown[home.node_id] and not may_have_returned)
     if new is None:
-        return Choice(home.node_id, evidence.unknown.get(stay.node_id, True))
-    return _between(evidence, home.node_id, stay.node_id)
+        return Choice(home.node_id, evidence.unknown.get(run.node_id, True))
+    return _between(evidence, home.node_id, run.node_id)
 
 
-def _was_prepared(copy: DataCopy, previous: Stay, stay: Stay) -> bool:
-    """Whether a copy with content appeared during the previous task, and before this one. Then Swarm has not made it."""
-    latest = min(stay.created, stay.container_created - _BEFORE_CONTAINER)
+def _was_prepared(copy: DataCopy, previous: TaskRun, run: TaskRun) -> bool:
+    """Whether a copy with content appeared while the previous task ran. Swarm has not created such a copy."""
+    latest = min(run.created, run.container_created - _BEFORE_CONTAINER)
     return not copy.is_empty and previous.created < copy.since <= latest
 
 
@@ -149,7 +149,7 @@ def _between(evidence: Evidence, old_id: str, new_id: str) -> Choice:
 
 def _unclaimed(evidence: Evidence) -> list[str]:
     """The nodes with a copy that no known task has used."""
-    visited = {stay.node_id for stay in evidence.stays}
+    visited = {run.node_id for run in evidence.runs}
     return sorted(key for key in evidence.copies if key not in visited and key not in evidence.of_others)
 
 
@@ -167,7 +167,7 @@ def _older_than_history(evidence: Evidence, choice: Choice) -> Choice:
     copy = evidence.copies.get(choice.node_id)
     if copy is None:
         return choice
-    arrived = min((stay.created for stay in evidence.stays if stay.node_id == choice.node_id), default=0)
+    arrived = min((run.created for run in evidence.runs if run.node_id == choice.node_id), default=0)
     older = [node_id for node_id in _unclaimed(evidence) if _precedes(evidence.copies[node_id], copy, arrived)]
     if not older:
         return choice

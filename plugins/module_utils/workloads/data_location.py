@@ -21,7 +21,7 @@ from ..engine.placement import REPLACED, is_active
 from ..engine.storage import LocalData, Policy, local_data
 from ..errors import Refused
 from ..moment import moment
-from .current_copy import Choice, Evidence, Stay, current_copy
+from .current_copy import Choice, Evidence, TaskRun, current_copy
 from .node_map import Match, NodeMap
 from .overrides.parking_label import Parking
 from .overrides.placing_label import recorded_slots
@@ -118,7 +118,7 @@ def locate_data(
 
 
 class DataLocator:
-    """The nodes of a swarm with their copies of data. C(hosts) lacks the nodes that were not inspected."""
+    """The nodes of a swarm with their copies of data. `hosts` lacks the nodes that were not inspected."""
 
     def __init__(self, workloads: Workloads, hosts: t.Mapping[str, HostStorage], claims: Claims | None = None) -> None:
         self._workloads, self._nodes, self._claims = workloads, workloads.nodes, claims or {}
@@ -154,16 +154,16 @@ class DataLocator:
                 slots[task.slot].append(task)
         active = {slot: task.node_id for slot, own in slots.items() for task in own if is_active(task)}
         nodes = {slot: self._present(node_id) for slot, node_id in active.items()}
-        return self._of_slots(service, self._stays(service, slots) or {0: []}, nodes)
+        return self._of_slots(service, self._runs(service, slots) or {0: []}, nodes)
 
-    def of_stays(self, service: Json, stays: t.Mapping[int, t.Sequence[Stay]]) -> dict[int, TaskData]:
-        """By slot, for a history on present nodes that comes from a raft store. Each task counts as being where it ran last.
+    def of_runs(self, service: Json, runs: t.Mapping[int, t.Sequence[TaskRun]]) -> dict[int, TaskData]:
+        """Locate each slot's data from the task history of a raft store. Each task counts as being where it last ran.
 
         A decision is recorded with the chosen copy. So an answer is only certain if that copy could be examined too.
         """
-        nodes = {slot: own[-1].node_id for slot, own in stays.items() if own}
+        nodes = {slot: own[-1].node_id for slot, own in runs.items() if own}
         found = {}
-        for each in self._of_slots(service, stays, nodes):
+        for each in self._of_slots(service, runs, nodes):
             is_examined = all(self._is_examined(service, each.slot, key) for key in (each.home, each.node))
             found[each.slot] = dataclasses.replace(each, is_certain=each.is_certain and is_examined)
         return found
@@ -173,22 +173,22 @@ class DataLocator:
         copies = [host.copy_of(data) if host else None for data in self._data(service, slot, node_id)]
         return all(copy is not None and (copy.since or copy.is_empty) for copy in copies)
 
-    def stay_of(self, task: Task) -> Stay:
-        return Stay(task.node_id, _seconds(task.created), self._containers.get(task.id, 0))
+    def run_of(self, task: Task) -> TaskRun:
+        return TaskRun(task.node_id, _seconds(task.created), self._containers.get(task.id, 0))
 
     def _of_slots(
-        self, service: Json, stays: t.Mapping[int, t.Sequence[Stay]], nodes: t.Mapping[int, str]
+        self, service: Json, runs: t.Mapping[int, t.Sequence[TaskRun]], nodes: t.Mapping[int, str]
     ) -> list[TaskData]:
         visitors = collections.defaultdict(set)
-        for slot, own in stays.items():
+        for slot, own in runs.items():
             for node_id in {*(stay.node_id for stay in own), *self._claimed_nodes[service["Spec"]["Name"], slot]}:
                 for data in self._data(service, slot, node_id):
                     visitors[node_id, data].add(slot)
-        found = (self._of_slot(service, slot, nodes.get(slot, ""), stays[slot], visitors) for slot in sorted(stays))
+        found = (self._of_slot(service, slot, nodes.get(slot, ""), runs[slot], visitors) for slot in sorted(runs))
         return self._without_exchanges(service, [each for each in found if each.data])
 
     def _data(self, service: Json, slot: int, node_id: str) -> tuple[LocalData, ...]:
-        """Without a task, the first slot stands for the service."""
+        """Locate the data of each slot. A service without tasks is represented by its first slot."""
         hostname = self._nodes[node_id].hostname if node_id in self._nodes else ""
         key = service["ID"], slot or 1, node_id
         if key not in self._named:
@@ -197,21 +197,21 @@ class DataLocator:
         return self._named[key]
 
     def _present(self, node_id: str) -> str:
-        """The ID that the host of a node has now. A mere namesake of a listed node may be another machine."""
+        """The current node ID of a former node's host. An equal host name alone may be another machine."""
         node = self._map.of(node_id, Match.ADDRESS) if node_id else None
         return node.id if node else ""
 
-    def _stays(self, service: Json, slots: t.Mapping[int, t.Sequence[Task]]) -> dict[int, list[Stay]]:
+    def _runs(self, service: Json, slots: t.Mapping[int, t.Sequence[Task]]) -> dict[int, list[TaskRun]]:
         """The history of each slot, without the nodes that have been removed."""
         recorded: dict[int, str] = {}
         with contextlib.suppress(Refused):  # the run that needs a damaged label reports it
             recorded = recorded_nodes(service["Spec"])
         found = {}
         for slot in {*slots, *recorded}:
-            stays = [self.stay_of(task) for task in slots.get(slot, ()) if has_started(task)]
-            stays = stays or [Stay(recorded.get(slot, ""))]
-            moved = (dataclasses.replace(stay, node_id=self._present(stay.node_id)) for stay in stays)
-            found[slot] = [stay for stay in moved if stay.node_id]
+            runs = [self.run_of(task) for task in slots.get(slot, ()) if has_started(task)]
+            runs = runs or [TaskRun(recorded.get(slot, ""))]
+            moved = (dataclasses.replace(run, node_id=self._present(run.node_id)) for run in runs)
+            found[slot] = [run for run in moved if run.node_id]
         return found
 
     def _of_slot(
@@ -219,12 +219,12 @@ class DataLocator:
         service: Json,
         slot: int,
         node_id: str,
-        stays: t.Sequence[Stay],
+        runs: t.Sequence[TaskRun],
         visitors: t.Mapping[tuple[str, LocalData], t.AbstractSet[int]],
     ) -> TaskData:
         choices: dict[int, Choice] = {}
         for position in range(len(self._data(service, slot, ""))):
-            evidence = self._evidence(service, slot, position, stays, visitors)
+            evidence = self._evidence(service, slot, position, runs, visitors)
             if evidence:
                 choices[position] = current_copy(evidence)
 
@@ -261,21 +261,22 @@ class DataLocator:
         service: Json,
         slot: int,
         position: int,
-        stays: t.Sequence[Stay],
+        runs: t.Sequence[TaskRun],
         visitors: t.Mapping[tuple[str, LocalData], t.AbstractSet[int]],
     ) -> Evidence | None:
-        """On one of the mounts of a slot. None if a node has found it to be shared storage."""
+        """Collect the evidence on one mount of a slot. None if a node reports it as shared storage."""
         name, claimed = service["Spec"]["Name"], ""
         labelled = self._labelled.get(data_label(name, slot or 1), {})
         for node_id in sorted(self._claimed_nodes[name, slot or 1] & self._nodes.keys()):
             if self._claims.get((name, slot or 1, self._data(service, slot, node_id)[position])) == node_id:
                 claimed = node_id
-        named = {*(stay.node_id for stay in stays), *labelled, claimed} - {""}
+        named = {*(run.node_id for run in runs), *labelled, claimed} - {""}
         anywhere = self._data(service, slot, "")[position]
         is_per_node = "{{" in anywhere.source
         copies: dict[str, DataCopy] = {}
         unknown, of_others = {}, set()
-        for node_id in sorted({*named, *(self._hosts if is_per_node else self._holders.get(anywhere, ()))}):
+        holders = self._hosts if is_per_node else self._holders.get(anywhere, ())
+        for node_id in sorted({*named, *holders}):
             data = self._data(service, slot, node_id)[position] if is_per_node else anywhere
             host = self._hosts.get(node_id)
             if host and host.is_shared(data):
@@ -288,7 +289,7 @@ class DataLocator:
             other_slots = visitors.get((node_id, data), frozenset()) - {slot}
             if other_slots or self._users.get((node_id, data), set()) - {service["ID"]}:
                 of_others.add(node_id)
-        return Evidence(stays, copies, unknown, labelled, of_others, claimed)
+        return Evidence(runs, copies, unknown, labelled, of_others, claimed)
 
     def _without_exchanges(self, service: Json, found: t.Sequence[TaskData]) -> list[TaskData]:
         """Replicas with one volume name are interchangeable: a copy is not left while another replica stays on it."""

@@ -70,7 +70,7 @@ class Effect:
     may_stay_dead: bool  #: whether the restart policy may keep Swarm from replacing the tasks
     anonymous: tuple[str, ...]  #: targets of volumes that are new for each task
     obstacle: str = ""  #: why a hold cannot keep the tasks
-    hold: Hold | None = None  #: what keeps them, without its time
+    hold: Hold | None = None  #: the hold that keeps them on the node; its start time is empty
 
     @property
     def interrupts(self) -> bool:
@@ -89,7 +89,7 @@ class ClosedPort:
 
     node: str
     service: str
-    name: str  #: such as C(8080/tcp)
+    name: str  #: such as `8080/tcp`
 
     def __str__(self) -> str:
         return f"{self.name} ({self.service})"
@@ -127,7 +127,7 @@ class Impact:
         return len(self.with_fate(Fate.LEAVES_DATA)), with_data, len(self.interrupted) + len(self.ports), tasks
 
     def refusal(self, attempted: str, *, prefix: str = "") -> Refused | None:
-        """The error for tasks that would start without their data. Planners give the prefix C(swarm_) of the variables."""
+        """The error for tasks that would start without their data. Planners give the prefix `swarm_` of the variables."""
         leaving = self.with_fate(Fate.LEAVES_DATA)
         if self.allow_empty or not leaving:
             return None
@@ -156,16 +156,16 @@ class Impact:
         return dataclasses.replace(self, effects=tuple(effects))
 
     def lines(self) -> list[str]:
-        """The answer for a plan. Services with the same prospect on a node share a line, and so do such nodes."""
+        """The lines of a plan. Services with the same outcome on a node share a line, and so do such nodes."""
         names: dict[tuple[str, str], list[str]] = collections.defaultdict(list)
         for effect in self.effects:
-            names[effect.node, _prospect(effect, self.event)].append(effect.service)
+            names[effect.node, _outcome(effect, self.event)].append(effect.service)
         for node, name in self.containers:
             names[node, "will stop with the engine and be started again"].append(f"container {name}")
         in_order = sorted(names.items(), key=lambda item: item[0][0])
         nodes: dict[str, list[str]] = collections.defaultdict(list)
-        for (node, prospect), same in in_order:
-            nodes[f"{', '.join(same)} {prospect}"].append(node)
+        for (node, outcome), same in in_order:
+            nodes[f"{', '.join(same)} {outcome}"].append(node)
         ports: dict[str, list[str]] = collections.defaultdict(list)
         for port in self.ports:
             ports[port.node].append(str(port))
@@ -198,7 +198,7 @@ def impact_of(
     for service in sorted(workloads.services, key=lambda service: service["Spec"]["Name"]):
         if service_ids is None or service["ID"] in service_ids:
             hit = {task.node_id for task in workloads.active_tasks[service["ID"]]}.intersection(node_ids)
-            effects += [_Case(workloads, service, node_id, away, event).effect() for node_id in sorted(hit)]
+            effects += [_ServiceOnNode(workloads, service, node_id, away, event).effect() for node_id in sorted(hit)]
             ports += _closed_ports(workloads, service, hit, stopping=node_ids if event.returns else ())
     stopping = sorted(node_ids) if event.returns else ()
     containers = [(workloads.hostname(node), name) for node in stopping for name in workloads.containers.get(node, ())]
@@ -208,7 +208,7 @@ def impact_of(
 def _closed_ports(
     workloads: Workloads, service: Json, hit: t.Collection[str], *, stopping: t.Collection[str]
 ) -> t.Iterator[ClosedPort]:
-    """The ports of a service that close when its tasks stop on the nodes C(hit), and the engines of C(stopping) stop.
+    """The ports of a service that close when its tasks stop on the nodes `hit`, and the engines of `stopping` stop.
 
     Every engine listens on a port in ingress mode, also on a drained node. One in host mode belongs to the task.
     """
@@ -219,7 +219,8 @@ def _closed_ports(
     for port in published or ():
         number = port.get("PublishedPort") or f"for {port.get('TargetPort')}"
         name = f"{number}/{port.get('Protocol') or 'tcp'}"
-        for node_id in sorted(hit if port.get("PublishMode") == "host" else stopping):
+        closing = hit if port.get("PublishMode") == "host" else stopping
+        for node_id in sorted(closing):
             if node_id in workloads.nodes and workloads.nodes[node_id].state != "down":
                 yield ClosedPort(workloads.hostname(node_id), service["Spec"]["Name"], name)
 
@@ -231,7 +232,7 @@ def unpinned(workloads: Workloads) -> list[Effect]:
 
 
 def evicted_services(workloads: Workloads, changed: Node) -> set[str]:
-    """IDs of the services whose tasks Swarm takes off a node that gets this role and these labels. Held ones wait for it."""
+    """IDs of the services whose tasks Swarm takes off a node that gets this role and these labels. Tasks with a hold stay."""
     after = [place.with_node(changed) for place in workloads.places if place.node.id == changed.id]
     return {
         service["ID"]
@@ -241,7 +242,7 @@ def evicted_services(workloads: Workloads, changed: Node) -> set[str]:
     }
 
 
-class _Case:
+class _ServiceOnNode:
     """One service on one of the nodes that are away."""
 
     def __init__(self, workloads: Workloads, service: Json, node_id: str, away: frozenset[str], event: Event) -> None:
@@ -285,7 +286,7 @@ class _Case:
         if self.mode.startswith("Global"):
             return Fate.STOPS
         if self.data:
-            if not self._rivals():
+            if not self._other_candidates():
                 return Fate.STRANDED
             return Fate.KEPT if self.event.returns and not self._obstacle() else Fate.LEAVES_DATA
         if self.event is Event.RECREATE:
@@ -305,7 +306,7 @@ class _Case:
                     return True
         return False
 
-    def _rivals(self) -> list[str]:
+    def _other_candidates(self) -> list[str]:
         """IDs of the other nodes that could get these tasks. One that is down or drained may return at any time."""
         others = [place for place in self.workloads.places if place.node.id != self.node_id]
         qualified = sorted(place.node.id for place in others if qualifies(place, self.template))
@@ -356,11 +357,11 @@ class _Case:
         ids, slots = tuple(task.id for task in self.tasks), tuple(task.slot for task in self.tasks)
         if set(self.counts) <= {self.node_id, ""}:
             return Hold(self.node_id, "", ids, slots, constraints=(f"node.id=={self.node_id}",))
-        excluded = tuple(f"node.id!={node}" for node in self._rivals() if not self.counts[node])
+        excluded = tuple(f"node.id!={node}" for node in self._other_candidates() if not self.counts[node])
         return Hold(self.node_id, "", ids, slots, constraints=excluded, max_replicas=len(self.tasks))
 
 
-def _prospect(effect: Effect, event: Event) -> str:
+def _outcome(effect: Effect, event: Event) -> str:
     """What will happen to the tasks of an effect, as the rest of a sentence about the service."""
     data = ", ".join(map(str, effect.data))
     stops = "will be down" if effect.is_outage else "will stop here"

@@ -18,9 +18,9 @@ Json = t.Mapping[str, t.Any]
 
 #: Label of a node in maintenance, see Absence.
 IN_MAINTENANCE = "quorate.swarm.maintenance"
-#: Label of a node that has had one, see Visit.
+#: Label of a node that has been maintained, see Visit.
 MAINTAINED = "quorate.swarm.maintained"
-#: Seconds for which a running job is waited for although the user has allowed to go on.
+#: Seconds for which a running job is waited for even if the user has allowed interrupting it.
 SHORT_JOB = 15
 
 
@@ -35,7 +35,7 @@ class Absence:
 
     @classmethod
     def of(cls, labels: t.Mapping[str, str]) -> Absence | None:
-        """What the labels of a node say; None when it is in service."""
+        """Parse the label; None if the node is in service."""
         words = labels.get(IN_MAINTENANCE, "").split(" ", 3)
         return cls(*words) if len(words) == 4 else None
 
@@ -53,7 +53,7 @@ class Visit:
 
     @classmethod
     def of(cls, labels: t.Mapping[str, str]) -> Visit | None:
-        """What the labels of a node say; None when it has had none."""
+        """Parse the label; None if the node has never been maintained."""
         ended, dummy, rest = labels.get(MAINTAINED, "").partition(" ")
         seconds, dummy, work = rest.partition(" ")
         return cls(ended, int(seconds), work) if seconds.isdigit() else None
@@ -80,9 +80,9 @@ def membership(nodes: t.Iterable[Node], node_id: str) -> str:
     """Classify a node's Raft membership.
 
     Returns:
-        C(leader), C(follower) or C(unreachable) for a member of the raft cluster; C(outside) for a manager by role that
+        `leader`, `follower` or `unreachable` for a member of the raft cluster; `outside` for a manager by role that
         is no member, because it has not joined yet, or because a forced new cluster dropped it
-        (docs/how_swarm_behaves.md, Forced new cluster); C(worker); C(absent) when the swarm has no such node.
+        (docs/how_swarm_behaves.md, Forced new cluster); `worker`; `absent` when the swarm has no such node.
     """
     node = next((node for node in nodes if node.id == node_id), None)
     if node is None:
@@ -114,7 +114,7 @@ def demotion_reasons(nodes: t.Iterable[Node], node: Node) -> list[Reason]:
 
 
 def require_demotable(nodes: t.Sequence[Node], node: Node, *, this_node_id: str) -> None:
-    """Refuse to demote a node when the quorum would not hold, when it is the one we are asking, or when Swarm cannot.
+    """Refuse to demote a node when the quorum would not hold, when this run uses its engine, or when Swarm cannot.
 
     A manager by role that is no member of the raft cluster cannot be demoted (moby/swarmkit manager/controlapi/node.go:
     "can't find manager in raft memberlist").
@@ -138,7 +138,7 @@ def require_demotable(nodes: t.Sequence[Node], node: Node, *, this_node_id: str)
 
 
 def leads(nodes: t.Sequence[Node], node: Node, *, this_node_id: str) -> bool:
-    """Whether a manager leads the swarm. One that does, and may not be demoted for a moment, is refused."""
+    """Whether a manager is the leader. Refuses a leader that cannot be demoted temporarily."""
     seen = membership(nodes, node.id)
     if seen in ("absent", "outside", "worker"):
         attempted = f"make {node.name} hand over its leadership"
@@ -155,7 +155,7 @@ def changed_spec(
     availability: str | None = None,
     labels: t.Mapping[str, t.Any] | None = None,
 ) -> dict[str, t.Any]:
-    """Return a node's API spec with these changes: what is None stays, labels are merged, a label of None goes."""
+    """Return a node's API spec with these changes: None changes nothing, labels are merged, and a label of None is removed."""
     changed = dict(spec)
     if role is not None:
         changed["Role"] = role
@@ -201,7 +201,7 @@ def removal_needs_demotion(nodes: t.Sequence[Node], node: Node, *, force: bool, 
 def succession(nodes: t.Sequence[Node], node: Node, replaces: t.Sequence[str]) -> tuple[dict[str, t.Any], list[Node]]:
     """Decide what a node inherits from its host's former nodes. Refuses a former node that is a Raft member.
 
-    Those are named by C(replaces), the one whose labels count first. Nodes that are down, out of the quorum, and of the
+    Those are named by `replaces`, the one whose labels count first. Nodes that are down, out of the quorum, and of the
     same host name and address are former ones too: a run that was interrupted has left them.
 
     Returns: the availability and the labels for its API spec, empty when it has some of its own or there are none to

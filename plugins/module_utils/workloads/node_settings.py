@@ -29,7 +29,7 @@ def merged_settings(
 ) -> NodeSettings:
     """Return the settings of a host that replaces all of these nodes, which are given by host name.
 
-    A label that has different values on them gets its value from C(chosen). Raises Refused if it has none there.
+    A label that has different values on them gets its value from `chosen`. Raises Refused if it has none there.
     """
     values: dict[str, dict[str, str]] = {}
     for hostname, node in nodes.items():

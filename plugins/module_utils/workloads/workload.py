@@ -86,7 +86,7 @@ class Workloads:
 
 
 def read_workloads(engine: Engine, policy: Policy, *, here: str = "") -> Workloads:
-    """Read the workloads from a manager. Given its node ID C(here), include its containers and shared storage."""
+    """Read the workloads from a manager. Given its node ID `here`, include its containers and shared storage."""
     services = engine.services()
     has_data = any(local_data(service["Spec"], policy) for service in services)
     return Workloads(

@@ -27,7 +27,7 @@ FINISH_RESTORE = "An unfinished restore_data has stopped it: run quorate.swarm.r
 
 @dataclasses.dataclass(frozen=True)
 class Expected:
-    """What an operation promises beyond making nothing worse. A planner returns it from C(expected_applications)."""
+    """What an operation promises beyond making nothing worse. A planner returns it from `expected_applications`."""
 
     #: The short name of the result of swarm_info from before the first change. Empty if nothing ran before.
     before: str = "info"
@@ -52,7 +52,7 @@ class Judged:
 
 
 def find_problems(seen: Observation, unproven: t.Collection[Task] = ()) -> list[Problem]:
-    """Return all problems of a swarm. The tasks in C(unproven) do not count as running."""
+    """Return all problems of a swarm. The tasks in `unproven` do not count as running."""
     return [*tasks.problems(seen, unproven), *data.problems(seen), *network.problems(seen)]
 
 

@@ -96,7 +96,7 @@ def _obstacle(service: DataService, occupied: t.Mapping[int, str], wanted: t.Map
 
 
 def send_back_report(play: Play) -> Plan:
-    """Report the results C(send_back) and C(sent_back)."""
+    """Report the results `send_back` and `sent_back`."""
     plan, sent = play.outcome("send_back", SendBackPlan).value, play.outcome("sent_back", SendBackResult)
     if plan is None:
         return Plan()

@@ -39,7 +39,7 @@ _CONSEQUENCE = "containers on it and on other nodes do not find each other"
 
 
 def problems(seen: Observation, joining: t.Container[str] = ()) -> list[Problem]:
-    """Return the problems of the overlay networks. The hosts in C(joining) need not have found the others yet."""
+    """Return the problems of the overlay networks. The hosts in `joining` need not have found the others yet."""
     views = Views(seen.swarm.infos)
     return [
         *_gossip_problems(seen, views, joining),

@@ -16,7 +16,7 @@ class Problem:
     subject: str  #: the affected service, host or network
     message: str  #: without the subject and a full stop
     remedy: str
-    severity: str = "error"  #: of the health finding. A problem that is only C(info) fails no operation
+    severity: str = "error"  #: of the health finding. A problem that is only `info` fails no operation
     service: str = ""  #: the name of the affected service, if there is exactly one
     #: The hosts whose own facts show the problem. If one of them had not reported before, it may be an old problem.
     hosts: tuple[str, ...] = ()

@@ -30,7 +30,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observa
 
 @dataclasses.dataclass(frozen=True)
 class _Remedy:
-    """What to do about a cause. C({update}) is docker service update, with a pin if the service has local data."""
+    """What to do about a cause. `{update}` is docker service update, with a pin if the service has local data."""
 
     text: str
     #: For a service with local data, if the text would move or remove its tasks, or take a mount away.
@@ -144,7 +144,9 @@ def _overlaps(seen: Observation, problem: TaskProblem) -> list[tuple[NetworkInfo
     found = []
     for host in (seen.hosts.get(node_id, "") for node_id in problem.node_ids):
         facts = seen.swarm.infos[host].facts.applications if host else None
-        for local, overlay in itertools.product(facts.local_networks if facts else (), _networks(seen, problem)):
+        if facts is None:
+            continue
+        for local, overlay in itertools.product(facts.local_networks, _networks(seen, problem)):
             pairs = itertools.product(local.subnets, overlay.subnets)
             if any(ipaddress.ip_network(one, False).overlaps(ipaddress.ip_network(two, False)) for one, two in pairs):
                 found.append((overlay, f"the network {local.name} ({', '.join(local.subnets)}) of {host}"))

@@ -23,7 +23,7 @@ _LISTED_PROTOCOLS = ("tcp", "udp")
 
 
 def problems(seen: Observation, unproven: t.Collection[Task] = ()) -> list[Problem]:
-    """Return the problems of the services. The tasks in C(unproven) do not count as running."""
+    """Return the problems of the services. The tasks in `unproven` do not count as running."""
     return [*_missing_tasks(seen, unproven), *_closed_ports(seen)]
 
 

@@ -17,7 +17,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.advice import
 
 
 def listed_archives(outcome: Outcome[BackupInfo]) -> list[ArchiveInfo]:
-    """A failed listing may still have archives. With C(failed_when: false), only its message shows the failure."""
+    """A failed listing may still have archives. With `failed_when: false`, only its message shows the failure."""
     try:
         return outcome.read_as(BackupInfo).archives
     except BadResult:

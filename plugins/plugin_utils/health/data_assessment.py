@@ -24,7 +24,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms impo
 
 
 def assess_data(play: Play, health: SwarmHealth, swarm: Swarm | None) -> SwarmHealth:
-    """C(swarm) is what the hosts have said of their data; None if no manager of it has answered."""
+    """`swarm` is what the hosts have said of their data; None if no manager of it has answered."""
     status = play.outcome("backups", BackupStatus)
     backups = status.value.swarms[health.cluster_id] if status.value else SwarmBackups([], [], status.cause)
     data = _of_repository(backups)

@@ -65,7 +65,9 @@ def _member_samples(swarm: SwarmStats) -> t.Iterator[Sample]:
 
 def _data_samples(data: DataHealth) -> t.Iterator[Sample]:
     yield "data_repository_readable", {}, not (data.problem or data.record_problem)
-    for volume in (each for each in data.volumes if each.skipped != ANONYMOUS):  # each task would add a series
+    for volume in data.volumes:
+        if volume.skipped == ANONYMOUS:  # each task would add a series
+            continue
         labels = volume_labels(volume.node_id, volume.hostname, volume.kind, volume.source)
         backup, verification = volume.backup, volume.verification
         yield "volume_selected", labels, not volume.skipped

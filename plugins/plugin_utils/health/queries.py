@@ -46,10 +46,10 @@ def swarm_query(facts: t.Any, query: str) -> t.Any:
 def unmet_expectations(facts: t.Any, expectations: t.Sequence[t.Mapping[str, t.Any]]) -> list[dict[str, t.Any]]:
     """Return the expectations that the facts do not meet; none when they meet all.
 
-    An expectation has C(query), either C(is) or C(at_least), and C(message). One whose query cannot be evaluated over these facts
+    An expectation has `query`, either `is` or `at_least`, and `message`. One whose query cannot be evaluated over these facts
     is not met. An invalid one raises Refused, so calling this with empty facts validates the list.
 
-    Returns: For each C(query), C(message) (a line for people), C(found) and C(wanted).
+    Returns: For each `query`, `message` (a line for people), `found` and `wanted`.
     """
     if isinstance(expectations, (str, t.Mapping)):
         remedy = "Give a list of query, is or at_least, and message"

@@ -48,7 +48,7 @@ class RepairStep:
 
 
 def plan_repairs(play: Play, swarm: SwarmHealth, actor: str, troubles: Troubles) -> tuple[list[RepairStep], list[str]]:
-    """Return the steps that the manager C(actor) runs, and lines on their impact and on skipped managers."""
+    """Return the steps that the manager `actor` runs, and lines on their impact and on skipped managers."""
     remedy = play.options_for(HealthOptions).remedy
     workloads = workloads_of(play, troubles.infos[actor], troubles.infos.values())
     steps: list[RepairStep] = []
@@ -109,7 +109,7 @@ def managers_to_repair(swarm: SwarmSummary, remedy: str) -> list[Member]:
 
 
 def reason_to_skip(swarm: SwarmSummary, member: Member, obstacle: str, remedy: str, replacement: str) -> str:
-    """Return why a manager must be left alone. Empty if it can be repaired. C(obstacle) forbids a start."""
+    """Return why a manager must be left alone. Empty if it can be repaired. `obstacle` forbids a start."""
     uncertain = sorted({finding.id for finding in swarm.findings}.intersection(UNCERTAIN_STATE))
     if uncertain:
         return f"the state of its swarm is not certain: {', '.join(uncertain)}"

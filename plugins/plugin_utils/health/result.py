@@ -69,7 +69,7 @@ class LastBackup:
 class LastVerification:
     time: str
     point: str  #: ID
-    result: str  #: C(checked), C(restored) or C(failed)
+    result: str  #: `checked`, `restored` or `failed`
 
 
 @dataclasses.dataclass(frozen=True)

@@ -28,7 +28,7 @@ from ...workloads.overrides.restoring_label import (
     without_restoring,
 )
 from ...workloads.overrides.spec_edits import with_constraints, with_replicas
-from ..workloads.place import Placer, occupied_slots, resume_nodes, write_final_spec, write_spec
+from ..workloads.placer import Placer, occupied_slots, resume_nodes, write_final_spec, write_spec
 
 
 def stop(host: Host) -> DataServicesResult:
@@ -44,7 +44,7 @@ def stop(host: Host) -> DataServicesResult:
         stopped = _stopped(
             now, wanted, wanted["recovery_point"] or host.params["recovery_point"], [node.id for node in nodes]
         )
-        if _essence(stopped) != _essence(now):
+        if _labels_and_replicas(stopped) != _labels_and_replicas(now):
             changed.append(now["Name"])
             if not host.check:
                 write_spec(engine, wanted["id"], stopped)
@@ -52,7 +52,7 @@ def stop(host: Host) -> DataServicesResult:
 
 
 def _require_no_maintenance(host: Host, nodes: t.Iterable[Node]) -> None:
-    """The engine of such a node may stop at any time. Once a service is stopped, maintain begins with no further node."""
+    """Refuse while a needed node is in maintenance. Once a service is stopped, maintain takes out no further node."""
     needed = {host.engine.local_state().node_id, *(key for each in host.params["services"] for key in each["nodes"])}
     names = [node.name for node in nodes if node.id in needed and IN_MAINTENANCE in node.labels]
     if names:
@@ -76,7 +76,7 @@ def _stopped(now: Json, wanted: Json, point: str, node_ids: t.Sequence[str]) -> 
     return confined(with_restoring(own, point, notes=dict(sorted(notes.items()))), slots, {}, node_ids)
 
 
-def _essence(spec: Json) -> tuple[Json, int]:
+def _labels_and_replicas(spec: Json) -> tuple[Json, int]:
     return spec.get("Labels") or {}, replicas_of(spec)
 
 
@@ -94,7 +94,7 @@ def start(host: Host) -> DataServicesResult:
     problems, finishes = {}, {}
     for key, spec in stopped.items():
         try:
-            finishes[key] = _begin(host, key, spec)
+            finishes[key] = _start_tasks(host, key, spec)
         except TimedOut as error:
             problems[key] = str(error)
     awaited = expected - problems.keys()
@@ -105,7 +105,9 @@ def start(host: Host) -> DataServicesResult:
         timeout=timeout,
         tolerate=ELECTION_ERRORS,
     )
-    for wanted in (each for each in host.params["services"] if each["id"] in awaited - late.keys()):
+    for wanted in host.params["services"]:
+        if wanted["id"] not in awaited or wanted["id"] in late:
+            continue
         key, spec = wanted["id"], engine.service(wanted["id"])["Spec"]
         if key in finishes and restored_point(spec):
             finishes[key]()
@@ -117,7 +119,7 @@ def start(host: Host) -> DataServicesResult:
     return result
 
 
-def _begin(host: Host, service_id: str, spec: Json) -> t.Callable[[], None]:
+def _start_tasks(host: Host, service_id: str, spec: Json) -> t.Callable[[], None]:
     """Give a service its tasks. Returns the step that gives it its own spec back."""
     engine, timeout = host.engine, host.params["wait_timeout"]
     if "Replicated" in spec["Mode"]:
@@ -131,24 +133,26 @@ def _begin(host: Host, service_id: str, spec: Json) -> t.Callable[[], None]:
 
 
 def _strayed_tasks(host: Host, wanted: Json, spec: Json) -> str:
-    """A sentence on each task that a deployment has started on another node than the one with its data."""
+    """Describe each task that a deployment has started on a node without its data."""
     if "Replicated" not in spec["Mode"]:
         return ""
     names = {node.id: node.hostname for node in host.engine.nodes()}
-    homes = dict(enumerate(wanted["nodes"], 1))
+    data_nodes = dict(enumerate(wanted["nodes"], 1))
     return " ".join(
         f"A deployment has started {spec['Name']}.{slot} on {names.get(node_id, node_id)}, "
-        f"but its data is on {names.get(homes[slot], homes[slot])}."
+        f"but its data is on {names.get(data_nodes[slot], data_nodes[slot])}."
         for slot, node_id in sorted(occupied_slots(dict(spec), host.engine.tasks(service_id=wanted["id"])).items())
-        if node_id != homes.get(slot, node_id)
+        if node_id != data_nodes.get(slot, node_id)
     )
 
 
 def _not_running(host: Host, service_ids: t.Container[str]) -> dict[str, str]:
-    """A sentence on each of these services that lacks running tasks, by ID."""
+    """Describe each of these services that lacks running tasks, by ID."""
     tasks, found = host.engine.tasks(), {}
     wanted_nodes = {wanted["id"]: set(wanted["nodes"]) for wanted in host.params["services"]}
-    for service in (each for each in host.engine.services() if each["ID"] in service_ids):
+    for service in host.engine.services():
+        if service["ID"] not in service_ids:
+            continue
         own = [task for task in tasks if task.service_id == service["ID"]]
         # Right after the update, a global service does not yet want a task on the nodes that it was taken off.
         has_tasks = wanted_nodes[service["ID"]] <= {task.node_id for task in own if task.desired == "running"}

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Change a node of a swarm from one of its managers, and wait until the change is seen.
+"""Change a node of a swarm from one of its managers, and wait until the change takes effect.
 
 operations/nodes/node_rules.py decides which changes are allowed.
 """
@@ -68,7 +68,7 @@ class NodeChange:
         self._progress = progress
         self.host.report(progress)
 
-    def _record_drain(self, load: drain.Load) -> None:
+    def _record_drain(self, load: drain.DrainPlan) -> None:
         names = self._workloads.containers.get(load.node.id)
         drained = NodeDrain(**vars(load.summary()), containers=None if names is None else list(names))
         self._record(NodeProgress(drained=drained))
@@ -97,7 +97,7 @@ class NodeChange:
     def _remove(self, node: Node) -> NodeResult:
         force = self.params["force"]
         if not force:
-            # One that has left is ready for some seconds more; one that is a working manager has not.
+            # A node that has left stays ready for some seconds. A working manager has not left.
             working = node.manager is not None and node.manager.reachable
             node = self._settled(node, "down", "ready" if working else "down")
         demote = node_rules.removal_needs_demotion(
@@ -129,7 +129,7 @@ class NodeChange:
         changed = before != after
         if not self.host.check:
             if load is not None and begins:
-                load = self._load_after_jobs(load)
+                load = self._plan_after_jobs(load)
                 move_first(self.engine, load.leaving, load.first, timeout=self.timeout)
                 hold(self.engine, load.impact, timeout=self.timeout)
             if changed:
@@ -144,12 +144,12 @@ class NodeChange:
                 self._record_drain(load)
         return self._result(changed, _summary(node, before), _summary(node, after))
 
-    def _require_drainable(self, load: drain.Load) -> None:
+    def _require_drainable(self, load: drain.DrainPlan) -> None:
         load.impact.require_data_stays(f"drain {load.node.name}")
         if not self.params["allow_stranded"]:
             drain.require_room(load)
 
-    def _load_after_jobs(self, load: drain.Load) -> drain.Load:
+    def _plan_after_jobs(self, load: drain.DrainPlan) -> drain.DrainPlan:
         """Wait for the jobs on the node, and check it again: it may have received new tasks meanwhile."""
         if not any(effect.is_job for effect in load.impact.effects):
             return load
@@ -182,7 +182,7 @@ class NodeChange:
         return self._result(changed, _summary(node, before), _summary(node, after))
 
     def _settled(self, node: Node, *wanted: str) -> Node:
-        """Wait until a node is in one of these states, and return it as it was seen last, also if it is not.
+        """Wait until a node is in one of these states, and return its last state, also after a timeout.
 
         After a change of leader even a ready node is unknown for some seconds (docs/how_swarm_behaves.md, Change of
         leader), and a node that has left is ready for some 15 seconds more.
@@ -196,7 +196,7 @@ class NodeChange:
         )
 
     def _finish_change_of_role(self, node: Node, role: str) -> None:
-        """Wait for an earlier change of role, and demote a worker that the managers never take out of the quorum once more.
+        """Wait for an earlier role change. Repeat a demotion that the managers never complete.
 
         One that was demoted shortly before the quorum was lost may have joined the quorum again before it learned of it.
         The managers look at a member only when its role changes (moby/swarmkit manager/role_manager.go).
@@ -219,7 +219,7 @@ class NodeChange:
         return read_workloads(self.engine, Policy.from_options(self.params), here=self.this_node_id)
 
     def _eviction(self, changed: Node, event: Event) -> Impact:
-        """What happens to the tasks whose constraints a node no longer meets, such as C(node.role==manager)."""
+        """What happens to the tasks whose constraints a node no longer meets, such as `node.role==manager`."""
         return impact_of(self._workloads, [changed.id], event, service_ids=evicted_services(self._workloads, changed))
 
     def _hand_over(self, node: Node) -> None:
@@ -236,9 +236,9 @@ class NodeChange:
             if impact.effects and not is_held_already:
                 release(self.engine, node.id, timeout=self.timeout, grace=0)
 
-    def _load(self, node: Node) -> drain.Load:
+    def _load(self, node: Node) -> drain.DrainPlan:
         """Determine what a drain affects, and record it for the result."""
-        load = drain.load_of(node, self._workloads, Event.DRAIN, avoid=self.params["avoid"])
+        load = drain.plan_drain(node, self._workloads, Event.DRAIN, avoid=self.params["avoid"])
         self._record_drain(load)
         return load
 
@@ -302,11 +302,11 @@ def _wait_for_membership(engine: Engine, node: Node, wanted: t.Container[str], *
 
 
 def wait_for_jobs(
-    engine: Engine, load: drain.Load, *, timeout: float, go_on: bool, allowed_by: str = "allow_stranded"
+    engine: Engine, load: drain.DrainPlan, *, timeout: float, go_on: bool, allowed_by: str = "allow_stranded"
 ) -> None:
     """Wait until the jobs on a node have ended, before anything else is stopped there.
 
-    With C(go_on) only short jobs are waited for. Else it raises TimedOut.
+    With `go_on` only short jobs are waited for. Else it raises TimedOut.
     """
     jobs = [effect.service for effect in load.impact.effects if effect.is_job]
     if jobs:
@@ -323,10 +323,10 @@ def wait_for_jobs(
         raise TimedOut(f"drain {load.node.name}", cause, remedy, node_id=load.node.id)
 
 
-def wait_until_drained(engine: Engine, load: drain.Load, *, undo_to: str | None, timeout: float) -> None:
+def wait_until_drained(engine: Engine, load: drain.DrainPlan, *, undo_to: str | None, timeout: float) -> None:
     """Wait until the tasks of a node that is drained have stopped, and run elsewhere if they can.
 
-    When that does not happen, the node gets the availability C(undo_to) back, if there is one. Tasks that have moved stay
+    When that does not happen, the node gets the availability `undo_to` back, if there is one. Tasks that have moved stay
     where they are.
 
     Raises:
@@ -372,7 +372,7 @@ def remove_node(engine: Engine, node: Node, *, demote: bool, force: bool, timeou
 
 
 def hand_over(engine: Engine, node: Node, *, timeout: float) -> None:
-    """Make the leader a follower, by the engine of another manager.
+    """Make the leader a follower, through the engine of another manager.
 
     Swarm has no command for it. Stopping the leader blocks the API of all managers for 10 to 20 s; demoting it blocks
     nobody, and it can be promoted again at once (docs/how_swarm_behaves.md, Change of leader). When something fails in

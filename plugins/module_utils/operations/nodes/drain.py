@@ -19,7 +19,7 @@ from ...workloads.workload import Workloads
 
 
 @dataclasses.dataclass
-class Gaps:
+class Downtime:
     """The observed time for which services had no running task.
 
     Attributes:
@@ -43,7 +43,7 @@ def _running(tasks: t.Iterable[Task]) -> frozenset[str]:
 
 
 @dataclasses.dataclass(frozen=True)
-class Load:
+class DrainPlan:
     """The tasks that a drain removes from a node.
 
     Attributes:
@@ -62,7 +62,7 @@ class Load:
     stranded: frozenset[str]
     leaving: frozenset[str]
     first: frozenset[str]
-    gaps: Gaps
+    gaps: Downtime
     impact: Impact
 
     def summary(self) -> DrainSummary:
@@ -79,7 +79,7 @@ class Load:
         return sorted(self.services[service_id] for service_id in service_ids)
 
 
-def load_of(node: Node, workloads: Workloads, event: Event, *, avoid: t.Iterable[str]) -> Load:
+def plan_drain(node: Node, workloads: Workloads, event: Event, *, avoid: t.Iterable[str]) -> DrainPlan:
     """Find the tasks on a node, and those that no other node can run.
 
     Nodes whose ID or host name is to be avoided should not take anything.
@@ -88,19 +88,19 @@ def load_of(node: Node, workloads: Workloads, event: Event, *, avoid: t.Iterable
     names = {service["ID"]: service["Spec"]["Name"] for service in workloads.services}
     leaving = {node.id, *(other.id for other in workloads.nodes.values() if avoided & {other.id, other.hostname})}
     impact = impact_of(workloads, [node.id], event, avoid=leaving)
-    return Load(
+    return DrainPlan(
         node,
         services={task.service_id: names.get(task.service_id, task.service_id) for task in here},
         movable=frozenset((task.service_id, task.slot) for task in here if task.slot and task.desired not in REPLACED),
         stranded=frozenset(effect.service_id for effect in impact.stranded),
         leaving=frozenset(leaving),
         first=frozenset(effect.service_id for effect in impact.with_fate(Fate.MOVES_FIRST)),
-        gaps=Gaps(_running(workloads.tasks)),
+        gaps=Downtime(_running(workloads.tasks)),
         impact=impact,
     )
 
 
-def running_jobs(load: Load, tasks: t.Iterable[Task]) -> list[str]:
+def running_jobs(load: DrainPlan, tasks: t.Iterable[Task]) -> list[str]:
     """Names of the jobs that still run on the node. A drain does not stop them."""
     jobs = {effect.service_id for effect in load.impact.effects if effect.is_job}
     alive = _alive(tasks, load.node) if load.node.state == "ready" else []
@@ -112,7 +112,7 @@ def _alive(tasks: t.Iterable[Task], node: Node) -> list[Task]:
     return [task for task in tasks if task.node_id == node.id and task.service_id and task.state not in ENDED]
 
 
-def require_room(load: Load, *, allowed_by: str = "allow_stranded") -> None:
+def require_room(load: DrainPlan, *, allowed_by: str = "allow_stranded") -> None:
     """Refuse a drain that would strand a service, naming the option that allows it."""
     if load.stranded:
         names = load.names(load.stranded)
@@ -126,7 +126,7 @@ def require_room(load: Load, *, allowed_by: str = "allow_stranded") -> None:
         )
 
 
-def undrained(load: Load, tasks: t.Sequence[Task]) -> list[str]:
+def undrained(load: DrainPlan, tasks: t.Sequence[Task]) -> list[str]:
     """List why a drain is incomplete: tasks that have not stopped, or do not run elsewhere yet.
 
     The tasks of a node that is down are replaced elsewhere, but nobody hears that they have stopped. A slot without a
@@ -138,15 +138,15 @@ def undrained(load: Load, tasks: t.Sequence[Task]) -> list[str]:
         f"{alive.count(service_id)} task(s) of {load.services.get(service_id, service_id)} have not stopped"
         for service_id in sorted(set(alive))
     ]
-    heirs: dict[tuple[str, int], list[Task]] = {}
+    replacements: dict[tuple[str, int], list[Task]] = {}
     for task in tasks:
         slot = (task.service_id, task.slot)
         if slot in load.movable and task.node_id != load.node.id and task.desired not in REPLACED:
-            heirs.setdefault(slot, []).append(task)
+            replacements.setdefault(slot, []).append(task)
     for service_id in sorted(load.services.keys() - load.stranded):
         waiting = [
             task
-            for slot, found in heirs.items()
+            for slot, found in replacements.items()
             if slot[0] == service_id and not any(task.state in ("running", "complete") for task in found)
             for task in found
         ]

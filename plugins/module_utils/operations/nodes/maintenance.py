@@ -40,14 +40,14 @@ from ..workloads.hold import Held, hold, release
 from ..workloads.move_first import move_first
 from ..workloads.outage import drained_from, wait_until_running
 from .change import hand_over, wait_for_jobs, wait_for_role, wait_until_drained
-from .drain import Load, load_of, require_room
+from .drain import DrainPlan, plan_drain, require_room
 from .earlier_stop import wait_for_earlier_stop
 
 # -- decisions -----------------------------------------------------------------------------------------------------
 
 
 def require_others_in_service(nodes: t.Iterable[Node], node: Node, together: t.Sequence[str]) -> None:
-    """Refuse to take a node out of service while others are, but for those with these IDs."""
+    """Refuse to take a node out of service while others are, except those with these IDs."""
     others = [other.name for other in nodes if IN_MAINTENANCE in other.labels and other.id not in (node.id, *together)]
     if others:
         raise Refused(
@@ -75,7 +75,7 @@ def require_quorum_without(nodes: t.Sequence[Node], node: Node, *, allow_outage:
 
 
 class Maintenance:
-    """Takes a node out of service, or puts it back, by way of the manager on this host.
+    """Takes a node out of service, or puts it back, through the manager on this host.
 
     Attributes:
         node: The node as it was seen last.
@@ -102,8 +102,8 @@ class Maintenance:
         """Whether this run has taken the node out of service already."""
         return self.absence is not None and self.absence.run == self.params["run"] and self.node.availability == "drain"
 
-    def begin(self) -> Load:
-        """Take the node out of service: hand its leadership over, and drain it. Or go on with that.
+    def begin(self) -> DrainPlan:
+        """Take the node out of service: hand its leadership over, and drain it. Resumes an interrupted run.
 
         Returns: what it has to get rid of.
 
@@ -116,7 +116,7 @@ class Maintenance:
         workloads = read_workloads(
             self.engine, Policy.from_options(self.params), here=self.here.id if self.here else ""
         )
-        load = load_of(node, as_in_service(workloads), Event.MAINTAIN, avoid=together)
+        load = plan_drain(node, as_in_service(workloads), Event.MAINTAIN, avoid=together)
         load.impact.require_data_stays(f"take {node.name} out of service")
         if not self.params["allow_outage"]:
             require_room(load, allowed_by="allow_outage")
@@ -155,7 +155,7 @@ class Maintenance:
         require_quorum_without(nodes, self.node, allow_outage=self.params["allow_outage"])
 
     def end(self) -> bool:
-        """Put the node back into service, as it was, when its engine is back and knows all that the others know.
+        """Restore the node's role and availability, once its engine runs and has caught up with the raft log.
 
         Returns: whether it was out of service.
 
@@ -224,16 +224,16 @@ class Maintenance:
         )
 
     def _wait_for_log(self) -> None:
-        """Wait until this manager has the raft log of the others. Without it, the next one could not be spared."""
+        """Wait until this manager has the raft log of the others. Until then, no other manager may stop."""
         newest = self.engine.touch_node(self.node.id)
         attempted = f"catch up with the raft log on {self.node.name}"
         wal.wait_for_entry(self.host.state.path, newest, attempted=attempted, timeout=self.timeout)
 
     def _undone(self, error: SwarmError, absence: Absence) -> SwarmError:
-        """Put the node back into service, and return the error with a word on whether that was possible."""
+        """Put the node back into service, and add to the error whether that succeeded."""
 
         def change(spec: dict[str, t.Any]) -> dict[str, t.Any]:
-            if spec["Labels"].get(IN_MAINTENANCE) != str(absence):  # another run goes on with it
+            if spec["Labels"].get(IN_MAINTENANCE) != str(absence):  # another run has taken over
                 return spec
             return changed_spec(spec, availability=absence.availability, labels={IN_MAINTENANCE: None})
 

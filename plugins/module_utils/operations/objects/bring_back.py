@@ -35,7 +35,6 @@ from ...parsing.object_names import parse_object_names
 from ...raft.lookup import Lookup
 from ...raft.past import KINDS, PastObject
 from ...results.bring_back import Entry, LeftOut, SelectionPart, SourcePart, SuccessPart, SwarmObject
-from ...workloads.homes import Homes, Site, Whereabouts, find_homes
 from ...workloads.node_constraints import carried_over
 from ...workloads.node_map import NodeMap
 from ...workloads.overrides.placing_label import recorded_slots
@@ -43,8 +42,9 @@ from ...workloads.overrides.record_label import UNREADABLE
 from ...workloads.overrides.registry import TASK_COUNT_OVERRIDES, original_spec, unreadable_labels
 from ...workloads.overrides.restoring_label import restored_point
 from ...workloads.overrides.unstarted_label import UNSTARTED, is_unstarted
+from ...workloads.task_placement import SlotHistory, TargetSwarm, TaskPlacement, plan_placement
 from ...workloads.workload import volumes_of
-from ..workloads.place import is_paused_here, occupied_slots, resume_nodes, resumed
+from ..workloads.placer import is_paused_for_placing, occupied_slots, resume_nodes, resumed
 from .former_swarm import Json, Objects, former_swarm, look_up_here, read_objects
 from .recreate import Change, Recreation
 from .selection import PREDEFINED, Selection, choose, key_of, named, needed_by, resolved_words
@@ -56,12 +56,12 @@ _DATA_REMEDY = (
 
 
 def wants_tasks(spec: Json) -> bool:
-    """Whether a service asks for a number of tasks. A global one is content with none."""
+    """Whether a service asks for a number of tasks. A global service may have none."""
     return "ReplicatedJob" in spec["Mode"] or bool((spec["Mode"].get("Replicated") or {}).get("Replicas"))
 
 
 class BringBack:
-    """Brings back what the option C(objects) names, on a manager with a quorum."""
+    """Brings back what the option `objects` names, on a manager with a quorum."""
 
     def __init__(self, host: Host) -> None:
         self.host, self.engine, self.params = host, host.engine, host.params
@@ -69,7 +69,7 @@ class BringBack:
         self.attempted = f"bring back {', '.join(map(str, self.names))}"
         self.live = read_objects(self.engine)
         self.by_name = {(kind, name_of(found)): found for kind in KINDS for found in self.live[kind]}
-        self.ids: dict[str, str] = {}  # for each former ID the one that stands for it now
+        self.ids: dict[str, str] = {}  # the current ID for each former one
         # What _read() finds in the archive or the log:
         self.is_same_swarm = True
         self.known: dict[str, PastObject] = {}
@@ -99,7 +99,7 @@ class BringBack:
         self._require_possible(changes)
         self._leave_out_restoring()
         entries = [*(change.entry for change in changes), *self._unchanged(changes)]
-        paused = [node["Description"]["Hostname"] for node in self.live["nodes"] if is_paused_here(node)]
+        paused = [node["Description"]["Hostname"] for node in self.live["nodes"] if is_paused_for_placing(node)]
         left_out = [LeftOut(kind, name, why) for (kind, name), why in sorted(self.selection.left_out.items())]
         selected = SelectionPart(objects=entries, left_out=left_out, replaced=self._replaced(), resumed_nodes=paused)
         try:
@@ -162,12 +162,12 @@ class BringBack:
 
     @functools.cached_property
     def here(self) -> Lookup:
-        """What the store of this manager has."""
+        """Tasks, host names and digests from the store of this manager."""
         return look_up_here(self.host, self._service_names())
 
     @property
     def source(self) -> Lookup:
-        """What the store has from which the objects come."""
+        """The same from the store that the objects come from."""
         return self.archived or self.here
 
     @functools.cached_property
@@ -286,12 +286,12 @@ class BringBack:
         return [{**node, "Spec": resumed(node["Spec"])} for node in self.live["nodes"]]
 
     @functools.cached_property
-    def site(self) -> Site:
+    def swarm(self) -> TargetSwarm:
         places = {node["ID"]: Place.from_api(node) for node in self._nodes()}
         hosts = {host.node_id: host for host in map(HostStorage.from_facts, self.params["host_storage"])}
         for node_id, names in self.params["volumes"].items():  # these include what a restore will bring
             hosts[node_id] = dataclasses.replace(hosts.get(node_id, HostStorage("", node_id)), volumes=names)
-        return Site(places, hosts, self.successors, Policy.from_options(self.params))
+        return TargetSwarm(places, hosts, self.successors, Policy.from_options(self.params))
 
     @functools.cached_property
     def cluster_volumes(self) -> set[str]:
@@ -306,13 +306,16 @@ class BringBack:
         """Find out whether a service can run, and where its tasks have to start."""
         change.entry.cannot_run = self._why_not_runnable(change.body)
         change.is_stuck = bool(change.entry.cannot_run) and wants_tasks(change.body)
-        if not local_data(change.body, self.site.policy):
+        if not local_data(change.body, self.swarm.policy):
             return
-        change.homes = homes = self._homes(change)
-        change.entry.data = [*homes.lines, *(f"possibly WITHOUT ITS DATA, as {problem}" for problem in homes.problems)]
+        change.placement = placement = self._plan_placement(change)
+        change.entry.data = [
+            *placement.lines,
+            *(f"possibly WITHOUT ITS DATA, as {problem}" for problem in placement.problems),
+        ]
         if change.entry.cannot_run:
-            homes.slots = {}
-        if change.now and homes.slots and not homes.kept:
+            placement.slots = {}
+        if change.now and placement.slots and not placement.kept:
             change.entry.stops_first = change.now["ServiceStatus"]["RunningTasks"] > 0
 
     def _why_not_runnable(self, spec: Json) -> str:
@@ -321,50 +324,50 @@ class BringBack:
         for mount in mounts_of(spec):
             if mount.get("Type") == "cluster" and mount["Source"] not in self.cluster_volumes:
                 return f"the cluster volume {mount['Source']} does not exist"
-        if any(may_run(place, spec["TaskTemplate"]) for place in self.site.places.values()):
+        if any(may_run(place, spec["TaskTemplate"]) for place in self.swarm.places.values()):
             return ""
         constraints = (spec["TaskTemplate"].get("Placement") or {}).get("Constraints")
         return f"no active node meets its requirements ({', '.join(constraints or ['platform', 'drivers'])})"
 
-    def _homes(self, change: Change) -> Homes:
-        spec, now, site = change.body, change.now, self.site
+    def _plan_placement(self, change: Change) -> TaskPlacement:
+        spec, now, swarm = change.body, change.now, self.swarm
         if not now:
-            return find_homes(spec, site, self._whereabouts(change), expects_data=self._expects_data())
+            return plan_placement(spec, swarm, self._slot_history(change), expects_data=self._expects_data())
         occupied = occupied_slots(now["Spec"], self.engine.tasks(service_id=now["ID"]))
         recorded = recorded_slots(now["Spec"])
         may_stay = all(
-            node in site.places and qualifies(site.places[node], spec["TaskTemplate"]) for node in occupied.values()
+            node in swarm.places and qualifies(swarm.places[node], spec["TaskTemplate"]) for node in occupied.values()
         )
         kept = occupied if may_stay and not change.replaces_tasks else {}
-        was = Whereabouts(recorded, recorded) if recorded else self._whereabouts(change)
-        homes = find_homes(
+        was = SlotHistory(recorded, recorded) if recorded else self._slot_history(change)
+        placement = plan_placement(
             spec,
-            site,
-            Whereabouts({**occupied, **was.nodes}, recorded or occupied or was.slots, was.history),
+            swarm,
+            SlotHistory({**occupied, **was.nodes}, recorded or occupied or was.slots, was.history),
             expects_data=self._expects_data() and not recorded,
             service_id=now["ID"],
             kept=kept,
             must_place=(spec.get("UpdateConfig") or {}).get("Order") == "start-first",
         )
         if change.entry.resumed and len(kept) == len(recorded):
-            homes.slots, homes.kept = recorded, kept
-        return homes
+            placement.slots, placement.kept = recorded, kept
+        return placement
 
     def _expects_data(self) -> bool:
         return self.is_same_swarm
 
-    def _whereabouts(self, change: Change) -> Whereabouts:
+    def _slot_history(self, change: Change) -> SlotHistory:
         past = self.known[change.former_id]
 
-        def read(lookup: Lookup) -> Whereabouts:
-            return Whereabouts.of(
+        def read(lookup: Lookup) -> SlotHistory:
+            return SlotHistory.of(
                 [task for task in lookup.tasks if task.service_name == past.name], past.id, past.removed
             )
 
         was = read(self.source)
         if self.is_same_swarm or change.now:  # its tasks may have moved since the archive was made
             since = read(self.here)
-            return Whereabouts({**was.nodes, **since.nodes}, was.slots, {**was.history, **since.history})
+            return SlotHistory({**was.nodes, **since.nodes}, was.slots, {**was.history, **since.history})
         return was
 
     def _require_possible(self, changes: t.Sequence[Change]) -> None:
@@ -393,9 +396,9 @@ class BringBack:
                 self.attempted, "; ".join(problems), "Nothing was changed. Fix the conflict, or exclude the object"
             )
         problems = [
-            f"service {change.entry.name}: {problem}" for change in changes for problem in change.homes.problems
+            f"service {change.entry.name}: {problem}" for change in changes for problem in change.placement.problems
         ]
-        if problems and not self.site.policy.allow_empty:
+        if problems and not self.swarm.policy.allow_empty:
             raise Refused(self.attempted, "; ".join(problems), _DATA_REMEDY)
 
     def _leave_out_restoring(self) -> None:

@@ -57,7 +57,7 @@ class FormerSwarm:
         return {object_id: found[object_id] for object_id in ids}
 
     def read(self, wanted: t.Iterable[PastObject], *, timeout: int) -> Objects:
-        """Return read_objects() of the copy, and C(cluster_volumes). Those wanted are in it even if they were removed.
+        """Return read_objects() of the copy, and `cluster_volumes`. Those wanted are in it even if they were removed.
 
         This uses the copy up.
         """
@@ -76,7 +76,7 @@ class FormerSwarm:
 
 @contextlib.contextmanager
 def former_swarm(host: Host) -> t.Iterator[FormerSwarm]:
-    """Open the archive of the option C(archive), or else a copy of this manager's state. Nothing is left behind."""
+    """Open the archive of the option `archive`, or else a copy of this manager's state. Nothing is left behind."""
     require_programs()
     with folder_beside(host.state) as folder:
         if host.params["archive"]:
@@ -126,7 +126,7 @@ def _own_unlock_key(host: Host, state_dir: Path) -> bytes | None:
 
 
 def read_objects(engine: Engine) -> Objects:
-    """What a swarm has of each kind, as its API returns it. C(swarm) has one entry, without the join tokens."""
+    """What a swarm has of each kind, as its API returns it. `swarm` has one entry, without the join tokens."""
     networks = engine.networks()
     return {
         "networks": [found for found in networks if found["Scope"] == "swarm"],

@@ -16,9 +16,9 @@ from ...errors import EngineError, SwarmError, TimedOut, Unsettled, UpdateFailed
 from ...raft.past import KINDS
 from ...results.bring_back import Entry
 from ...wait import wait_for, watch
-from ...workloads.homes import Homes
 from ...workloads.overrides.placing_label import confined
-from ..workloads.place import Placer, write_spec
+from ...workloads.task_placement import TaskPlacement
+from ..workloads.placer import Placer, write_spec
 from .former_swarm import Json, read_objects
 
 #: Seconds for the leader to allocate a network, which takes it one raft write.
@@ -33,11 +33,11 @@ class Change:
 
     Attributes:
         former_id: The ID by which the bodies of other changes refer to it.
-        body: What it should be. It has the value of a secret.
+        body: The request body. For a secret, it contains the value.
         now: The service as it is now; empty for what is created.
         replaces_tasks: Whether the update replaces the tasks that the service has.
         is_stuck: Whether the service should get tasks now and cannot, which fails the run at its end.
-        homes: Where the tasks of a service have to start.
+        placement: Where the tasks of a service have to start.
     """
 
     entry: Entry
@@ -47,7 +47,7 @@ class Change:
     registry_login: str = dataclasses.field(default="", repr=False)
     replaces_tasks: bool = False
     is_stuck: bool = False
-    homes: Homes = dataclasses.field(default_factory=Homes)
+    placement: TaskPlacement = dataclasses.field(default_factory=TaskPlacement)
 
 
 def differences_from(kind: str, wanted: Json, found: Json) -> list[str]:
@@ -69,7 +69,7 @@ class Recreation:
     """Applies changes in their order, and records the outcome in their entries.
 
     Args:
-        ids: For each former ID the one that stands for it now. Those of created objects are added.
+        ids: The current ID for each former one. Those of created objects are added.
         timeout: Seconds for each wait.
     """
 
@@ -94,9 +94,11 @@ class Recreation:
             if change.entry.kind == "services" and not change.entry.held and not change.entry.cannot_run
         }
         for service_id, change in list(started.items()):
-            if change.homes.slots:
+            if change.placement.slots:
                 spec = with_ids(change.body, self._ids)
-                self._placers[service_id] = Placer(self._engine, service_id, spec, change.homes.slots, self._timeout)
+                self._placers[service_id] = Placer(
+                    self._engine, service_id, spec, change.placement.slots, self._timeout
+                )
                 if not self._attempt(self._placers[service_id].start):
                     del started[service_id]
         self._attempt(lambda: self._wait(started))
@@ -116,11 +118,11 @@ class Recreation:
         return True
 
     def _first_body(self, change: Change) -> Json:
-        """What is sent first: a service whose tasks are placed gets no new one yet."""
-        body, homes = with_ids(change.body, self._ids), change.homes
-        if not homes.slots:
+        """The body of the first request. A service whose tasks will be placed gets no new task yet."""
+        body, placement = with_ids(change.body, self._ids), change.placement
+        if not placement.slots:
             return body
-        return confined(body, homes.slots, homes.kept, [node.id for node in self._engine.nodes()])
+        return confined(body, placement.slots, placement.kept, [node.id for node in self._engine.nodes()])
 
     def _create(self, change: Change) -> None:
         made = self._engine.create(change.entry.kind, self._first_body(change), registry_login=change.registry_login)
@@ -131,7 +133,7 @@ class Recreation:
     def _update(self, change: Change) -> None:
         self._ids[change.former_id] = id_of(change.now)
         write_spec(self._engine, id_of(change.now), self._first_body(change), registry_login=change.registry_login)
-        if change.replaces_tasks and not change.homes.slots and change.now["ServiceStatus"]["RunningTasks"]:
+        if change.replaces_tasks and not change.placement.slots and change.now["ServiceStatus"]["RunningTasks"]:
             # Until the leader begins the rolling update, the old tasks would pass for the new ones.
             watch(lambda: update_state(self._engine.service(id_of(change.now))), bool, first="", timeout=_UPDATE_START)
 
@@ -165,7 +167,7 @@ class Recreation:
                 if _has_failed(service) or has_all_tasks(service, own):
                     waiting.pop(service_id, None)
                 else:
-                    waiting[service_id] = self._standing(service, own)
+                    waiting[service_id] = self._describe_tasks(service, own)
             return list(waiting.values())
 
         try:
@@ -182,7 +184,7 @@ class Recreation:
                 if service_id in started and service_id not in waiting:
                     self._attempt(placer.finish)
 
-    def _standing(self, service: Json, tasks: t.Iterable[Task]) -> str:
+    def _describe_tasks(self, service: Json, tasks: t.Iterable[Task]) -> str:
         """How many tasks of a service run, and the error of the last one that failed."""
         status, failed = service["ServiceStatus"], [task for task in tasks if task.error]
         error = max(failed, key=lambda task: task.created).error if failed else "none has failed"

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Recreate another swarm's objects, node settings and swarm settings from its archive.
 
-Neither the addresses nor the keys of the former nodes are needed. The former swarm may go on.
+Neither the addresses nor the keys of the former nodes are needed. The former swarm may keep running.
 """
 
 from __future__ import annotations
@@ -17,19 +17,19 @@ from ...module import Host
 from ...parsing.object_names import parse_object_names
 from ...raft.past import PastObject
 from ...results.bring_back import Entry, ReplayedNode, SettingsPart
-from ...workloads.homes import Homes
 from ...workloads.node_map import NodeMap
 from ...workloads.node_rules import changed_spec
 from ...workloads.node_settings import OWN_LABELS, NodeSettings, merged_settings
 from ...workloads.overrides.registry import original_spec
 from ...workloads.overrides.unstarted_label import UNSTARTED, is_unstarted, with_unstarted
-from ..workloads.place import resumed
+from ...workloads.task_placement import TaskPlacement
+from ..workloads.placer import resumed
 from .bring_back import BringBack
 from .former_swarm import Json
 from .recreate import Change, differences_from
 from .selection import Selection, choose_all, is_meant, key_of, resolved_words
 
-#: Sections of the settings of a swarm that can be changed, and which fields of them; all where none is named.
+#: The fields of a swarm's spec that can be changed, by section. An empty tuple means all fields.
 _SETTINGS: dict[str, tuple[str, ...]] = {
     "Orchestration": (),
     "Dispatcher": (),
@@ -42,7 +42,7 @@ _SETTINGS: dict[str, tuple[str, ...]] = {
 
 
 def node_settings(then: Json, now: Json) -> Json:
-    """What a node is to have of one of the former swarm: its labels, beside those that it has, and its availability."""
+    """The labels and availability that a node inherits from a former one. It keeps its other labels."""
     labels = {name: text for name, text in (then.get("Labels") or {}).items() if not name.startswith(OWN_LABELS)}
     changed = changed_spec(now, availability=then["Availability"], labels=labels)
     return {name: changed[name] for name in ("Labels", "Availability")}
@@ -71,7 +71,7 @@ def former_specs(former: t.Iterable[Json], successors: NodeMap) -> dict[str, Jso
 
 
 def swarm_settings(then: Json, now: Json) -> Json:
-    """The sections of the settings of a swarm that are to be as in the former one."""
+    """The sections of the swarm's spec, with the former swarm's values where they can be changed."""
     wanted = {}
     for section, fields in _SETTINGS.items():
         had = then.get(section) or {}
@@ -99,7 +99,7 @@ def settings_left_out(then: Json, now: Json) -> list[str]:
 
 
 class Replay(BringBack):
-    """Gives the swarm of a manager what an archive has, as the options say."""
+    """Recreates the objects and settings of an archive in this manager's swarm."""
 
     def __init__(self, host: Host) -> None:
         super().__init__(host)
@@ -152,7 +152,7 @@ class Replay(BringBack):
         super()._plan_tasks(change)
         if change.entry.resumed or (self.params["start"] and not change.is_stuck):
             return
-        change.body, change.homes = with_unstarted(change.body), Homes()
+        change.body, change.placement = with_unstarted(change.body), TaskPlacement()
         change.entry.held, change.entry.released = True, False
         change.entry.differences = []
         change.is_stuck = change.is_stuck and self.params["start"]

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Choose the objects that words such as C(stack/shop) mean, for bring_back and replay. Pure."""
+"""Select objects by names such as `stack/shop`, for bring_back and replay. Pure."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def key_of(found: PastObject) -> Key:
 def resolved_words(
     wanted: t.Iterable[ObjectName], past: t.Iterable[PastObject], live: t.Iterable[Key] = ()
 ) -> list[str]:
-    """The clean C(KIND/NAME) of each name that the user gave. Raises Refused for an ambiguous one."""
+    """The clean `KIND/NAME` of each name that the user gave. Raises Refused for an ambiguous one."""
     known = _names(past).union(*(names_of(kind, name) for kind, name in live))
     return [str(resolve(name, known)) for name in wanted]
 
@@ -97,10 +97,10 @@ def _went_with_its_stack(found: PastObject, past: t.Iterable[PastObject], live: 
 def choose_all(
     only: t.Collection[str], but: t.Collection[str], past: t.Iterable[PastObject], live: t.Container[Key]
 ) -> Selection:
-    """Choose for replay. A job would run again, so C(only) has to name it as a service.
+    """Choose for replay. A job would run again, so `only` has to name it as a service.
 
     Raises:
-        Refused: A word of C(only) means nothing in the archive.
+        Refused: A word of `only` means nothing in the archive.
     """
     current = [found for found in past if not found.removed and key_of(found) not in PREDEFINED]
     for word in only:
@@ -150,7 +150,7 @@ def named(
 
 
 def needed_by(services: t.Iterable[PastObject], past: t.Iterable[PastObject]) -> list[PastObject]:
-    """The secrets, configs and networks that services refer to: by their IDs, which are like no other text."""
+    """The secrets, configs and networks that services refer to: found by searching their specs for the random IDs."""
     specs = [service.spec.octets() for service in services if service.kind == "services"]
     others = (found for found in past if found.kind != "services")
     return [found for found in others if any(found.id.encode("ascii") in spec for spec in specs)]

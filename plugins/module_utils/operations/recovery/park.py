@@ -26,7 +26,7 @@ from ...moment import moment
 from ...raft import edits
 from ...raft.update_config import with_update_config
 from ...raft.workloads import StoredWorkloads, api_node, api_service, api_task, has_container, has_other_spec, is_plugin
-from ...workloads.current_copy import Stay
+from ...workloads.current_copy import TaskRun
 from ...workloads.data_location import DataLocator
 from ...workloads.impact import Event, Impact, impact_of
 from ...workloads.node_map import Machine, successor_of
@@ -47,8 +47,8 @@ class ParkingPlan:
         stored: The objects of the store.
         policy: What the user has declared about storage.
         node_id: The node that this host will be.
-        here: What this host has.
-        hosts: What other hosts have.
+        here: The volumes and containers of this host.
+        hosts: Those of the other hosts.
         hostnames: New host names for nodes that other hosts replace, by node ID.
     """
 
@@ -146,8 +146,8 @@ class ParkingPlan:
             if effect.node_id == self._node_id and not any(host.has(effect.data) for host in here):
                 lines.append(f"Global {effect.where}; its task on {self._here.hostname} will start WITHOUT that data")
         for service, parking in self.parked:
-            lines += [self._prospect(service, slot) for slot in parking.slots if self._data(service, slot)]
-        return [*lines, *(self._job_prospect(service, slot) for service, slot in self._jobs)]
+            lines += [self._describe_slot(service, slot) for slot in parking.slots if self._data(service, slot)]
+        return [*lines, *(self._describe_job(service, slot) for service, slot in self._jobs)]
 
     def entries(self) -> list[bytes]:
         """The log entries that park the services."""
@@ -216,7 +216,7 @@ class ParkingPlan:
         """The slots of a service. One that has stopped after it had left its data starts on that data again."""
         numbers = sorted({task.slot for task in self._tasks[service["ID"]] if task.desired not in REPLACED})
         slots = [self._slot(service, number) for number in numbers]
-        located = self._locator.of_stays(service, {slot.number: self._stays(service, slot) for slot in slots})
+        located = self._locator.of_runs(service, {slot.number: self._runs(service, slot) for slot in slots})
         places = {place.node.id: place for place in self._workloads.places}
         for position, slot in enumerate(slots):
             found = located.get(slot.number)
@@ -228,13 +228,13 @@ class ParkingPlan:
                 slots[position] = dataclasses.replace(slot, node=found.home, hostname=hostname, replaced=is_replaced)
         return tuple(slots)
 
-    def _stays(self, service: Json, slot: Slot) -> list[Stay]:
+    def _runs(self, service: Json, slot: Slot) -> list[TaskRun]:
         """The history of a slot in the store, and the node on which a host has run it since."""
         own = [task for task in self._tasks[service["ID"]] if task.slot == slot.number and self._has_run(task)]
-        stays = [self._locator.stay_of(task) for task in sorted(own, key=lambda task: task.created)]
-        if not stays or stays[-1].node_id != slot.node:
-            stays.append(Stay(slot.node, int(time.time())))
-        return [stay for stay in stays if stay.node_id in self._workloads.nodes]
+        runs = [self._locator.run_of(task) for task in sorted(own, key=lambda task: task.created)]
+        if not runs or runs[-1].node_id != slot.node:
+            runs.append(TaskRun(slot.node, int(time.time())))
+        return [run for run in runs if run.node_id in self._workloads.nodes]
 
     def _may_survive(self, service: Json, slot: Slot) -> bool:
         """Whether the task of a slot may survive the recovery. That of a manager stops with its engine."""
@@ -283,7 +283,7 @@ class ParkingPlan:
         data = slot.data(service, self._workloads.policy)
         return any(host.containers_of(service["ID"], slot.number) or host.has(data) for host in candidates)
 
-    def _job_prospect(self, service: Json, slot: Slot) -> str:
+    def _describe_job(self, service: Json, slot: Slot) -> str:
         name, data = service["Spec"]["Name"], self._data(service, slot)
         if not self._is_pinned(service, slot):
             return f"{slot.hostname}: {name} (running job) will run again WITHOUT its data ({data}) if that node does not reconnect"
@@ -292,7 +292,7 @@ class ParkingPlan:
             f"({data}) is lost; docker service update --force {name} runs it on any node, WITHOUT that data"
         )
 
-    def _prospect(self, service: Json, slot: Slot) -> str:
+    def _describe_slot(self, service: Json, slot: Slot) -> str:
         policy, data = self._workloads.policy, self._data(service, slot)
         subject = f"{slot.hostname}: {service['Spec']['Name']}.{slot.number}"
         if self._is_data_seen(service, slot):

@@ -36,7 +36,7 @@ _RECONNECT = 40
 
 
 class Unpark:
-    """Releases the parked services of this manager's swarm. C(hosts) is what other hosts have now."""
+    """Releases the parked services of this manager's swarm. `hosts` has the current storage of the other hosts."""
 
     def __init__(self, host: Host, policy: Policy, hosts: t.Iterable[HostStorage] = ()) -> None:
         self._host, self._engine, self._policy = host, host.engine, policy
@@ -102,7 +102,7 @@ class Unpark:
         )
 
     def _is_awaited(self, node: Node) -> bool:
-        """Whether it is too early to believe what the swarm says of a node that nobody has inspected."""
+        """Whether the managers' view of an uninspected node may still be stale."""
         now = time.monotonic()
         if node.state == "ready":
             return now - self._ready_since.setdefault(node.id, now) < min(REPORTED, self._timeout / 2)

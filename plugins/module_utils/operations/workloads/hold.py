@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keep tasks with local data on a node while it is away, and see to it that what ran there runs again.
+"""Keep tasks with local data on a node while it is away, and make sure that its tasks run again afterwards.
 
 A change of nothing but the placement replaces only the tasks whose nodes no longer meet it (docs/how_swarm_behaves.md, Tasks).
 So a hold restarts nothing, neither when it is placed nor when it is released. The exception is the first write through another
@@ -35,7 +35,7 @@ from ...workloads.workload import read_workloads
 
 #: Seconds after which the managers know of every task that has stopped on a node that is ready.
 REPORTED = 30.0
-#: Seconds after which a hold whose tasks have never stopped is taken for abandoned.
+#: Seconds after which a hold whose tasks have never stopped counts as abandoned.
 _ABANDONED = 3600
 #: Seconds in which the orchestrator replaces a dead task after an update.
 _REPLACED_IN = 20
@@ -69,7 +69,7 @@ def hold(engine: Engine, impact: Impact, *, timeout: float = 120) -> None:
             _write(engine, effect.service_id, effect.service, dataclasses.replace(wanted, tasks=task_ids(effect)))
     for node_id in sorted({effect.node_id for effect in fragile}):
         noted = tuple(task for effect in fragile if effect.node_id == node_id for task in task_ids(effect))
-        change = functools.partial(_noted, Hold(node_id, since, noted))
+        change = functools.partial(_with_node_label, Hold(node_id, since, noted))
         engine.update_node(node_id, change, attempted=f"record the tasks of node {node_id}")
 
 
@@ -109,8 +109,8 @@ def _wait_for_updates(engine: Engine, service_ids: t.Collection[str], *, timeout
     return {each["ID"] for each in engine.services() if each["ID"] in service_ids and each.get("UpdateStatus")}
 
 
-def _noted(note: Hold, spec: Json) -> dict[str, t.Any]:
-    """The spec of a node with this note, added to the one that a killed run has left."""
+def _with_node_label(note: Hold, spec: Json) -> dict[str, t.Any]:
+    """Add these tasks to the hold label of a node, keeping those of an interrupted run."""
     earlier = Hold.of(spec.get("Labels")) or note
     merged = dataclasses.replace(note, tasks=tuple(sorted({*earlier.tasks, *note.tasks})))
     return with_label(spec, HOLD, merged.label())
@@ -125,7 +125,7 @@ def _write(engine: Engine, service_id: str, name: str, wanted: Hold | None) -> N
 
 
 class Held:
-    """What is held for one node, at one moment."""
+    """A snapshot of the holds on one node, and of the tasks that they concern."""
 
     def __init__(self, engine: Engine, node_id: str) -> None:
         self.engine, self.node_id = engine, node_id
@@ -153,7 +153,7 @@ class Held:
         """The noted tasks that have ended without a successor."""
         noted = [task for task in self.tasks if self.note and task.id in self.note.tasks and task.desired == "shutdown"]
         noted = [task for task in noted if PARKED not in overrides_of(self.services[task.service_id])]
-        return [task for task in noted if not any(_succeeds(other, task) for other in self.tasks)]
+        return [task for task in noted if not any(_replaces(other, task) for other in self.tasks)]
 
     def starting(self, service_id: str) -> list[Task]:
         """The held tasks of a service that do not run yet."""
@@ -170,7 +170,7 @@ class Held:
             if "Replicated" in spec["Mode"]:
                 self._revive_slots(service_id, spec)
             else:
-                self.engine.update_service(service_id, forced, attempted=f"restart service {spec['Name']}")
+                self.engine.update_service(service_id, force_updated, attempted=f"restart service {spec['Name']}")
         return bool(wanted)
 
     def _revive_slots(self, service_id: str, spec: Json) -> None:
@@ -189,7 +189,7 @@ class Held:
         _write(self.engine, service_id, spec["Name"], after)
 
     def lift(self, *, but: t.Container[str] = ()) -> None:
-        """Undo the holds now, whatever becomes of their tasks, but for those of some services by ID."""
+        """Undo the holds without waiting for the tasks, except for these service IDs."""
         for service_id in self.holds:
             if service_id not in but:
                 _write(self.engine, service_id, self.services[service_id]["Name"], None)
@@ -202,19 +202,19 @@ class Held:
             self.engine.update_node(self.node_id, change, attempted=f"change node {self.node_id}")
 
 
-def _succeeds(other: Task, task: Task) -> bool:
-    """Whether one task has taken the place of another."""
+def _replaces(other: Task, task: Task) -> bool:
+    """Whether a task has replaced another in its slot."""
     return other.position == task.position and (other.desired not in REPLACED or other.created > task.created)
 
 
-def forced(spec: Json) -> dict[str, t.Any]:
+def force_updated(spec: Json) -> dict[str, t.Any]:
     """The spec of a service that restarts its tasks, as its update_config says (docs/how_swarm_behaves.md, Tasks)."""
     template = spec["TaskTemplate"]
     return {**spec, "TaskTemplate": {**template, "ForceUpdate": (template.get("ForceUpdate") or 0) + 1}}
 
 
 def replace_overlooked(engine: Engine, node_id: str, own: t.Iterable[Task]) -> None:
-    """Let Swarm replace the tasks that wait in the slots of C(own), which belong on a node that has room for them.
+    """Let Swarm replace the tasks that wait in the slots of `own`, which belong on a node that has room for them.
 
     That replaces every waiting task of the service. So with local data, all must belong there, and fit nowhere else.
     """
@@ -301,7 +301,7 @@ def release(engine: Engine, node_id: str, *, timeout: float, grace: float = REPO
 def release_leftovers(engine: Engine, *, timeout: float, here: str = "") -> list[str]:
     """Undo the holds that killed runs have left, where the node is back in service. Returns a message for each node.
 
-    Another run may be about to stop tasks that it has just held. That is ruled out only for the node C(here), whose host
+    Another run may be about to stop tasks that it has just held. That is ruled out only for the node `here`, whose host
     the caller has locked.
     """
     nodes = {node.id: node for node in engine.nodes()}

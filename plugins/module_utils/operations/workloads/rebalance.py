@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Rebalance services one at a time, and stop at the first failure.
 
-Which services are uneven, operations/workloads/spread.py decides.
+spread.py decides which services are uneven.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ from ...workloads.overrides.placing_label import PLACING
 from ...workloads.overrides.registry import overrides_of
 from ...workloads.overrides.scaled_label import SCALED, scaled_back, scaled_up
 from ...workloads.workload import read_workloads
-from .hold import forced
+from .hold import force_updated
 from .spread import Spread, judge
 
 _SECOND = 1e9
@@ -57,13 +57,13 @@ def _names(service: Json) -> set[str]:
 
 
 def _pattern(wanted: str) -> str:
-    """The NAME of C(NAME) or C(service/NAME), in lower case."""
+    """The NAME of `NAME` or `service/NAME`, in lower case."""
     parsed = parse_object_name(wanted)
     return (parsed.name if parsed.kind == "service" and parsed.name else wanted).lower()
 
 
 def has_label(service: Json, wanted: str) -> bool:
-    """Whether a service has the label C(KEY) or C(KEY=VALUE)."""
+    """Whether a service has the label `KEY` or `KEY=VALUE`."""
     key, equals, value = (part.strip() for part in wanted.partition("="))
     labels = service["Spec"].get("Labels") or {}
     return key in labels and (not equals or labels[key].strip() == value)
@@ -84,10 +84,10 @@ def patience(spec: Json, wait_timeout: float) -> float:
 
 @dataclasses.dataclass(frozen=True)
 class Progress:
-    """What was seen of a service on its way.
+    """The progress of a service update.
 
     Attributes:
-        ready: How many of the C(wanted) tasks are as they should be, and run. The others are not, or are too many.
+        ready: How many of the `wanted` tasks run with the new spec. `others` counts the remaining active tasks.
         state: State of its update; empty while that has not begun.
         problem: What the engine says of the update, and why tasks do not start. Docker Engine 29 tries for ever to pull an
             image; older ones reject the task.
@@ -114,7 +114,7 @@ class Progress:
 
 
 def progress(service: Json, tasks: t.Sequence[Task], *, started_before: str) -> Progress:
-    """Read how far a service is. Its last update, which began at C(started_before), is shown until the next one begins."""
+    """Read the progress of an update. Until it begins, the API shows the previous one, which began at `started_before`."""
     status = service.get("UpdateStatus") or {}
     begun = (status.get("StartedAt") or "") not in ("", started_before)
     template = service["Spec"]["TaskTemplate"]
@@ -174,7 +174,7 @@ class Rebalance:
             self._rebalance_service(service["ID"], service["Spec"]["Name"])
 
     def _read_swarm(self) -> None:
-        """Read the swarm, and insist that what it says of tasks is true."""
+        """Read the swarm. Raises Unsettled while the state of a node, and so of its tasks, is unknown."""
         survey(self._engine, settled=True).require_manager()
         self._workloads = read_workloads(self._engine, Policy.from_options(self._params))
         nodes = self._workloads.nodes.values()
@@ -220,7 +220,7 @@ class Rebalance:
 
     def _rebalance_service(self, service_id: str, name: str) -> None:
         spread = self._judge(service_id)
-        shown = self._counts_by_host(spread, spread.held)
+        shown = self._counts_by_host(spread, spread.current)
         entry = ServiceBalance(service_id, name, spread.verdict, spread.reason, spread.moves, before=shown, after=shown)
         self.results.append(entry)
         if spread.verdict in ("paused", "updating", "unsettled", "not_judged"):
@@ -247,13 +247,13 @@ class Rebalance:
             if self._params["method"] == "scale":
                 self._scale(service_id, name, spread.moves)
             else:
-                self._update(service_id, name, forced)
+                self._update(service_id, name, force_updated)
         except SwarmError as error:
             entry.reason = str(error)
             raise
         self._read_swarm()
         spread = self._judge(service_id)
-        entry.outcome, entry.after = "rebalanced", self._counts_by_host(spread, spread.held)
+        entry.outcome, entry.after = "rebalanced", self._counts_by_host(spread, spread.current)
         if spread.verdict == "uneven":
             entry.outcome = "still_uneven"
             entry.reason = f"the scheduler has put {spread.moves} of its tasks in the wrong place again"
@@ -267,7 +267,7 @@ class Rebalance:
                 self._update(service_id, name, scaled_back)
 
     def _update(self, service_id: str, name: str, change: t.Callable[[Json], dict[str, t.Any]]) -> None:
-        """Change a service, and wait until all tasks are as they should be, for as long as another one gets ready in time."""
+        """Update a service and wait for its tasks. The timeout starts again with each task that becomes ready."""
         attempted = f"rebalance service {name}"
         before = self._engine.update_service(service_id, change, attempted=attempted)
         started = (before.get("UpdateStatus") or {}).get("StartedAt") or ""

@@ -25,7 +25,7 @@ from ...workloads.overrides.placing_label import confined, recorded_slots
 from ...workloads.overrides.registry import TASK_COUNT_OVERRIDES, original_spec
 from ...workloads.overrides.spec_edits import with_constraints
 from ...workloads.sending_back import can_move_alone, why_unmovable
-from .place import Placer, occupied_slots, resume_nodes, write_spec
+from .placer import Placer, occupied_slots, resume_nodes, write_spec
 
 
 @dataclasses.dataclass(frozen=True)

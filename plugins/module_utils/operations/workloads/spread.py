@@ -16,19 +16,19 @@ from ...workloads.overrides.registry import overrides_of
 
 
 def even_spread(
-    held: t.Mapping[str, int], room: t.Mapping[str, int], branches: t.Mapping[str, t.Sequence[str]]
+    current: t.Mapping[str, int], room: t.Mapping[str, int], branches: t.Mapping[str, t.Sequence[str]]
 ) -> dict[str, int]:
-    """Spread the tasks that nodes hold as the scheduler would, which puts one after the other in the emptiest place.
+    """Distribute the tasks as the scheduler would: one at a time, each to the emptiest branch and node.
 
     It fills the branches of the first placement preference evenly, then those of the next in each of them, and at last the
-    nodes. Of equal ones, those come first where a task need not move.
+    nodes. Ties go to where a task need not move.
 
     Args:
-        held: Tasks on each node by node ID.
-        room: Of rooms().
+        current: Tasks on each node by node ID.
+        room: The result of rooms().
         branches: For each node its values of the placement preferences.
 
-    Returns: tasks for each node of C(room), fewer than there are where there is no room for all.
+    Returns: tasks for each node of `room`, fewer than there are where there is no room for all.
     """
     before: t.Counter[tuple[str, ...]] = collections.Counter()
     now: t.Counter[tuple[str, ...]] = collections.Counter()
@@ -37,8 +37,8 @@ def even_spread(
         whole = (*branches[node], node)
         paths[node] = [whole[: level + 1] for level in range(len(whole))]
         for branch in paths[node]:
-            before[branch] += held.get(node, 0)
-    for dummy in range(sum(held.values())):
+            before[branch] += current.get(node, 0)
+    for dummy in range(sum(current.values())):
         free = [path for node, path in paths.items() if now[path[-1]] < room[node]]
         if not free:
             break
@@ -51,29 +51,29 @@ class Spread:
     """How the tasks of a service are spread.
 
     Attributes:
-        verdict: C(even), C(uneven), or why there is no verdict, as swarm_rebalance returns it.
-        reason: More about that, for people.
-        held: Tasks on each node by node ID.
+        verdict: `even`, `uneven`, or why there is no verdict, as swarm_rebalance returns it.
+        reason: An explanation for messages.
+        current: Tasks on each node by node ID.
         wanted: Tasks on each node if they were spread evenly. Those on a paused node stay there.
         moves: How many tasks are in the wrong place.
     """
 
     verdict: str
     reason: str
-    held: t.Mapping[str, int]
+    current: t.Mapping[str, int]
     wanted: t.Mapping[str, int]
     moves: int = 0
 
 
 def judge(service: Json, places: t.Sequence[Place], tasks: t.Sequence[Task]) -> Spread:
-    """Judge the spread of a service among the tasks of all services."""
+    """Decide whether a service is spread evenly. `tasks` has the tasks of all services."""
     template: Json = service["Spec"]["TaskTemplate"]
     mode: Json = service["Spec"].get("Mode") or {}
     replicas = (mode.get("Replicated") or {}).get("Replicas") or 0
     update = (service.get("UpdateStatus") or {}).get("State") or ""
     own = [task for task in tasks if task.service_id == service["ID"] and is_active(task)]
     running = sum(task.state == "running" for task in own)
-    held = collections.Counter(task.node_id for task in own if task.node_id)
+    current = collections.Counter(task.node_id for task in own if task.node_id)
     reservations = (template.get("Resources") or {}).get("Reservations") or {}
     mounts = (template.get("ContainerSpec") or {}).get("Mounts") or ()
     for verdict, applies, reason in (
@@ -87,15 +87,15 @@ def judge(service: Json, places: t.Sequence[Place], tasks: t.Sequence[Task]) -> 
         ("unsettled", {running, len(own)} != {replicas}, f"{running} of its {replicas} tasks run"),
     ):
         if applies:
-            return Spread(verdict, reason, held, held)
+            return Spread(verdict, reason, current, current)
     room = rooms(service, places, tasks)
-    movable = {node: count for node, count in held.items() if node in room}
+    movable = {node: count for node, count in current.items() if node in room}
     preferences = (template.get("Placement") or {}).get("Preferences") or ()
     names = [(preference.get("Spread") or {}).get("SpreadDescriptor") or "" for preference in preferences]
     branches = {place.node.id: [place.facts.get(name, "") for name in names] for place in places}
     even = even_spread(movable, room, branches)
     if sum(even.values()) < sum(movable.values()):
         cause = f"there is room for {sum(even.values())} of its {sum(movable.values())} tasks"
-        return Spread("not_judged", cause, held, held)
+        return Spread("not_judged", cause, current, current)
     moves = sum(max(0, count - even[node]) for node, count in movable.items())
-    return Spread("uneven" if moves else "even", "", held, {**held, **even}, moves)
+    return Spread("uneven" if moves else "even", "", current, {**current, **even}, moves)

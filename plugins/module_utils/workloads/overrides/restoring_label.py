@@ -10,8 +10,13 @@ import typing as t
 
 from ...engine.model import Json
 from .record_label import json_record, labels_of, read_label
-from .spec_edits import exclusions, with_added_constraints, with_label, without_added_constraints, without_label
-from .spec_edits import with_constraints as with_constraints
+from .spec_edits import (
+    exclusions,
+    with_added_constraints,
+    with_label,
+    without_added_constraints,
+    without_label,
+)
 
 RESTORING = "quorate.swarm.restoring"
 _VERSION = 1

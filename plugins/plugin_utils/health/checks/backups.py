@@ -18,7 +18,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.advice import
 
 
 def check_replaced_swarm(context: Context) -> Findings:
-    """Some installers run C(docker swarm leave --force) and C(docker swarm init). Only the archives show that."""
+    """Some installers run `docker swarm leave --force` and `docker swarm init`. Only the archives show that."""
     if context.cluster is None or not context.cluster.created:
         return
     created = f"{context.cluster.created[:19]}Z"  # without the fraction of a second, as in a manifest

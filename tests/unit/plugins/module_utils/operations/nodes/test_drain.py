@@ -23,10 +23,10 @@ NODES = [
 ]
 
 
-def load(*tasks: dict[str, Any], constraints: Sequence[str] = (), state: str = "ready") -> drain.Load:
+def load(*tasks: dict[str, Any], constraints: Sequence[str] = (), state: str = "ready") -> drain.DrainPlan:
     """What w1, which is in this state, has to get rid of."""
     known = [Node.from_api(entry) for entry in NODES]
-    return drain.load_of(
+    return drain.plan_drain(
         next(dataclasses.replace(node, state=state) for node in known if node.id == "id-w1"),
         workloads([api_service("web", *constraints), api_service("agent")], tasks, NODES),
         Event.DRAIN,
@@ -34,7 +34,7 @@ def load(*tasks: dict[str, Any], constraints: Sequence[str] = (), state: str = "
     )
 
 
-def undrained(found: drain.Load, *tasks: dict[str, Any]) -> list[str]:
+def undrained(found: drain.DrainPlan, *tasks: dict[str, Any]) -> list[str]:
     return drain.undrained(found, [Task.from_api(task) for task in tasks])
 
 
@@ -68,7 +68,7 @@ def test_a_node_at_the_limit_of_a_service_takes_no_task(
 ) -> None:
     tasks = [api_task("web", node, slot=slot) for slot, node in enumerate(("w1", *others), 1)]
     swarm = workloads([api_service("web", replicas=len(tasks), **limit)], tasks, NODES)
-    found = drain.load_of(swarm.nodes["id-w1"], swarm, Event.DRAIN, avoid=())
+    found = drain.plan_drain(swarm.nodes["id-w1"], swarm, Event.DRAIN, avoid=())
     assert found.names(found.stranded) == ([] if fits else ["web"])
 
 

@@ -7,8 +7,6 @@ from __future__ import annotations
 
 from types import SimpleNamespace
 
-import pytest
-
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.objects import former_swarm
 from ansible_collections.quorate.swarm.plugins.module_utils.state.directory import StateDir
 from ansible_collections.quorate.swarm.plugins.module_utils.state.node_keys import parse_node_key, unlock_key_text

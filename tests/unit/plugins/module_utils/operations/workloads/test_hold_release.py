@@ -12,7 +12,8 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.client import Engine
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import TimedOut
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads import hold, outage, place
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads import hold, outage
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads import placer
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.placing_label import confined
 from ansible_collections.quorate.swarm.plugins.modules import swarm_hold
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import (
@@ -141,7 +142,7 @@ def test_a_pending_task_is_withdrawn_before_a_paused_node_is_resumed(scheduler, 
     scheduler.swarm.nodes["id-m1"]["Spec"].update(Availability="pause", Labels={"quorate.swarm.placing-paused": "1"})
     db = scheduler.add({**final, "Spec": confined(final["Spec"], slots, slots, slots.values())}, "m1", "w1")
     scheduler.swarm.tasks[1] = api_task("db", "", slot=2, state="pending")
-    place.resume_nodes(Engine())
+    placer.resume_nodes(Engine())
     assert [request.path for request in api.asked("POST")] == ["/services/id-db/update", "/nodes/id-m1/update"]
     assert (scheduler.nodes_of(db), scheduler.swarm.nodes["id-m1"]["Spec"]["Availability"]) == (["m1"], "active")
 
@@ -150,6 +151,6 @@ def test_a_new_spec_keeps_an_empty_placement_and_carries_the_registry_login(sche
     scheduler.add(api_service("web", "node.role==worker"))
     spec = api_service("web")["Spec"]
     del spec["TaskTemplate"]["Placement"]
-    place.write_spec(Engine(), "id-web", spec, registry_login="login")
+    placer.write_spec(Engine(), "id-web", spec, registry_login="login")
     (request,) = api.asked("POST")
     assert (request.body["TaskTemplate"]["Placement"], request.headers) == ({}, {"X-Registry-Auth": "login"})

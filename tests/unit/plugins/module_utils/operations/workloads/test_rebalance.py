@@ -13,7 +13,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads.rebalance import (
     choose,
-    forced,
+    force_updated,
     patience,
     progress,
 )
@@ -61,11 +61,11 @@ def test_a_name_of_no_service_is_refused(others: list[str]) -> None:
 
 def test_forced_counts_up_and_changes_nothing_else() -> None:
     spec = api_service("web")["Spec"]
-    once = forced(spec)
+    once = force_updated(spec)
     assert once["TaskTemplate"].pop("ForceUpdate") == 1
     assert spec["TaskTemplate"].pop("ForceUpdate") == 0
     assert once == spec
-    assert forced(spec)["TaskTemplate"]["ForceUpdate"] == 1
+    assert force_updated(spec)["TaskTemplate"]["ForceUpdate"] == 1
 
 
 def test_scaled_up_and_back() -> None:
@@ -96,7 +96,7 @@ def tasks(*forces: int, **options: Any) -> list[Task]:
 
 def test_progress_is_not_that_of_the_update_before() -> None:
     service = api_service("web", replicas=2, update="completed")
-    service["Spec"] = forced(service["Spec"])
+    service["Spec"] = force_updated(service["Spec"])
     before = service["UpdateStatus"]["StartedAt"]
     seen = progress(service, tasks(0, 0), started_before=before)
     assert (seen.state, seen.ready, seen.others, seen.ended) == ("", 0, 2, False)
@@ -107,7 +107,7 @@ def test_progress_is_not_that_of_the_update_before() -> None:
 
 def test_an_update_ends_with_as_many_tasks_as_it_shall_have_and_no_others() -> None:
     service = api_service("web", replicas=2)
-    service["Spec"] = forced(service["Spec"])
+    service["Spec"] = force_updated(service["Spec"])
 
     def ended(*found: Task) -> bool:
         return progress(service, found, started_before="").ended

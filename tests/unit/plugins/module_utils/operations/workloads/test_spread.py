@@ -296,7 +296,7 @@ def spread_over(*counts: int, name: str = "web") -> list[dict[str, Any]]:
 def test_uneven() -> None:
     found = verdict(api_service("web", replicas=6), spread_over(3, 0, 3))
     assert (found.verdict, found.moves) == ("uneven", 2)
-    assert found.held == {"id-w1": 3, "id-w3": 3}
+    assert found.current == {"id-w1": 3, "id-w3": 3}
     assert found.wanted == {"id-w1": 2, "id-w2": 2, "id-w3": 2}
 
 

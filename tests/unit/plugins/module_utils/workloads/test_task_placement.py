@@ -12,8 +12,12 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement imp
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import Policy
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.lookup import PastTask
-from ansible_collections.quorate.swarm.plugins.module_utils.workloads.homes import Site, Whereabouts, find_homes
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import NodeMap
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.task_placement import (
+    SlotHistory,
+    TargetSwarm,
+    plan_placement,
+)
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_node
 from ansible_collections.quorate.swarm.tests.unit.task_history import History
 
@@ -35,8 +39,10 @@ def homes(spec, ran, volumes, *, b=None, expects_data=True, **options):
         for name in "abc"
         if volumes.get(name, []) is not None
     }
-    was = Whereabouts({slot: f"id-{name}" for slot, name in ran.items()}, ran)
-    return find_homes(spec, Site(places, listed, successors, Policy()), was, expects_data=expects_data, **options)
+    was = SlotHistory({slot: f"id-{name}" for slot, name in ran.items()}, ran)
+    return plan_placement(
+        spec, TargetSwarm(places, listed, successors, Policy()), was, expects_data=expects_data, **options
+    )
 
 
 @pytest.mark.parametrize(
@@ -113,9 +119,9 @@ def test_a_slot_was_where_its_last_task_ran():
         PastTask("s", "db", 1, "ran-first", created=1, has_run=True, retired=20),
         PastTask("s", "db", 2, "scaled-away", created=1, has_run=True, retired=40),
     ]
-    was = Whereabouts.of(tasks, "s", removed=50)
+    was = SlotHistory.of(tasks, "s", removed=50)
     assert (was.nodes, was.slots) == ({1: "ran-last", 2: "scaled-away"}, {1})
-    assert [stay.node_id for stay in was.stays(1)] == ["ran-first", "ran-last"]
+    assert [run.node_id for run in was.runs(1)] == ["ran-first", "ran-last"]
 
 
 @pytest.mark.parametrize(
@@ -136,7 +142,9 @@ def test_a_task_that_had_left_its_data_comes_back_on_it(history, constraints, ex
         for task in workloads.tasks
     ]
     places = {place.node.id: place for place in workloads.places}
-    site = Site(places, history.hosts(), NodeMap({}, workloads.nodes.values()), Policy())
-    found = find_homes(service("data", constraints=constraints), site, Whereabouts.of(tasks, "s"), expects_data=True)
+    site = TargetSwarm(places, history.hosts(), NodeMap({}, workloads.nodes.values()), Policy())
+    found = plan_placement(
+        service("data", constraints=constraints), site, SlotHistory.of(tasks, "s"), expects_data=True
+    )
     assert (found.slots, found.problems) == ({1: f"id-{expected}"}, [])
     assert (";" in found.lines[0]) == is_named

@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads import place
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads import placer
 
 FINAL = {
     "Name": "db",
@@ -27,15 +27,15 @@ HALF_PLACED = {
 
 
 def test_version_1_of_the_service_label():
-    assert place.confined(FINAL, {1: "n2", 2: "n1"}, {1: "n2"}, ["n1", "n2"]) == HALF_PLACED
-    assert place.without_placing(HALF_PLACED) == FINAL
-    assert place.recorded_slots(HALF_PLACED) == {1: "n2", 2: "n1"}
+    assert placer.confined(FINAL, {1: "n2", 2: "n1"}, {1: "n2"}, ["n1", "n2"]) == HALF_PLACED
+    assert placer.without_placing(HALF_PLACED) == FINAL
+    assert placer.recorded_slots(HALF_PLACED) == {1: "n2", 2: "n1"}
 
 
 @pytest.mark.parametrize("text", ["", "[]", '{"version": 1}', RECORD.replace('"version": 1', '"version": 2')])
 def test_an_unknown_label_is_refused(text):
     with pytest.raises(Refused, match="--label-rm quorate.swarm.placing db"):
-        place.without_placing({**FINAL, "Labels": {"quorate.swarm.placing": text}})
+        placer.without_placing({**FINAL, "Labels": {"quorate.swarm.placing": text}})
 
 
 @pytest.mark.parametrize(
@@ -43,4 +43,4 @@ def test_an_unknown_label_is_refused(text):
 )
 def test_only_our_own_pause_is_undone(is_ours, before, after):
     labels = {"quorate.swarm.placing-paused": "1"} if is_ours else {}
-    assert place.resumed({"Availability": before, "Labels": labels}) == {"Availability": after, "Labels": {}}
+    assert placer.resumed({"Availability": before, "Labels": labels}) == {"Availability": after, "Labels": {}}

@@ -65,8 +65,8 @@ def write_final_spec(engine: Engine, service_id: str, spec: Json) -> None:
     write_spec(engine, service_id, spec)
 
 
-def is_paused_here(node: Json) -> bool:
-    """Whether a run has paused a node, and not resumed it."""
+def is_paused_for_placing(node: Json) -> bool:
+    """Whether a run has paused a node while it places a task, and has not resumed it."""
     return PAUSED in (node["Spec"].get("Labels") or {})
 
 
@@ -86,7 +86,7 @@ def _paused(spec: Json) -> dict[str, t.Any]:
 
 def resume_nodes(engine: Engine) -> None:
     """Resume the nodes that this or a killed run has paused. Pending tasks are withdrawn first, or they could go there."""
-    paused = [node["ID"] for node in engine.node_objects() if is_paused_here(node)]
+    paused = [node["ID"] for node in engine.node_objects() if is_paused_for_placing(node)]
     if not paused:
         return
     for service in engine.services():
@@ -168,7 +168,7 @@ class Placer:
                 resume_nodes(self._engine)
 
     def _clear_old_tasks(self) -> list[str]:
-        """The tasks that are left after scaling to 0. Ended ones can occupy a slot, and go with the next update."""
+        """List the tasks that remain after scaling to 0. Ended tasks keep their slots until the next update, so write one."""
         left = [
             task for task in self._tasks() if task.node_id in self._nodes and self._nodes[task.node_id].state == "ready"
         ]

@@ -17,7 +17,7 @@ from ..engine.host_storage import HostStorage
 from ..engine.placement import Place, may_run, most_per_node
 from ..engine.storage import LocalData, Policy
 from ..raft.lookup import PastTask
-from .current_copy import Stay
+from .current_copy import TaskRun
 from .data_location import DataLocator, Status, TaskData, data_on
 from .node_map import NodeMap
 from .workload import Workloads
@@ -26,7 +26,7 @@ Json = t.Mapping[str, t.Any]
 
 
 @dataclasses.dataclass(frozen=True)
-class Site:
+class TargetSwarm:
     """The nodes of the swarm, and what is known of their storage.
 
     Attributes:
@@ -41,8 +41,8 @@ class Site:
 
 
 @dataclasses.dataclass(frozen=True)
-class Whereabouts:
-    """Where the tasks of a service were.
+class SlotHistory:
+    """The nodes on which the slots of a service have run.
 
     Attributes:
         nodes: For each slot, the ID that the node had on which it last ran.
@@ -52,36 +52,38 @@ class Whereabouts:
 
     nodes: t.Mapping[int, str]
     slots: t.Collection[int]
-    history: t.Mapping[int, t.Sequence[Stay]] = dataclasses.field(default_factory=dict)
+    history: t.Mapping[int, t.Sequence[TaskRun]] = dataclasses.field(default_factory=dict)
 
     @classmethod
-    def of(cls, tasks: t.Iterable[PastTask], service_id: str, removed: int = 0) -> Whereabouts:
-        """Read the tasks of all services of one name. C(removed) is the log index at which the service was removed."""
+    def of(cls, tasks: t.Iterable[PastTask], service_id: str, removed: int = 0) -> SlotHistory:
+        """Read the tasks of all services of one name. `removed` is the log index at which the service was removed."""
         ordered = sorted(tasks, key=lambda task: task.created)
         nodes = {task.slot: task.node_id for task in ordered if task.has_run}
         own = [task for task in ordered if task.service_id == service_id]
         history = collections.defaultdict(list)
-        for task in (each for each in own if each.has_run):
+        for task in own:
+            if not task.has_run:
+                continue
             created = task.created // 10**9
-            history[task.slot].append(Stay(task.node_id, created, container_created=created))
+            history[task.slot].append(TaskRun(task.node_id, created, container_created=created))
         return cls(nodes, {task.slot for task in own if not task.retired or 0 < removed < task.retired}, dict(history))
 
-    def stays(self, slot: int) -> list[Stay]:
+    def runs(self, slot: int) -> list[TaskRun]:
         """The history of a slot, which ends on the node where it last ran."""
         history, last = list(self.history.get(slot, ())), self.nodes.get(slot, "")
         if history and history[-1].node_id == last:
             return history
-        return [Stay(last)] if last else []
+        return [TaskRun(last)] if last else []
 
-    def renumbered(self, old_slots: t.Sequence[int]) -> Whereabouts:
+    def renumbered(self, old_slots: t.Sequence[int]) -> SlotHistory:
         """With these slots as the slots 1, 2 and so on."""
         numbers = dict(enumerate(old_slots, 1))
         nodes = {new: self.nodes[old] for new, old in numbers.items() if old in self.nodes}
-        return Whereabouts(nodes, numbers, {new: self.history.get(old, ()) for new, old in numbers.items()})
+        return SlotHistory(nodes, numbers, {new: self.history.get(old, ()) for new, old in numbers.items()})
 
 
 @dataclasses.dataclass
-class Homes:
+class TaskPlacement:
     """Where the tasks of a service start.
 
     Attributes:
@@ -97,16 +99,16 @@ class Homes:
     problems: list[str] = dataclasses.field(default_factory=list)
 
 
-def find_homes(
+def plan_placement(
     spec: Json,
-    site: Site,
-    was: Whereabouts,
+    swarm: TargetSwarm,
+    past: SlotHistory,
     *,
     expects_data: bool,
     service_id: str = "",
     kept: t.Mapping[int, str] | None = None,
     must_place: bool = False,
-) -> Homes:
+) -> TaskPlacement:
     """Find the data of each task of a service.
 
     Args:
@@ -115,16 +117,16 @@ def find_homes(
         kept: The node of each task that keeps running.
         must_place: Return slots even where the constraints of the service leave the scheduler no choice.
     """
-    search = _Search(spec, site, expects_data, service_id)
+    planner = _Planner(spec, swarm, expects_data, service_id)
     if "Replicated" in spec["Mode"]:
-        search.replicated(was, kept or {})
+        planner.replicated(past, kept or {})
     elif "ReplicatedJob" in spec["Mode"]:
-        search.job(was)
+        planner.job(past)
     else:
-        search.on_every_node()
-    if len(search.eligible) == 1 and not must_place:
-        search.homes.slots = {}
-    return search.homes
+        planner.on_every_node()
+    if len(planner.eligible) == 1 and not must_place:
+        planner.placement.slots = {}
+    return planner.placement
 
 
 def _listed(things: t.Iterable[object]) -> str:
@@ -132,39 +134,41 @@ def _listed(things: t.Iterable[object]) -> str:
 
 
 def _filled(slots: t.Collection[int], count: int) -> list[int]:
-    """The lowest C(count) of these slots, and as many of the lowest free ones as are lacking."""
+    """Return `count` slot numbers: these first, then the lowest free ones."""
     free = [slot for slot in range(1, count + 1) if slot not in slots]
     return sorted([*sorted(slots), *free][:count])
 
 
-class _Search:
-    def __init__(self, spec: Json, site: Site, expects_data: bool, service_id: str) -> None:
-        self._spec, self._site, self._expects_data, self._service_id = spec, site, expects_data, service_id
-        self.eligible = [node_id for node_id, place in site.places.items() if may_run(place, spec["TaskTemplate"])]
-        self.homes = Homes()
+class _Planner:
+    def __init__(self, spec: Json, swarm: TargetSwarm, expects_data: bool, service_id: str) -> None:
+        self._spec, self._swarm, self._expects_data, self._service_id = spec, swarm, expects_data, service_id
+        self.eligible = [node_id for node_id, place in swarm.places.items() if may_run(place, spec["TaskTemplate"])]
+        self.placement = TaskPlacement()
         self._located: dict[int, TaskData] = {}
 
-    def replicated(self, was: Whereabouts, kept: t.Mapping[int, str]) -> None:
+    def replicated(self, past: SlotHistory, kept: t.Mapping[int, str]) -> None:
         replicas = self._spec["Mode"]["Replicated"].get("Replicas") or 0
         new = [slot for slot in _filled(kept, replicas) if slot not in kept]
-        former = was if kept else self._without_gaps(was, replicas)
+        former = past if kept else self._without_gaps(past, replicas)
         located = self._locate(new, former, kept)
         if not located:
             return
-        self.homes.kept = dict(kept)
-        self.homes.slots = slots = {**kept, **located}
+        self.placement.kept = dict(kept)
+        self.placement.slots = slots = {**kept, **located}
         for slot in new:
             if slot not in slots:
                 slots[slot] = min(self.eligible, key=list(slots.values()).count)
 
-    def job(self, was: Whereabouts) -> None:
+    def job(self, past: SlotHistory) -> None:
         """Every update runs a job again, so it cannot have a temporary constraint."""
         mode = self._spec["Mode"]["ReplicatedJob"]
         located = self._locate(
-            range(mode.get("TotalCompletions") or mode.get("MaxConcurrent") or 1), Whereabouts(was.nodes, was.slots), {}
+            range(mode.get("TotalCompletions") or mode.get("MaxConcurrent") or 1),
+            SlotHistory(past.nodes, past.slots),
+            {},
         )
         if located and len(self.eligible) > 1:
-            self.homes.lines = []
+            self.placement.lines = []
             for slot, node_id in located.items():
                 self._problem(
                     slot,
@@ -175,40 +179,40 @@ class _Search:
         for node_id in self.eligible:
             absent = [data for data in self._data(0, node_id) if self._has(node_id, data) is False]
             if absent:
-                self.homes.lines.append(f"task on {self._names([node_id])} with EMPTY {_listed(absent)}")
+                self.placement.lines.append(f"task on {self._names([node_id])} with EMPTY {_listed(absent)}")
 
-    def _without_gaps(self, was: Whereabouts, replicas: int) -> Whereabouts:
+    def _without_gaps(self, past: SlotHistory, replicas: int) -> SlotHistory:
         """The former node for each new slot. New tasks are numbered from 1 without gaps."""
-        old = _filled(was.slots, replicas)
+        old = _filled(past.slots, replicas)
         if self._data(1) == self._data(2):
-            return was.renumbered(old)
+            return past.renumbered(old)
         for slot in old:
-            if slot > replicas and slot in was.nodes:
-                hostname = self._site.successors.hostname_of(was.nodes[slot])
+            if slot > replicas and slot in past.nodes:
+                hostname = self._swarm.successors.hostname_of(past.nodes[slot])
                 self._problem(
                     slot, f"on {hostname} would be unused, because the new tasks get the slots 1 to {replicas}"
                 )
-        return was
+        return past
 
-    def _locate(self, slots: t.Iterable[int], was: Whereabouts, kept: t.Mapping[int, str]) -> dict[int, str]:
+    def _locate(self, slots: t.Iterable[int], past: SlotHistory, kept: t.Mapping[int, str]) -> dict[int, str]:
         """The node of each slot whose data was found, and can be used."""
-        homes, lost, former = {}, [], was.nodes
+        nodes, lost, former = {}, [], past.nodes
         wanted = list(filter(self._data, slots))
-        self._located = self._locate_copies(was, [*wanted, *kept])
+        self._located = self._locate_copies(past, [*wanted, *kept])
         for slot in wanted:
-            node_id = self._former_home(slot)
+            node_id = self._former_node(slot)
             if node_id:
-                homes[slot] = node_id
+                nodes[slot] = node_id
             else:
                 lost.append(slot)
         for number, slot in enumerate(lost):
-            taken = [node for other, node in {**kept, **homes}.items() if self._data(other) == self._data(slot)]
+            taken = [node for other, node in {**kept, **nodes}.items() if self._data(other) == self._data(slot)]
             seekers = sum(self._data(other) == self._data(slot) for other in lost[number:])
-            node_id = self._other_home(slot, former.get(slot, ""), taken, seekers)
+            node_id = self._other_node(slot, former.get(slot, ""), taken, seekers)
             if node_id:
-                homes[slot] = node_id
+                nodes[slot] = node_id
         usable, counts = {}, collections.Counter(kept.values())
-        for slot, node_id in sorted(homes.items()):
+        for slot, node_id in sorted(nodes.items()):
             obstacle = self._obstacle(node_id, counts[node_id])
             if obstacle:
                 self._problem(slot, f"is on {self._names([node_id])}, which {obstacle}")
@@ -218,16 +222,16 @@ class _Search:
                 self._describe(slot, node_id, former.get(slot, ""))
         return usable
 
-    def _locate_copies(self, was: Whereabouts, slots: t.Iterable[int]) -> dict[int, TaskData]:
-        site, stays = self._site, {}
+    def _locate_copies(self, past: SlotHistory, slots: t.Iterable[int]) -> dict[int, TaskData]:
+        swarm, runs = self._swarm, {}
         for slot in slots:
-            known = was.stays(slot) if site.successors.of(was.nodes.get(slot, "")) else []
-            nodes = [site.successors.of(stay.node_id) for stay in known]
-            stays[slot] = [dataclasses.replace(stay, node_id=node.id) for stay, node in zip(known, nodes) if node]
-        locator = DataLocator(Workloads(places=list(site.places.values()), policy=site.policy), site.hosts)
-        return locator.of_stays({"ID": self._service_id, "Spec": self._spec}, stays)
+            known = past.runs(slot) if swarm.successors.of(past.nodes.get(slot, "")) else []
+            nodes = [swarm.successors.of(run.node_id) for run in known]
+            runs[slot] = [dataclasses.replace(run, node_id=node.id) for run, node in zip(known, nodes) if node]
+        locator = DataLocator(Workloads(places=list(swarm.places.values()), policy=swarm.policy), swarm.hosts)
+        return locator.of_runs({"ID": self._service_id, "Spec": self._spec}, runs)
 
-    def _former_home(self, slot: int) -> str:
+    def _former_node(self, slot: int) -> str:
         """The node with the current data of a slot that has run, if it may return there; else where it last ran."""
         found = self._located.get(slot)
         if found is None or not found.node:
@@ -237,8 +241,8 @@ class _Search:
         has = [self._has(found.node, data) for data in self._data(slot, found.node)]
         return found.node if True in has or False not in has else ""
 
-    def _other_home(self, slot: int, former_id: str, taken: t.Container[str], seekers: int) -> str:
-        """The node that has the volumes of a slot instead. C(seekers) slots look for volumes of these names."""
+    def _other_node(self, slot: int, former_id: str, taken: t.Container[str], seekers: int) -> str:
+        """Find another node with the volumes of a slot. `seekers` is the number of slots that need these volume names."""
         holders = [node_id for node_id in self._holders(slot) if node_id not in taken]
         holders = [node_id for node_id in holders if node_id in self.eligible] or holders
         found = self._located.get(slot)
@@ -249,21 +253,21 @@ class _Search:
             return ""
         if holders:
             return holders[0]
-        unseen = [node_id for node_id in self._site.places if node_id not in self._site.hosts]
+        unseen = [node_id for node_id in self._swarm.places if node_id not in self._swarm.hosts]
         is_verifiable = all(data.kind == "volume" for data in self._data(slot))
         reason = "was not found on any node" if is_verifiable else "could not be located"
         if former_id:
-            reason += f" (it was on {self._site.successors.hostname_of(former_id)})"
+            reason += f" (it was on {self._swarm.successors.hostname_of(former_id)})"
         if unseen:
             reason += f" (not inspected: {self._names(unseen)})"
         if self._expects_data and (former_id or unseen or (not is_verifiable and len(self.eligible) > 1)):
             self._problem(slot, reason)
         else:
-            self.homes.lines.append(f"task {slot} with EMPTY {_listed(self._data(slot))}, which {reason}")
+            self.placement.lines.append(f"task {slot} with EMPTY {_listed(self._data(slot))}, which {reason}")
         return ""
 
     def _obstacle(self, node_id: str, tasks: int) -> str:
-        node = self._site.places[node_id].node
+        node = self._swarm.places[node_id].node
         if node.state != "ready":
             return f"is {node.state}"
         if node.availability != "active":
@@ -278,43 +282,45 @@ class _Search:
             has = self._has(node_id, data)
             parts.append({True: f"{data}", False: f"EMPTY {data}", None: f"{data} (not verified)"}[has])
             if has is False:
-                elsewhere = [other for other in self._site.places if self._has(other, data)]
+                elsewhere = [other for other in self._swarm.places if self._has(other, data)]
                 if elsewhere or self._expects_data:
                     where = self._names(elsewhere) or "no node"
-                    self.homes.problems.append(f"{data} of task {slot} is on {where}, and its other data on {hostname}")
+                    self.placement.problems.append(
+                        f"{data} of task {slot} is on {where}, and its other data on {hostname}"
+                    )
         line = f"task {slot} on {hostname} with {_listed(parts)}"
-        successor = self._site.successors.of(former_id)
+        successor = self._swarm.successors.of(former_id)
         found = self._located.get(slot)
         if found and found.can_return and found.home == node_id:
             line += f"; it had left that data, and what it wrote on {self._names([found.node])} stays there"
         elif found and found.status is Status.LEFT and found.node == node_id:
             line += f"; it may have left its data on {self._names([found.home])}"
         elif former_id and (successor is None or successor.id != node_id):
-            line += f"; it last ran on {self._site.successors.hostname_of(former_id)}, so this copy may be older"
-        self.homes.lines.append(line)
+            line += f"; it last ran on {self._swarm.successors.hostname_of(former_id)}, so this copy may be older"
+        self.placement.lines.append(line)
 
     def _problem(self, slot: int, text: str) -> None:
-        self.homes.problems.append(f"{_listed(self._data(slot))} of task {slot} {text}")
+        self.placement.problems.append(f"{_listed(self._data(slot))} of task {slot} {text}")
 
     def _data(self, slot: int, node_id: str = "") -> tuple[LocalData, ...]:
         hostname = self._names([node_id]) if node_id else ""
-        return data_on({"ID": self._service_id, "Spec": self._spec}, slot, node_id, hostname, self._site.policy)
+        return data_on({"ID": self._service_id, "Spec": self._spec}, slot, node_id, hostname, self._swarm.policy)
 
     def _has(self, node_id: str, data: LocalData) -> bool | None:
         """Whether a node has a volume, or content at a path; None where that is unknown."""
         if ".Service.ID" in data.source:  # of a service that is yet to be created
             return False
-        holds = self._site.hosts[node_id].holds(data) if node_id in self._site.hosts else None
+        holds = self._swarm.hosts[node_id].holds(data) if node_id in self._swarm.hosts else None
         return holds if data.kind == "volume" else holds or None  # a task may have left its directory empty
 
     def _holders(self, slot: int) -> list[str]:
         """The nodes that have the most of the volumes of a slot."""
         counts = {
             node_id: sum(bool(self._has(node_id, data)) for data in self._data(slot, node_id))
-            for node_id in self._site.places
+            for node_id in self._swarm.places
         }
         most = max(counts.values())
         return [node_id for node_id, count in counts.items() if count == most > 0]
 
     def _names(self, node_ids: t.Iterable[str]) -> str:
-        return _listed(sorted(self._site.places[node_id].node.hostname for node_id in node_ids))
+        return _listed(sorted(self._swarm.places[node_id].node.hostname for node_id in node_ids))

@@ -79,7 +79,3 @@ def without_readable(spec: Json, labels: t.Container[str] = OVERRIDES) -> dict[s
             except Refused:
                 continue
     return dict(spec)
-
-
-def lasting_spec(spec: Json) -> dict[str, t.Any]:
-    return original_spec(spec, keep=TASK_COUNT_OVERRIDES)

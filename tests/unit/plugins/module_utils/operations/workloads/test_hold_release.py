@@ -12,8 +12,7 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.client import Engine
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import TimedOut
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads import hold, outage
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads import placer
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads import hold, outage, placer
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.placing_label import confined
 from ansible_collections.quorate.swarm.plugins.modules import swarm_hold
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import (

@@ -1,13 +1,6 @@
 ---
-- name: Read the escrow with unlock_key_escrow_tasks
-  ansible.builtin.include_role:
-    name: quorate.swarm.unlock_key_escrow
-    tasks_from: load
-  when: unlock_key_escrow_tasks | default('', true) | length > 0
-  # If no host has the variable, one host skips this for all. That saves a process per host.
-  run_once: >-
-    {{ unlock_key_escrow_tasks is undefined and ansible_play_batch | map('extract', hostvars)
-       | selectattr('unlock_key_escrow_tasks', 'defined') | first is undefined }}
+- name: Load the keys of an escrow task file
+  ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
 
 - name: Gather the state of every manager
   quorate.swarm.swarm_info:

@@ -27,13 +27,9 @@
       delegate_to: "{{ __bootstrap_plan.first.host }}"
       run_once: true
 
-    - name: Read the escrow with unlock_key_escrow_tasks
-      ansible.builtin.include_role:
-        name: quorate.swarm.unlock_key_escrow
-        tasks_from: load
-      when:
-        - bootstrap_autolock | bool
-        - unlock_key_escrow_tasks | default('', true) | length > 0
+    - name: Load the keys of an escrow task file
+      ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
+      when: bootstrap_autolock | bool
 
     - name: Store the unlock key in the escrow
       quorate.swarm.swarm_unlock_key:
@@ -42,13 +38,11 @@
       run_once: true
       when: bootstrap_autolock | bool
 
-    - name: Write the escrow with unlock_key_escrow_tasks
-      ansible.builtin.include_role:
-        name: quorate.swarm.unlock_key_escrow
-        tasks_from: save
-      when:
-        - bootstrap_autolock | bool
-        - unlock_key_escrow_tasks | default('', true) | length > 0
+    - name: Save the key with an escrow task file
+      ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
+      vars:
+        __unlock_key_escrow_step: save
+      when: bootstrap_autolock | bool
 
     - name: Join the other managers
       ansible.builtin.include_role: &join

@@ -1,9 +1,6 @@
 ---
-- name: Read the escrow with unlock_key_escrow_tasks
-  ansible.builtin.include_role:
-    name: quorate.swarm.unlock_key_escrow
-    tasks_from: load
-  when: unlock_key_escrow_tasks | default('', true) | length > 0
+- name: Load the keys of an escrow task file
+  ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
 
 - name: Read the state of every manager
   quorate.swarm.swarm_info:

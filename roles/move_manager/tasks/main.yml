@@ -32,11 +32,8 @@
 - name: Prepare the move of a swarm's only manager
   when: __move_manager_chosen.alone | length > 0
   block:
-    - name: Read the escrow with unlock_key_escrow_tasks
-      ansible.builtin.include_role:
-        name: quorate.swarm.unlock_key_escrow
-        tasks_from: load
-      when: unlock_key_escrow_tasks | default('', true) | length > 0
+    - name: Load the keys of an escrow task file
+      ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
 
     - name: Locate the application data
       ansible.builtin.include_role:

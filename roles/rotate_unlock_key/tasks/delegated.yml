@@ -24,11 +24,8 @@
     phase: delegated_plan
   register: __rotate_unlock_key_plan
 
-- name: Read the escrow with unlock_key_escrow_tasks
-  ansible.builtin.include_role:
-    name: quorate.swarm.unlock_key_escrow
-    tasks_from: load
-  when: unlock_key_escrow_tasks | default('', true) | length > 0
+- name: Load the keys of an escrow task file
+  ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
 
 - name: Check the current key on every manager, and put it into the escrow
   quorate.swarm.swarm_unlock_key:
@@ -43,13 +40,11 @@
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- reported at the end
 
-- name: Save the current key with unlock_key_escrow_tasks
-  ansible.builtin.include_role:
-    name: quorate.swarm.unlock_key_escrow
-    tasks_from: save
+- name: Save the current key with an escrow task file
+  ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
   vars:
+    __unlock_key_escrow_step: save
     __unlock_key_escrow_caller_reports: true
-  when: unlock_key_escrow_tasks | default('', true) | length > 0
 
 - name: Decide whether to change the key
   quorate.swarm.swarm_plan:
@@ -72,13 +67,11 @@
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- reported at the end
 
-- name: Save the new key with unlock_key_escrow_tasks
-  ansible.builtin.include_role:
-    name: quorate.swarm.unlock_key_escrow
-    tasks_from: save
+- name: Save the new key with an escrow task file
+  ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
   vars:
+    __unlock_key_escrow_step: save
     __unlock_key_escrow_caller_reports: true
-  when: unlock_key_escrow_tasks | default('', true) | length > 0
 
 - name: Verify the new key on every manager
   quorate.swarm.swarm_unlock_key:
@@ -108,13 +101,11 @@
   loop_control: *each_host
   ignore_errors: true # noqa ignore-errors -- reported at the end
 
-- name: Save the retired keys with unlock_key_escrow_tasks
-  ansible.builtin.include_role:
-    name: quorate.swarm.unlock_key_escrow
-    tasks_from: save
+- name: Save the retired keys with an escrow task file
+  ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
   vars:
+    __unlock_key_escrow_step: save
     __unlock_key_escrow_caller_reports: true
-  when: unlock_key_escrow_tasks | default('', true) | length > 0
 
 - name: Report the result of the rotation
   quorate.swarm.swarm_plan:

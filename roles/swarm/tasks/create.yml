@@ -1,11 +1,8 @@
 ---
 # Creates objects in a swarm by way of one of its managers, for the role swarm_operation.
 # swarm_creation has the options of swarm_bring_back that say which objects.
-- name: Read the escrow with unlock_key_escrow_tasks
-  ansible.builtin.include_role:
-    name: quorate.swarm.unlock_key_escrow
-    tasks_from: load
-  when: unlock_key_escrow_tasks | default('', true) | length > 0
+- name: Load the keys of an escrow task file
+  ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
 
 - name: Read the state and the volumes of every host
   quorate.swarm.swarm_info:

@@ -55,8 +55,7 @@
       {{ __swarm_archive_sources | default({}) | combine({swarm_archive_here.path: __swarm_archive_taken.source}) }}
   when: swarm_archive_here.path != __swarm_archive_taken.source | default(swarm_archive_here.path)
 
-- name: Read the escrow with unlock_key_escrow_tasks
-  ansible.builtin.include_role:
-    name: quorate.swarm.unlock_key_escrow
-    tasks_from: load_archive
-  when: unlock_key_escrow_tasks | default('', true) | length > 0
+- name: Load the keys of an escrow task file
+  ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
+  vars:
+    __unlock_key_escrow_step: load_archive

@@ -13,11 +13,8 @@
   register: __rotate_unlock_key_plan
   run_once: true
 
-- name: Read the escrow with unlock_key_escrow_tasks
-  ansible.builtin.include_role:
-    name: quorate.swarm.unlock_key_escrow
-    tasks_from: load
-  when: unlock_key_escrow_tasks | default('', true) | length > 0
+- name: Load the keys of an escrow task file
+  ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
 
 - name: Check the current key on every manager, and put it into the escrow
   quorate.swarm.swarm_unlock_key:
@@ -30,13 +27,11 @@
   ignore_errors: true # noqa ignore-errors -- judged by the next task
   when: inventory_hostname in __rotate_unlock_key_plan.steps
 
-- name: Save the current key with unlock_key_escrow_tasks
-  ansible.builtin.include_role:
-    name: quorate.swarm.unlock_key_escrow
-    tasks_from: save
+- name: Save the current key with an escrow task file
+  ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
   vars:
+    __unlock_key_escrow_step: save
     __unlock_key_escrow_caller_reports: true
-  when: unlock_key_escrow_tasks | default('', true) | length > 0
 
 - name: Decide whether to change each key
   quorate.swarm.swarm_plan:
@@ -60,13 +55,11 @@
   vars:
     __rotate_unlock_key_step: "{{ __rotate_unlock_key_change.steps[inventory_hostname] }}"
 
-- name: Save the new key with unlock_key_escrow_tasks
-  ansible.builtin.include_role:
-    name: quorate.swarm.unlock_key_escrow
-    tasks_from: save
+- name: Save the new key with an escrow task file
+  ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
   vars:
+    __unlock_key_escrow_step: save
     __unlock_key_escrow_caller_reports: true
-  when: unlock_key_escrow_tasks | default('', true) | length > 0
 
 - name: Verify the new key on every manager
   quorate.swarm.swarm_unlock_key:
@@ -94,13 +87,11 @@
   ignore_errors: true # noqa ignore-errors -- reported at the end
   when: inventory_hostname in __rotate_unlock_key_older.steps
 
-- name: Save the retired keys with unlock_key_escrow_tasks
-  ansible.builtin.include_role:
-    name: quorate.swarm.unlock_key_escrow
-    tasks_from: save
+- name: Save the retired keys with an escrow task file
+  ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
   vars:
+    __unlock_key_escrow_step: save
     __unlock_key_escrow_caller_reports: true
-  when: unlock_key_escrow_tasks | default('', true) | length > 0
 
 - name: Report the result of the rotation
   quorate.swarm.swarm_plan:

@@ -1,11 +1,8 @@
 ---
 # For a play with all managers and workers. Starts and unlocks what only needs that, and waits for a quorum and for
 # managers that come back by themselves. swarm_operation has the plan for it, swarm_gather is asked of each host.
-- name: Read the escrow with unlock_key_escrow_tasks
-  ansible.builtin.include_role:
-    name: quorate.swarm.unlock_key_escrow
-    tasks_from: load
-  when: unlock_key_escrow_tasks | default('', true) | length > 0
+- name: Load the keys of an escrow task file
+  ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
 
 - name: Inspect every host
   quorate.swarm.swarm_info:

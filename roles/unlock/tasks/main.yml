@@ -13,11 +13,8 @@
   register: __unlock_plan
   run_once: true
 
-- name: Read the escrow with unlock_key_escrow_tasks
-  ansible.builtin.include_role:
-    name: quorate.swarm.unlock_key_escrow
-    tasks_from: load
-  when: unlock_key_escrow_tasks | default('', true) | length > 0
+- name: Load the keys of an escrow task file
+  ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
 
 # Wait only briefly, so that managers beyond the number of forks get their turn: a quorum may need them.
 - name: Unlock every manager

@@ -50,7 +50,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver im
 
 COLLECTION = Path(__file__).parent.parent.parent
 #: Modules that change nothing.
-LOOKS = ("swarm_info", "swarm_quorum", "swarm_backup_info")
+LOOKS = ("swarm_info", "swarm_quorum", "swarm_backup_info", "swarm_join_token_info")
 OMIT = "__omit_place_holder__"
 #: Keys of a task that are no module.
 KEYWORDS = frozenset(

@@ -27,27 +27,27 @@ def one_swarm(**options):
 #: By name: the role, its world, the number of tasks, and the calls of each module on all hosts together.
 EXPECTED = {
     "prepare": ("prepare", CASES["prepare"], 3, {"requirements": 3}),
-    "default backup": ("backup", one_swarm(), 15, {"backup": 1, "info": 6}),
+    "default backup": ("backup", one_swarm(), 14, {"backup": 1, "info": 6}),
     "hot backup": ("backup", one_swarm(backup_method="hot"), 10, {"backup": 1, "info": 3}),
-    "cold backup": ("backup", one_swarm(backup_method="cold"), 15, {"backup": 1, "info": 6}),
+    "cold backup": ("backup", one_swarm(backup_method="cold"), 14, {"backup": 1, "info": 6}),
     "backup_data": (
         "backup_data",
         CASES["backup_data"],
-        20,
+        19,
         {"archive_fetch": 1, "backup": 1, "data_backup": 2, "info": 8},
     ),
-    "health": ("health", one_swarm(), 13, {"backup_info": 3, "info": 3}),
+    "health": ("health", one_swarm(), 12, {"backup_info": 3, "info": 3}),
     "restore": (
         "restore",
         CASES["restore"],
-        91,
+        90,
         {
             "archive_copy": 1,
             "archive_fetch": 1,
             "backup_info": 1,
-            "command": 2,
             "gossip": 1,
             "info": 14,
+            "join_token_info": 2,
             "member": 3,
             "node": 3,
             "restore": 2,
@@ -56,16 +56,16 @@ EXPECTED = {
     "restore with data": (
         "restore",
         restore_with_data,
-        95,
+        94,
         {
             "archive_copy": 1,
             "archive_fetch": 1,
             "backup_info": 1,
-            "command": 2,
             "data_restore": 4,
             "gossip": 1,
             "hold": 2,
             "info": 13,
+            "join_token_info": 2,
             "member": 3,
             "node": 3,
             "restore": 2,
@@ -75,10 +75,10 @@ EXPECTED = {
     "recover_quorum": (
         "recover_quorum",
         CASES["recover_quorum"],
-        74,
+        73,
         {"command": 1, "gossip": 1, "info": 13, "member": 2, "node": 2, "recover": 2},
     ),
-    "restore_data": ("restore_data", CASES["restore_data"], 26, {"data_restore": 10, "data_services": 3, "info": 8}),
+    "restore_data": ("restore_data", CASES["restore_data"], 25, {"data_restore": 10, "data_services": 3, "info": 8}),
 }
 
 
@@ -91,7 +91,7 @@ class CountingRun(Run):
         super().__init__(*args)
 
     def _task(self, task, *args):
-        self.task_count += "block" not in task
+        self.task_count += task.keys().isdisjoint({"block", "ansible.builtin.import_tasks"})
         super()._task(task, *args)
 
     def _execute(self, task, name, *args):

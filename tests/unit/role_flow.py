@@ -129,7 +129,9 @@ def _flatten(tasks: list[dict[str, Any]], outer: _Context) -> Iterator[_Task]:
             yield from _block(task, context)
         elif role := task.get("ansible.builtin.include_role"):
             name = role["name"].rpartition(".")[2]
-            yield from _file(_resolve(role.get("tasks_from", "main"), context), dataclasses.replace(included, role=name))
+            yield from _file(
+                _resolve(role.get("tasks_from", "main"), context), dataclasses.replace(included, role=name)
+            )
         elif "ansible.builtin.import_tasks" in task:
             yield from _file(task["ansible.builtin.import_tasks"], context)
         elif "ansible.builtin.include_tasks" in task:

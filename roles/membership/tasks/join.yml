@@ -8,11 +8,9 @@
   when: __membership_plan.joining | length > 0
   block:
     - name: Read the join token
-      ansible.builtin.command:
-        argv: [docker, swarm, join-token, --quiet, "{{ __membership_plan.role }}"]
+      quorate.swarm.swarm_join_token_info:
+        role: "{{ __membership_plan.role }}"
       register: __membership_token
-      changed_when: false
-      check_mode: false
       no_log: true
 
     - name: Join, and replace the former node

@@ -6,13 +6,11 @@
 #   swarm_may_be_held  optional: false if the swarm is known to have no held tasks
 # A failed join does not stop the other hosts. __swarm_joined holds each result for the report.
 - name: "Read the join token for a {{ swarm_role }}"
-  ansible.builtin.command:
-    argv: [docker, swarm, join-token, --quiet, "{{ swarm_role }}"]
+  quorate.swarm.swarm_join_token_info:
+    role: "{{ swarm_role }}"
   register: __swarm_token
   delegate_to: "{{ swarm_through.host }}"
   run_once: true
-  changed_when: false
-  check_mode: false
   no_log: true
   ignore_unreachable: true
   failed_when: false # without a token, the module refuses and says so
@@ -22,7 +20,7 @@
   quorate.swarm.swarm_member:
     state: "{{ swarm_role }}"
     cluster_id: "{{ swarm_through.cluster_id }}"
-    join_token: "{{ (__swarm_own_token | default(__swarm_token)).stdout | default('') }}"
+    join_token: "{{ (__swarm_own_token | default(__swarm_token)).join_token | default('') }}"
     remote_addresses: ["{{ swarm_through.address }}"]
     advertise_address: "{{ __swarm_step.address }}"
     listen_address: "{{ __swarm_listen | default('', true) }}"

@@ -64,18 +64,6 @@ def wait_for(call: Call) -> Json:
     return {"changed": False, "elapsed": 0}
 
 
-def docker(call: Call, words: list[str]) -> tuple[int, str]:
-    call.require_manager()
-    if words[:2] == ["swarm", "join-token"]:
-        token = f"SWMTKN-1-{words[-1]}-{call.host['cluster']}"
-        if "--quiet" in words:
-            return 0, f"{token}\n"
-        return 0, f"To add a node, run:\n\n    docker swarm join --token {token} {call.host['address']}:2377\n"
-    if words[:2] == ["swarm", "unlock-key"]:
-        return 0, call.world.key(call.name) + "\n"
-    raise Failed(f"docker {words}: the simulation does not know it")
-
-
 def systemctl(call: Call, words: list[str]) -> tuple[int, str]:
     if call.host.get("without_systemd"):
         raise Failed("systemctl: command not found")
@@ -96,7 +84,6 @@ def age(call: Call, words: list[str]) -> tuple[int, str]:
 PROGRAMS: dict[str, Callable[[Call, list[str]], tuple[int, str]]] = {
     "age": age,
     "apt-get": lambda call, words: (0, ""),
-    "docker": docker,
     "systemctl": systemctl,
     "systemd-analyze": lambda call, words: (0, ""),
 }

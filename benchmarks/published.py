@@ -81,11 +81,21 @@ CLAIMS = (
     Claim("Application stall, 1 GB on ext4", "data_stall", "backup_data", "^1000 MB on ext4", headline=SCALE_DOWN),
     Claim("`backup_data`, 1 GB", "data_time", "backup_data", "^backup of 1000 MB", headline=SCRIPT),
     Claim(
+        "`backup_data`, 100,000 files",
+        "data_small_files",
+        "backup_data",
+        "^time, 100,000 ",
+        cause="it first copies every file while the service is paused, and also archives the raft state",
+        headline="`restic backup` of the live volume",
+    ),
+    Claim("Application stall, 100,000 files", "data_small_files", "backup_data", "^stall, 100,000 "),
+    Claim(
         "`restore_data`, 1 GB",
         "data_time",
         "restore_data",
         "^restore of 1000 MB",
-        cause="checking, downloading, stopping and swapping are separate calls, a cost that does not grow with the data",
+        cause="it watches the new tasks until they have run for 10 s, and checks, downloads, stops and swaps in separate "
+        "calls; none of this grows with the data",
         headline=SCRIPT,
     ),
     Claim("Second data backup, size", "data_increment", "the second backup"),
@@ -117,6 +127,8 @@ METHODS = {
     "data_stall": "Longest gap between SQLite commits with the method `pause`; XFS has reflinks. Baseline: scale to 0, "
     "`tar czf`, scale up.",
     "data_time": "An idle database on one node, with a new repository on the controller. Baseline: restic scripts.",
+    "data_small_files": "Files of 1 kB beside a busy SQLite database, with the method `pause` and no reflinks. Baseline: "
+    "`restic backup` of the live volume, which pauses nothing.",
     "data_increment": "The database has grown by 1 %. Baseline: the first backup.",
     "data_growth": "Files of 1 kB. Baseline: a tenth of them.",
     "data_memory": "Peak of the module with 100,000 files, without restic. Baseline: a tenth of them.",

@@ -168,9 +168,3 @@ def replaces_tasks(wanted: Json, now: Json) -> bool:
         path.startswith(("TaskTemplate", "EndpointSpec")) and not path.startswith("TaskTemplate.Placement")
         for path in differences(wanted, now)
     )
-
-
-def is_restarted(spec: Json, state: str) -> bool:
-    """Whether the restart policy of a service replaces a task that has ended in this state."""
-    condition = (spec["TaskTemplate"].get("RestartPolicy") or {}).get("Condition") or "any"
-    return condition == "any" or (condition == "on-failure" and state != "complete")

@@ -15,7 +15,14 @@ import typing as t
 from ...engine.client import Engine
 from ...engine.model import Json, Node, Task, subnets_of
 from ...engine.placement import REPLACED
-from ...engine.running_tasks import PROBATION, desired_count, is_on_probation, running_tasks, with_true_counts
+from ...engine.running_tasks import (
+    PROBATION,
+    completed_count,
+    desired_count,
+    is_on_probation,
+    running_tasks,
+    with_true_counts,
+)
 from ...errors import QuorumLost, TimedOut, Unsettled
 from ...host.listening import listening_ports
 from ...module import Host
@@ -102,12 +109,16 @@ def await_services(engine: Engine, service_ids: t.Collection[str], ended: t.Coll
         services = Services(engine, engine.nodes())
         steady = [task for task in services.running if task.id not in ended and not is_on_probation(task)]
         counts = collections.Counter(task.service_id for task in steady)
+        awaited = [service for service in services.listed if service["ID"] in service_ids]
+        for service in awaited:
+            history = (task for task in services.tasks if task.service_id == service["ID"])
+            counts[service["ID"]] += completed_count(service["Spec"], history)
         if time.monotonic() - started >= _UNSCHEDULABLE:
             counts.update(task.service_id for task in services.tasks if _is_unschedulable(task))
-        return all(counts[each["ID"]] >= desired_count(each) for each in services.listed if each["ID"] in service_ids)
+        return all(counts[each["ID"]] >= desired_count(each) for each in awaited)
 
     with contextlib.suppress(TimedOut):
-        wait_for(is_decided, bool, attempted="", timeout=timeout, sleep=1, tolerate=(Unsettled, QuorumLost))
+        wait_for(is_decided, bool, attempted="", timeout=timeout, sleep=0.5, tolerate=(Unsettled, QuorumLost))
 
 
 def _is_unschedulable(task: Task) -> bool:

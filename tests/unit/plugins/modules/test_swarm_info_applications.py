@@ -131,6 +131,12 @@ def test_only_a_new_task_is_watched(swarm: Swarm, since: int, seconds: int) -> N
     assert swarm.waited() == seconds
 
 
+def test_a_task_that_has_completed_for_good_ends_the_wait(swarm: Swarm) -> None:
+    swarm.service["Spec"]["TaskTemplate"]["RestartPolicy"] = {"Condition": "on-failure"}
+    swarm.add(5, 2, state="complete", desired="shutdown")
+    assert swarm.waited() == 0
+
+
 def test_a_task_without_a_node_is_given_up_early(swarm: Swarm) -> None:
     swarm.add(30, 30, node="", state="pending", error="no suitable node")
     assert swarm.waited() == 20

@@ -56,7 +56,7 @@ class VerificationStore:
         self._restic.run(["backup", "--quiet", "--force", "--tag", ",".join(tags), "--", _FILE], directory=directory)
         if older:
             with contextlib.suppress(SwarmError):  # append-only, or locked. Only the newest record is ever read
-                self._restic.run_once(["forget", "--quiet", *(each["id"] for each in older)])
+                self._restic.forget([each["id"] for each in older], prune=False, wait=False)
 
 
 def _serial(snapshot: t.Mapping[str, t.Any]) -> int:

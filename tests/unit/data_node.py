@@ -17,6 +17,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.data import trees, w
 from ansible_collections.quorate.swarm.plugins.module_utils.data.docker_command import DockerCommand
 from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import DataRepository
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed
+from ansible_collections.quorate.swarm.plugins.module_utils.host import mounts as mount_table
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.data.download import Downloader
 from ansible_collections.quorate.swarm.plugins.modules import swarm_data_restore, swarm_storage_info
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_info
@@ -98,7 +99,7 @@ class DataNode:
             }
         )
         monkeypatch.setattr(workspace, "LOCK", self.folder / "lock")
-        monkeypatch.setattr(trees, "mount_points", lambda: {Path("/"): "ext4", **self.mounts})
+        monkeypatch.setattr(mount_table, "mount_points", lambda: {Path("/"): "ext4", **self.mounts})
         monkeypatch.setattr(trees, "flush", lambda path: None)
         monkeypatch.setattr(os, "fsync", lambda descriptor: None)
         monkeypatch.setattr(Path, "rename", lambda source, target: self._rename(source, Path(target)))

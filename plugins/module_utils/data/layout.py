@@ -19,6 +19,7 @@ from pathlib import Path
 from ..engine.model import Json
 from ..engine.storage import LocalData, bound_path, is_network_file_system
 from ..errors import CopyFailed
+from ..host import mounts as mount_table
 from . import trees
 from .locations import Location, Volumes
 from .staging import Staging
@@ -68,7 +69,7 @@ class Layout:
         self._approaches = {path for location in locations for path in _approach(location)}
         self._mounts = {
             path: kind
-            for path, kind in trees.mount_points().items()
+            for path, kind in mount_table.mount_points().items()
             if not self._sources.isdisjoint(path.parents) and os.path.lexists(path)  # a later mount may hide it
         }
         self._holes: dict[Path, set[Path]] = collections.defaultdict(set)

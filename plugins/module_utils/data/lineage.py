@@ -19,8 +19,8 @@ import typing as t
 from pathlib import Path
 
 from ..engine.storage import LocalData
+from ..host import mounts as mount_table
 from ..host.disk import replace_file
-from . import trees
 from .locations import Location, Volumes
 
 _VERSION = 1
@@ -85,7 +85,7 @@ def replace_record(file: Path, content: bytes | None) -> None:
 def _mount_of(location: Location) -> str:
     if location.is_in_data_root:
         return ""
-    mounts = trees.mount_points()
+    mounts = mount_table.mount_points()
     return str(next((each for each in (location.path, *location.path.parents) if each in mounts), ""))
 
 
@@ -108,7 +108,7 @@ def _current(root: Path, location: Location) -> Lineage | None:
 
 def _valid(files: t.Iterable[Path]) -> list[Lineage]:
     """Of the records of one path, that of the innermost file system that is mounted."""
-    mounts = trees.mount_points()
+    mounts = mount_table.mount_points()
     records = [each for each in map(_read, sorted(files)) if each and (not each.mount or Path(each.mount) in mounts)]
     return list({each.data: each for each in sorted(records, key=lambda each: len(each.mount))}.values())
 

@@ -14,13 +14,13 @@ import typing as t
 from pathlib import Path
 
 from ..errors import CopyFailed
+from ..host import mounts as mount_table
 from .programs import output_of, running
 
 #: Begins the names of our own entries in a directory that is a mount point.
 OWN_PREFIX = ".quorate-swarm-"
 #: Seconds for reading the metadata of a tree, or for flushing a file system.
 _PATIENCE = 3600
-_MOUNTS = Path("/proc/self/mountinfo")
 #: The end of a name of aside_suffix(), with the number that a name gets if it is taken.
 _SET_ASIDE = re.compile(r"\.before-restore-\d{8}T\d{6}Z(\.\d+)?$")
 
@@ -86,30 +86,20 @@ def remove_directories(path: Path) -> None:
     path.rmdir()
 
 
-def mount_points() -> dict[Path, str]:
-    """The type of the file system at each mount point, including bind mounts (proc_pid_mountinfo(5))."""
-    found = {}
-    for line in _MOUNTS.read_bytes().splitlines():
-        fields = line.split(b" ")
-        path = re.sub(rb"\\([0-7]{3})", lambda match: bytes([int(match[1], 8)]), fields[4])
-        found[Path(os.fsdecode(path))] = os.fsdecode(fields[fields.index(b"-", 6) + 1])
-    return found
-
-
 def is_mount_point(path: Path) -> bool:
     """Whether a path cannot be renamed because something is mounted on it."""
-    return path in mount_points()
+    return path in mount_table.mount_points()
 
 
 def can_rename(one: Path, other: Path) -> bool:
     """Whether entries can be renamed from one directory into the other. Neither needs to exist yet."""
-    mounts = mount_points()
+    points = mount_table.mount_points()
 
     def file_system(directory: Path) -> tuple[Path | None, int]:
         real = Path(os.path.realpath(directory))
         upwards = (real, *real.parents)
         existing = next(path for path in upwards if path.exists())
-        return next((path for path in upwards if path in mounts), None), existing.stat().st_dev
+        return next((path for path in upwards if path in points), None), existing.stat().st_dev
 
     return file_system(one) == file_system(other)
 

@@ -31,17 +31,23 @@ class _Mount:
     parent: str
     source: Extent
     point: Path
+    file_system: str = ""  #: its type
 
 
 def is_within(path: Path, tree: Path) -> bool:
     return path.parts[: len(tree.parts)] == tree.parts
 
 
+def mount_points() -> dict[Path, str]:
+    """The type of the file system at each mount point, including bind mounts."""
+    return {mount.point: mount.file_system for mount in _read_table()}
+
+
 class Mounts:
     """The mounts of this host when the object was made (proc_pid_mountinfo(5)). Paths must have no symbolic links."""
 
     def __init__(self) -> None:
-        self._all = [_parse(line) for line in MOUNT_TABLE.read_bytes().splitlines()]
+        self._all = _read_table()
         known = {mount.id for mount in self._all}
         self._children: dict[tuple[str, Path], _Mount] = {}
         self._points_below: dict[Path, list[Path]] = collections.defaultdict(list)
@@ -64,9 +70,15 @@ class Mounts:
         return Extent(mount.source.device, mount.source.path / path.relative_to(mount.point))
 
 
+def _read_table() -> list[_Mount]:
+    return [_parse(line) for line in MOUNT_TABLE.read_bytes().splitlines()]
+
+
 def _parse(line: bytes) -> _Mount:
-    own, parent, device, root, point = map(_unescaped, line.split(b" ")[:5])
-    return _Mount(own, parent, Extent(device, Path(root)), Path(point))
+    fields = line.split(b" ")
+    own, parent, device, root, point = map(_unescaped, fields[:5])
+    file_system = _unescaped(fields[fields.index(b"-", 6) + 1])  # a hyphen ends the optional fields
+    return _Mount(own, parent, Extent(device, Path(root)), Path(point), file_system)
 
 
 def _unescaped(field: bytes) -> str:

@@ -16,6 +16,7 @@ from ...data.lineage import read_lineage, write_lineage
 from ...data.locations import Location, Volumes, containers_using, is_started, obstacle_of
 from ...data.lock import exclusive
 from ...errors import Refused
+from ...host import mounts as mount_table
 from ...host.disk import sync_directory
 from ...module import Host
 from ...results.data_restore import AdoptResult
@@ -73,7 +74,7 @@ def _require_movable(volumes: Volumes, old: Location, new: Location) -> None:
         return
     source, target = volumes.directory(old.data.source), volumes.directory(new.data.source)
     directories = {Path(os.path.realpath(each.parent)) for each in (source, target)}
-    for mount in trees.mount_points():
+    for mount in mount_table.mount_points():
         if not directories.isdisjoint((mount, *mount.parents)):
             remedy = f"Mount it in {target.parent} instead, move any other files of the volume there, and run again"
             raise Refused(f"rename {old}", f"a file system is mounted on {mount}", remedy)

@@ -8,7 +8,6 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
-from ...data import trees
 from ...data.docker_command import DockerCommand
 from ...data.leftover import Leftover
 from ...data.lineage import read_lineages
@@ -16,6 +15,7 @@ from ...data.locations import Location, Volumes
 from ...data.workspace import remove_leftovers
 from ...engine.storage import LocalData
 from ...errors import Refused
+from ...host import mounts as mount_table
 from ...host.critical import uninterrupted
 from ...module import Host
 from ...results.data_restore import DataRestoreResult, StagedData
@@ -90,7 +90,7 @@ def _search(host: Host, volumes: Volumes) -> list[Leftover]:
                 location = volumes.locate(data)
                 locations[location.data] = location
     paths = {each.path for each in locations.values()}
-    for path in trees.mount_points():
+    for path in mount_table.mount_points():
         if not paths.isdisjoint(path.parents):
             mount = LocalData("bind mount", str(path))
             locations.setdefault(mount, Location(mount, path))

@@ -9,12 +9,12 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.data import trees
 from ansible_collections.quorate.swarm.plugins.module_utils.data.lineage import (
     read_lineage,
     read_lineages,
     write_lineage,
 )
+from ansible_collections.quorate.swarm.plugins.module_utils.host import mounts as mount_table
 from ansible_collections.quorate.swarm.tests.unit import fake_volumes
 from ansible_collections.quorate.swarm.tests.unit.fake_volumes import VolumeEngine
 
@@ -48,7 +48,7 @@ def test_only_a_restore_notes_what_it_has_replaced(volumes, given):
 
 def test_a_path_whose_disk_is_not_mounted_has_other_data(volumes, monkeypatch):
     mounts = {Path("/"): "ext4", Path("/srv"): "xfs"}
-    monkeypatch.setattr(trees, "mount_points", lambda: mounts)
+    monkeypatch.setattr(mount_table, "mount_points", lambda: mounts)
     location = volumes.locate({"kind": "bind mount", "source": "/srv/db"})
     write_lineage(volumes, location, "real")
     del mounts[Path("/srv")]

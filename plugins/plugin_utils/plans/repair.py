@@ -1,11 +1,10 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Repair the damaged nodes of a swarm from their own disks or from each other, and bring all nodes back."""
+"""The phases of repairing damaged nodes from their own disks or from each other. The package repair has their parts."""
 
 from __future__ import annotations
 
-import dataclasses
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
@@ -14,24 +13,25 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.repair impor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining, node_changes
-from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.node_changes import NodeRef
-from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.steps import JoinStep
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.successor_data import is_parked
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.repair import RepairOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import shared_volumes, workloads_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import workloads_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import (
-    JoinEndpoint,
     describe_states,
-    split_reason,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import fencing, parking
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage import moved_in_outage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import report_rejoins
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import Baseline
-from ansible_collections.quorate.swarm.plugins.plugin_utils.repair import description, rescue
+from ansible_collections.quorate.swarm.plugins.plugin_utils.repair import (
+    description,
+    outcomes,
+    second_manager,
+    selection,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.choice import (
     ATTEMPTED,
     UNCHANGED,
@@ -39,76 +39,22 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.choice import
     Choice,
     Diagnoses,
     choose,
-    progress,
-    swarm_of,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.diagnosing import (
-    diagnoses_in,
     has_wrong_clock,
     swarms_of_keys,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.model import (
+    DiagnosisPlan,
+    HostOptions,
+    RepairPlan,
+    RepairReport,
+    RepairStats,
+    Rescue,
 )
 
 PLANNER = Planner()
 _RECOVER = "Bring the other managers back, or run: ansible-playbook quorate.swarm.recover_quorum"
-
-
-@dataclasses.dataclass(frozen=True)
-class HostOptions:
-    """The options of swarm_repair that depend on the host. Only the inventory's managers are given unlock keys."""
-
-    keys_of: str
-    advertise_address: str
-    listen_address: str
-    data_path_address: str
-
-
-@dataclasses.dataclass(kw_only=True)
-class DiagnosisPlan(Plan):
-    hosts: dict[str, HostOptions]
-
-
-@dataclasses.dataclass(frozen=True)
-class Rescue:
-    node_id: str  #: of the damaged manager
-    shared_volumes: list[str]
-    second: str  #: the host that becomes the second manager
-    promote: str  #: its node ID if it is a worker
-    joining: dict[str, JoinStep]  #: otherwise
-    through: JoinEndpoint
-
-
-@dataclasses.dataclass(kw_only=True)
-class RepairPlan(Plan):
-    choice: Choice
-    issuer: str = ""  #: the manager that issues the workers' certificates
-    requests: list[dict[str, str]] = dataclasses.field(default_factory=list)  #: for swarm_worker_identity
-    fenced: list[str] = dataclasses.field(default_factory=list)  #: node IDs of the managers that are dropped
-    stop: dict[str, int] = dataclasses.field(default_factory=dict)  #: seconds until each starts by itself; 0 for never
-    rescue: Rescue | None = None
-    temporary_managers: list[NodeRef] = dataclasses.field(default_factory=list)  #: demoted at the end
-    demotes_on: str = ""  #: the manager that demotes them
-    tidy: list[str] = dataclasses.field(default_factory=list)  #: hosts with leftovers of an interrupted run
-    home: str = ""  #: a manager of the swarm once it is repaired
-    replicates: bool = False  #: whether there is a rescue, the end of one, or a rejoin
-    holds_tasks: bool = False  #: whether the repair of the members may bring the quorum back
-    address_warnings: list[str] = dataclasses.field(default_factory=list)  #: repeated in the report
-    acts: bool = False  #: whether there is work, outside check mode
-
-
-@dataclasses.dataclass(frozen=True)
-class RepairStats:
-    """The statistic quorate_repair."""
-
-    good: bool
-    cluster_id: str
-    repaired: list[str]
-    lost_entries: int
-    parked: list[str]
-
-
-@dataclasses.dataclass(kw_only=True)
-class RepairReport(Plan):
-    stats: RepairStats
 
 
 @PLANNER.phase(required=["__repair_info"])
@@ -125,7 +71,7 @@ def begin(play: Play) -> DiagnosisPlan:
 @PLANNER.phase(required=["__repair_info", "__repair_diagnosis", "__repair_archives"])
 def select(play: Play) -> RepairPlan:
     """Choose the repair, so that its checks can run before the plan is shown."""
-    cluster_id, diagnoses = _damaged_swarm(play)
+    cluster_id, diagnoses = selection.damaged_swarm(play.infos, play.outcomes("diagnosis", RepairResult))
     _require_clocks(play, diagnoses)
     try:
         choice = choose(cluster_id, play.infos, diagnoses)
@@ -135,7 +81,7 @@ def select(play: Play) -> RepairPlan:
             choice=Choice(cluster_id), lines=list(description.damage_lines(diagnoses)), failures=[str(error)]
         )
     result = RepairPlan(choice=choice, tidy=[host for host, found in diagnoses.items() if found.unfinished])
-    result.home = choice.alone or _best_manager(choice, diagnoses)
+    result.home = choice.alone or selection.best_manager(choice, diagnoses)
     result.requests = [
         {"name": host, **vars(request)} for host in choice.workers if (request := diagnoses[host].identity_request)
     ]
@@ -157,28 +103,6 @@ def _remaining_option(play: Play, cluster_id: str, diagnoses: Diagnoses) -> str:
     return description.remaining_option(next(iter(answering), "HOST"), description.newest_archive(play, cluster_id))
 
 
-def _diagnoses(play: Play) -> Diagnoses:
-    outcomes = play.outcomes("diagnosis", RepairResult)
-    failed = [f"{host}: {outcome.cause}" for host, outcome in outcomes.items() if outcome.failed]
-    if failed:
-        raise Refused("diagnose every host", ". ".join(failed), UNCHANGED)
-    return diagnoses_in(outcomes)
-
-
-def _damaged_swarm(play: Play) -> tuple[str, Diagnoses]:
-    """The swarm that needs a repair, or else the first one, and the diagnoses of its hosts."""
-    if problem := split_reason(play.infos):
-        raise Refused(ATTEMPTED, problem)
-    diagnoses = _diagnoses(play)
-    swarms = {host: swarm_of(host, play.infos, diagnoses) for host in diagnoses}
-    damaged = sorted({swarms[host] for host, found in diagnoses.items() if found.damage or found.unfinished})
-    if len(damaged) > 1:
-        named = "; ".join(", ".join(host for host in swarms if swarms[host] == cluster) for cluster in damaged)
-        raise Refused(ATTEMPTED, f"{len(damaged)} swarms are damaged ({named})", "Repair one at a time, with --limit")
-    cluster_id = next(iter([*damaged, *sorted(set(swarms.values()))]), "")
-    return cluster_id, {host: found for host, found in diagnoses.items() if swarms[host] == cluster_id}
-
-
 def _require_clocks(play: Play, diagnoses: Diagnoses) -> None:
     """A wrong clock makes a good certificate look expired, and a new one useless."""
     if any(damage.kind == "certificate" for found in diagnoses.values() for damage in found.damage):
@@ -190,33 +114,26 @@ def _require_clocks(play: Play, diagnoses: Diagnoses) -> None:
             raise Refused(ATTEMPTED, cause, "Correct the clocks, and run again")
 
 
-def _best_manager(choice: Choice, diagnoses: Diagnoses) -> str:
-    """A manager that keeps its node ID and has a whole store, if there is one."""
-    managers = [host for host, found in diagnoses.items() if found.role == "manager" and host not in choice.rejoin]
-    if choice.through and (choice.through in managers or not managers):
-        return choice.through
-    return max(managers, key=lambda host: progress(diagnoses[host]))
-
-
 @PLANNER.phase(
     required=["__repair_info", "__repair_diagnosis", "__repair_archives", "__repair_identified", "__repair_preview"],
     ignored=["__swarm_later"],
 )
 def plan(play: Play) -> RepairPlan:
     """Show the damage, the repair and the loss."""
-    result, diagnoses = select(play), _damaged_swarm(play)[1]
+    result = select(play)
+    dummy, diagnoses = selection.damaged_swarm(play.infos, play.outcomes("diagnosis", RepairResult))
     choice = result.choice
     result.lines += [f"{host}: {info.why}" for host, info in play.infos.items() if info.is_silent]
     if choice.through:
-        _add_temporary_managers(result, play)
+        second_manager.add_temporary_managers(result, play.infos)
     result.replicates = bool(choice.rescue or choice.rejoin or result.temporary_managers)
     if not any(found.damage for found in diagnoses.values()):
         return _without_damage(result, play, diagnoses)
-    _apply_identity_refusals(result, play)
+    _apply_identity_refusals(result, play.outcome("identified", WorkerIdentities).value)
     result.holds_tasks = not (choice.through or choice.alone or choice.stays_leaderless)
     result.lines += [*description.damage_lines(diagnoses), *description.action_lines(choice, diagnoses)]
     if choice.rescue:
-        _add_rescue(result, play)
+        second_manager.add_rescue(result, play, diagnoses)
     if choice.force:
         _add_fencing(result, play, diagnoses)
     if choice.alone:
@@ -225,21 +142,6 @@ def plan(play: Play) -> RepairPlan:
     result.lines += result.address_warnings
     result.intent, result.acts = _intent(result), not play.check
     return result
-
-
-def _add_temporary_managers(result: RepairPlan, play: Play) -> None:
-    """Find the workers that an interrupted rescue has left as managers."""
-    marked = [node for node in play.infos[result.choice.through].nodes if rescue.TEMPORARY_MANAGER in node.labels]
-    marked_ids = {node.id for node in marked}
-    regular = [
-        host
-        for host, info in play.infos.items()
-        if info.state == "manager" and info.cluster_id == result.choice.cluster_id and info.node_id not in marked_ids
-    ]
-    result.demotes_on = next(iter(regular), "")
-    if regular:
-        result.temporary_managers = node_changes.node_refs(marked)
-        result.home = result.home if result.home in regular or not marked else regular[0]
 
 
 def _without_damage(result: RepairPlan, play: Play, diagnoses: Diagnoses) -> RepairPlan:
@@ -256,7 +158,8 @@ def _without_damage(result: RepairPlan, play: Play, diagnoses: Diagnoses) -> Rep
     elif silent := [host for host, info in play.infos.items() if info.is_silent and host not in _lost_hosts(play)]:
         result.failures.append(f"No damage was found, but these hosts could not be diagnosed: {', '.join(silent)}.")
     else:
-        result.lines.append(f"No damage was found on {', '.join(_diagnoses(play))}, so there is nothing to repair")
+        hosts = selection.all_diagnoses(play.outcomes("diagnosis", RepairResult))
+        result.lines.append(f"No damage was found on {', '.join(hosts)}, so there is nothing to repair")
     return result
 
 
@@ -276,49 +179,12 @@ def _has_absent_nodes(play: Play, choice: Choice, diagnoses: Diagnoses) -> bool:
     )
 
 
-def _apply_identity_refusals(result: RepairPlan, play: Play) -> None:
+def _apply_identity_refusals(result: RepairPlan, answer: WorkerIdentities | None) -> None:
     """A worker that gets no certificate joins again instead."""
-    answer = play.outcome("identified", WorkerIdentities).value
     for host, reason in answer.refused.items() if answer else ():
         result.lines.append(f"{host}: cannot get a new certificate, because {reason}")
         result.choice.workers.remove(host)
         result.choice.returning.append(host)
-
-
-def _add_rescue(result: RepairPlan, play: Play) -> None:
-    manager, infos = result.choice.rescue, play.infos
-    view, attempted = infos[manager], f"rescue {result.choice.rescue}"
-    workloads = workloads_of(play, view, infos.values())
-    possible = rescue.second_hosts(manager, infos, play.members("swarm_managers_group"), workloads)
-    if not possible:
-        raise rescue.without_second_host(manager, _diagnoses(play)[manager])
-    second = play.options_for(RepairOptions).second_host or possible[0]
-    if second not in possible:
-        raise Refused(attempted, f"{second} cannot be its second manager", f"Choose one of: {', '.join(possible)}")
-    node_changes.require_joinable(attempted, view, infos[second])
-    is_worker, joins = infos[second].state == "worker", {}
-    if is_worker:
-        result.temporary_managers += node_changes.node_refs(
-            node for node in view.nodes if node.id == infos[second].node_id
-        )
-        result.lines.append(
-            f"{second}: will be a manager during the rescue, and so will hold all secrets for that time"
-        )
-    else:
-        join = joining.plan_join(
-            play, second, view, [], rejoin=False, address=play.address_of(second), attempted=attempted
-        )
-        joins = {second: join.step}
-        result.lines.append(f"{second}: will join as a second manager, and stay one")
-    result.lines.append(f"{manager}: will keep running, and get its raft store back from {second}. No change is lost")
-    result.rescue = Rescue(
-        node_id=view.node_id,
-        shared_volumes=shared_volumes(workloads, view.node_id),
-        second=second,
-        promote=infos[second].node_id if is_worker else "",
-        joining=joins,
-        through=JoinEndpoint(manager, result.choice.cluster_id, view.raft_address),
-    )
 
 
 def _add_fencing(result: RepairPlan, play: Play, diagnoses: Diagnoses) -> None:
@@ -406,36 +272,16 @@ def repaired(play: Play) -> Plan:
     for name in ("of_workers", "of_members"):
         for host, outcome in play.outcomes(name, RepairResult).items():
             if outcome.value:
-                result.lines += _repaired_lines(host, outcome.value)
+                result.lines += outcomes.repaired_lines(host, outcome.value)
             elif host in planned.choice.workers:
                 result.lines.append(f"{host}: {outcome.cause}. It will join again if it stays away")
             elif host in planned.choice.members:
                 result.failures.append(f"{host}: {outcome.cause}.")
     if alone := play.outcome("alone", RepairResult).value:
-        result.lines += _repaired_lines(planned.choice.alone, alone)
+        result.lines += outcomes.repaired_lines(planned.choice.alone, alone)
     if planned.choice.stays_leaderless:
         result.failures.append(f"Too few managers answer in this run to form a quorum. {_RECOVER}")
     return result
-
-
-def _repaired_lines(host: str, result: RepairResult) -> t.Iterator[str]:
-    kept = f" The original is in {result.quarantine}; delete it when you no longer need it" if result.quarantine else ""
-    yield f"Repaired {host}.{kept}"
-    if result.loss:
-        yield result.loss.summary[0]
-    if result.method == "in_place" and any(damage.kind == "task_database" for damage in result.damage):
-        yield f"{host}: the engine uses the old tasks.db until it restarts, for example in quorate.swarm.maintain"
-
-
-def _final_check_failures(play: Play, planned: RepairPlan) -> t.Iterator[str]:
-    for host, outcome in play.outcomes("checked", RepairResult).items():
-        if host not in (*planned.tidy, planned.choice.rescue):  # a host that has left the play cannot skip the task
-            continue
-        if outcome.value and outcome.value.damage:
-            left = "; ".join(damage.message for damage in outcome.value.damage)
-            yield f"{host} is still damaged: {left}. Do not restart it, and run again."
-        elif outcome.cause and not (outcome.unreachable and host in _lost_hosts(play)):
-            yield f"Could not check {host} for remaining damage: {outcome.cause}. Do not restart it, and run again."
 
 
 def expected_applications(play: Play) -> Expected:
@@ -465,7 +311,8 @@ def report(play: Play) -> RepairReport:
     planned, alone = _planned(play), play.outcome("alone", RepairResult).value
     choice = planned.choice
     rejoins = report_rejoins(play, Baseline(), play.options_for(RepairOptions).lost_managers)
-    failures = [*rejoins.failures, *_final_check_failures(play, planned)]
+    checks = play.outcomes("checked", RepairResult)
+    failures = [*rejoins.failures, *outcomes.final_check_failures(planned, checks, _lost_hosts(play))]
     stats = RepairStats(
         good=not failures,
         cluster_id=choice.cluster_id,

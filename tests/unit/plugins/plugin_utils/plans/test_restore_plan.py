@@ -55,7 +55,9 @@ FRESH = {name: info(name, "inactive") for name in ("m1", "m2")}
 def play(infos: Json, *, checked: Json | None = None, **options: Any) -> Play:
     """A play on these hosts, as far as it has come with an archive, and with what swarm_restore has found."""
     read = {"manifest": MANIFEST, "error": None, "problem": None}
-    found = hosts.play(infos, said={"archive": {"m1": {"archives": [read]}}}, **{**OPTIONS, **options})
+    options = {**OPTIONS, **options}
+    earlier = {"begin": {"m1": {"host": options["host"]}}, "archive": {"m1": {"archives": [read]}}}
+    found = hosts.play(infos, said=earlier, **options)
     said: Json = {**found.said, "checked": {"m1": checked or CHECKED}}
     if found.options["host"] in infos:
         said["compare"] = {"m1": {"steps": {}, **module.compare(found).result_fields()}}
@@ -122,7 +124,8 @@ def test_no_manager_joins_one_whose_address_is_not_on_its_host() -> None:
 
 def test_a_key_that_opens_nothing_is_named_as_it_is_typed() -> None:
     archive = {"manifest": None, "error": "wrong_key", "problem": "Give the right one in unlock_keys."}
-    found = module.compare(hosts.play(FRESH, said={"archive": {"m1": {"archives": [archive]}}}, **OPTIONS))
+    earlier = {"begin": {"m1": {"host": "m1"}}, "archive": {"m1": {"archives": [archive]}}}
+    found = module.compare(hosts.play(FRESH, said=earlier, **OPTIONS))
     assert found.failures == ["Give the right one in swarm_unlock_keys."]
 
 

@@ -1,0 +1,109 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide whether an archive may be applied, from the dry run of swarm_restore and the state of the other hosts."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.results.restore import (
+    ArchivedSwarm,
+    RestoreFailure,
+    RestoreResult,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import LEADERLESS
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import fencing
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.engine_starts import running_managers
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore import description
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore.model import (
+    Restoration,
+    RestorePlan,
+)
+
+
+@dataclasses.dataclass(frozen=True)
+class RestoreChecks:
+    """The checks before a restore. The managers and workers are those of the inventory, also outside the play."""
+
+    restoration: Restoration
+    managers: HostInfos
+    workers: HostInfos
+
+    @property
+    def _infos(self) -> HostInfos:
+        return {**self.workers, **self.managers}
+
+    def add_refusal(self, restore: RestorePlan, checked: Outcome[RestoreResult]) -> None:
+        """Fail with the obstacles of all hosts, unless the module refused because an earlier run has restored the host."""
+        host, failure = self.restoration.host, checked.read_as(RestoreFailure)
+        state = failure.error_details.state
+        if self._was_restored(restore.cluster_id, state):
+            restore.tidy = state == "manager"
+            restore.lines.append(f"{host} has been restored already, and must reconnect to the other managers")
+        else:
+            restore.failures.append(checked.message or f"{host}: the host cannot be reached")
+            if failure.managers is not None:
+                swarm = checked.read_as(ArchivedSwarm)
+                if reasons := self._fence(swarm).reasons:
+                    restore.failures.append(str(_not_fenced(swarm, reasons)))
+
+    def add_restore(self, restore: RestorePlan, checked: RestoreResult, trust: list[str]) -> None:
+        """Describe the restore, with the warnings of revoked credentials. Raises Refused if another manager may be running."""
+        fence = self._fence(checked)
+        if fence.reasons:
+            raise _not_fenced(checked, fence.reasons)
+        restore.cluster_id, restore.trust = checked.cluster_id, trust
+        restore.lines += [
+            f"verified as stopped or outside this swarm: {', '.join(fence.stopped) or 'no other host'}",
+            f"declared lost: {', '.join(fence.lost) or 'none'}",
+            *(checked.point.summary if checked.point else ()),
+            *checked.impact,
+            *(restore.trust or [description.TRUST_NOTICE]),
+        ]
+        state = self._infos[self.restoration.host].state
+        restore.intent = description.intent(self.restoration, checked, state, self.workers)
+
+    def _was_restored(self, cluster_id: str, state: str | None) -> bool:
+        """Whether an earlier run has restored a host that was locked, or has no quorum yet.
+
+        Such a host lacks its quorum only while it waits for a newly joined manager, which the archive does not list.
+        """
+        host, infos, manifest = self.restoration.host, self._infos, self.restoration.archive.manifest
+        if manifest is None or self.restoration.options.replace_state or infos[host].cluster_id != cluster_id:
+            return False
+        archived = {node.id for node in manifest.inventory.nodes}
+        joined = {info.node_id for other, info in infos.items() if other != host} - archived
+        return state == "manager" or (state in LEADERLESS and not joined.isdisjoint(infos[host].known_managers))
+
+    def _fence(self, checked: ArchivedSwarm) -> fencing.Fence:
+        """Check that every other manager is verified as stopped, or declared lost."""
+        options, host, workers = self.restoration.options, self.restoration.host, self.workers
+        # A worker of the inventory may still run as a manager.
+        running = {other: workers[other] for other in running_managers(workers, checked.cluster_id)}
+        for other, info in workers.items():  # or start as one at any time, through its socket
+            if info.facts.engine.active_units and info.state_directory.role == "manager":
+                running[other] = info
+        # At another address, the archived manager was another host, unless its state is on this disk.
+        is_other = checked.moved_from is not None and self._infos[host].node_id != checked.node_id
+        # No other manager can run at the address that this one moves to.
+        elsewhere = [each for each in checked.managers if each.id == checked.node_id or each.address != checked.address]
+        return fencing.fence_plan(
+            {**running, **self.managers},
+            target=host,
+            cluster_id=checked.cluster_id,
+            node_id="" if is_other else checked.node_id,
+            managers=[fencing.KnownNode(manager.id, manager.hostname, manager.address) for manager in elsewhere],
+            peers={peer.address: peer.state for peer in checked.peers},
+            lost=options.lost_managers,
+            variable="restore_lost_managers",
+        )
+
+
+def _not_fenced(swarm: ArchivedSwarm, reasons: t.Sequence[str]) -> Refused:
+    cause = "another manager may be alive, which would cause a split brain and lose writes"
+    return Refused(f"restore swarm {swarm.cluster_id}", ". ".join([cause, *reasons]), "Nothing was changed")

@@ -1,0 +1,91 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Compare the hosts, and a swarm that already runs, with the archive."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.results.history import HistoryResult
+from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest import Manifest
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.manager_addresses import kind_of, recorded_address
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import LEADERLESS
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore.model import (
+    Comparison,
+    Restoration,
+)
+
+#: Fields of a service that a restore changes itself, to keep tasks on their nodes.
+_PLACEMENT_FIELDS = ("constraints", "platforms", "force_update", "order")
+#: The labels that mark a temporary placement, which changes the update settings too.
+_OWN_LABELS = "labels.quorate.swarm."
+
+
+def add_host_state(
+    comparison: Comparison,
+    restoration: Restoration,
+    manifest: Manifest,
+    info: HostInfo,
+    *,
+    inventory_address: str,
+    needs_confirmation: bool,
+) -> None:
+    """Decide what is left to do if the host already is the archived manager."""
+    host, options, cluster = restoration.host, restoration.options, manifest.cluster.id
+    is_same = info.cluster_id == cluster and (options.move_address or info.node_id == manifest.node.id)
+    if info.state == "manager" and is_same:
+        comparison.lines.append(
+            f"{host} belongs to this swarm or has been restored already, so the archive will NOT be applied. To replace the "
+            "current state with it, add -e restore_replace_state=true"
+        )
+        comparison.verify, comparison.tidy = False, True
+        comparison.failures += _address_failures(host, info, inventory_address)
+    comparison.unlock = info.state == "locked" and is_same
+    is_running = info.cluster_id == cluster and info.state in ("manager", *LEADERLESS)
+    comparison.preview = is_running and needs_confirmation
+    comparison.check_point = comparison.preview and info.state == "manager" and bool(options.at)
+    if comparison.unlock and needs_confirmation:  # the checks that follow depend on its state once it is unlocked
+        comparison.lines.append(f"Will unlock {host}, if a key matches")
+        comparison.intent = (
+            f"{host} is a locked manager of this swarm, and will be unlocked. Its state will be kept, unless it has no "
+            "quorum and equals the archive. Then the run will bring the other nodes back, and may rotate the unlock key. "
+            "For the full plan, run quorate.swarm.unlock first."
+        )
+
+
+def _address_failures(host: str, info: HostInfo, inventory_address: str) -> list[str]:
+    """No manager may join one that runs with another host's address."""
+    address = recorded_address(info)
+    if info.facts.addresses is None or kind_of(info, address, inventory_address) != "none":
+        return []
+    return [
+        f"{host} runs this swarm with the raft address {address}, which does not lead to it. Run "
+        "quorate.swarm.move_manager first, or replace its state with -e restore_replace_state=true."
+    ]
+
+
+def lost_nodes(infos: HostInfos, manifest: Manifest, successors: t.Mapping[str, list[str]]) -> list[str]:
+    """The archived nodes that no host is any more, and whose successor or namesake is in no swarm."""
+    fresh = {host: info for host, info in infos.items() if info.state == "inactive"}
+    names = {info.hostname for info in fresh.values()}
+    replaced = {node_id for host in fresh for node_id in successors.get(host, ())}
+    replaced.update(node.id for node in manifest.inventory.nodes if node.hostname in names)
+    return sorted(replaced.difference(info.node_id for info in infos.values()))
+
+
+def differences(history: HistoryResult) -> list[str]:
+    """Name the objects that have changed since a point in time, apart from what a restore changes itself."""
+    return [
+        f"{event.kind[:-1]} {event.name}"
+        for event in history.events
+        if event.action != "update" or not _is_placement(event.changes or ())
+    ]
+
+
+def _is_placement(fields: t.Collection[str]) -> bool:
+    """Whether a restore may have changed these fields of a service itself."""
+    is_temporary = any(field.startswith(_OWN_LABELS) for field in fields)
+    own = (*_PLACEMENT_FIELDS, _OWN_LABELS, "update.") if is_temporary else _PLACEMENT_FIELDS
+    return all(field.startswith(own) for field in fields)

@@ -1,0 +1,107 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the phases of a restore decide."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import OMIT_NONE
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage
+from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import (
+    ArchiveInfo,
+    ReachedPoint,
+)
+from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settings import NetworkSettings
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_settings import NodeSettings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.lost_swarm import (
+    DataPlan,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.restore import RestoreOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json, Plan
+
+#: Stands for the ID of a swarm where all keys of the escrow are tried.
+ANY = "any"
+
+
+@dataclasses.dataclass(frozen=True)
+class Restoration:
+    """Which archive is restored on which host, and how."""
+
+    host: str
+    archive: ArchiveInfo
+    archive_name: str  #: as the operator named it, with "latest" resolved
+    options: RestoreOptions
+
+
+@dataclasses.dataclass(kw_only=True)
+class LostSwarms(Plan):
+    swarms: list[str]  #: the cluster IDs that a recovery point may have; empty for any
+
+
+@dataclasses.dataclass(kw_only=True)
+class RestoreRequest(Plan):
+    """The validated options, as the tasks need them."""
+
+    host: str
+    level: t.Literal["manifest", "raft"] = "manifest"  #: how deeply the archive is read
+    keys_of: str = ""  #: the swarm whose escrowed keys are tried for that
+    read_specs: bool = False  #: whether the plan needs the specs of the archive's nodes and services
+    expect: list[Json]  #: swarm_expect
+    tries: int  #: how often the expectations are polled
+    lost_swarms: list[str]  #: the cluster IDs that latest may refer to
+    network: NetworkSettings  #: what the inventory gives the host
+    recovery_point: str = ""  #: its ID
+    storage: list[HostStorage] = dataclasses.field(default_factory=list)  #: what the hosts have now
+
+
+@dataclasses.dataclass(kw_only=True)
+class Comparison(Plan):
+    """How the host relates to the archive."""
+
+    cluster_id: str = ANY  #: of the archive
+    verify: bool = True  #: false if the host already runs the archived swarm
+    unlock: bool = False  #: whether the host is locked, and an earlier run may have restored it
+    tidy: bool = False  #: whether to clean up after an earlier run
+    preview: bool = False  #: whether the plan needs to know what bringing the other nodes back would change
+    check_point: bool = False  #: whether to compare the running swarm with restore_at before a plan that ends the run
+    successors: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: the nodes that each host replaces
+    hostnames: dict[str, str] = dataclasses.field(default_factory=dict)  #: their new host names, by node ID
+    merged: dict[str, NodeSettings] = dataclasses.field(default_factory=dict)  #: for hosts that replace several
+    lost_nodes: list[str] = dataclasses.field(default_factory=list)  #: IDs of the nodes that cannot come back
+    data: DataPlan = dataclasses.field(default_factory=DataPlan)
+    storage: list[HostStorage] = dataclasses.field(default_factory=list)  #: what the hosts will have with that data
+
+
+@dataclasses.dataclass(kw_only=True)
+class RestorePlan(Plan):
+    cluster_id: str
+    through: str  #: the manager that the other nodes join; empty if check mode leaves it unrestored
+    restore: bool = False  #: whether the archive is applied now
+    restore_data: bool = False  #: whether data is restored before that
+    tidy: bool  #: whether to clean up after an earlier run
+    check_point: bool = False  #: whether to compare the running swarm with restore_at
+    rotate: dict[str, str | None]  #: the fingerprint of the unlock key to replace, by cluster ID
+    trust: list[str] = dataclasses.field(default_factory=list)  #: warnings of revoked credentials, for the report
+
+
+@dataclasses.dataclass(frozen=True)
+class RestoreStats:
+    """The statistic quorate_restore."""
+
+    good: bool
+    parked: list[str]
+    restored: bool
+    cluster_id: str
+    host: str
+    archive: str
+    point: ReachedPoint | None = dataclasses.field(default=None, metadata=OMIT_NONE)
+    recovery_point: str | None = dataclasses.field(default=None, metadata=OMIT_NONE)
+
+
+@dataclasses.dataclass(kw_only=True)
+class RestoreReport(Plan):
+    stats: RestoreStats | None = None
+    rotate: bool  #: whether the unlock key is rotated next

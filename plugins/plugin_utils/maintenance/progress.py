@@ -16,13 +16,12 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.model im
     MaintainPlan,
     RehearsalPlan,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.maintain import MaintainOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 
 
 @dataclasses.dataclass(frozen=True)
 class FailedTask:
-    """The fields of C(ansible_failed_task) that identify the task."""
+    """The fields of ansible_failed_task that identify the task."""
 
     name: object = None
     action: object = None
@@ -79,10 +78,9 @@ class NodeProgress:
         return dict(sorted(seconds.items()))
 
 
-def is_out_of_time(play: Play) -> bool:
-    """Whether maintain_minutes have passed."""
-    elapsed = play.now - moment(play.required("plan", MaintainPlan).run)
-    return 0 < play.options_for(MaintainOptions).minutes * 60 <= elapsed
+def is_out_of_time(decided: MaintainPlan, minutes: float, now: float) -> bool:
+    """Whether the minutes that the run may take have passed; 0 is no limit."""
+    return 0 < minutes * 60 <= now - moment(decided.run)
 
 
 def backups(play: Play) -> list[SwarmBackup]:

@@ -83,12 +83,13 @@ def plan(play: Play) -> BackupPlan:
 
 
 def _choices(play: Play) -> list[Choice]:
-    return [choose(swarm, play) for swarm in swarms_of(_managers(play))]
+    managers = _managers(play.infos, play.options_for(BackupOptions).cluster_id)
+    return [choose(swarm, play) for swarm in swarms_of(managers)]
 
 
-def _managers(play: Play) -> HostInfos:
+def _managers(infos: HostInfos, wanted: str) -> HostInfos:
     """The possible managers of the play, or only those of backup_cluster_id."""
-    infos, wanted = possible_managers(play.infos), play.options_for(BackupOptions).cluster_id
+    infos = possible_managers(infos)
     if not wanted:
         return infos
     for swarm in swarms_of(infos):
@@ -121,7 +122,7 @@ add_application_check(PLANNER, expected_applications, required=["__backup_info",
 )
 def report(play: Play) -> BackupReport:
     """Report the backup and the copies of each swarm, and the hosts to which a retry can be limited."""
-    infos, choices = _managers(play), _choices(play)
+    infos, choices = _managers(play.infos, play.options_for(BackupOptions).cluster_id), _choices(play)
     swarms = [choice.swarm for choice in choices]
     outcomes = _outcomes(play)
     backups = {host: outcome.value for host, outcome in outcomes.items() if outcome.value}
@@ -137,12 +138,12 @@ def report(play: Play) -> BackupReport:
             continue
         entry = swarm_backup(swarm, backup, copies[backup.archive])
         result.swarms.append(entry)
-        result.metrics += _metrics(play, backup, copies[backup.archive])
+        result.metrics += _metrics(play.site.swarm_metrics_directory, backup, copies[backup.archive])
         if not entry.good:
             result.failures.append(line)
     result.lines += retention_notes(_other_series(play, backups))
     result.retry += [host for host, problem in strays(infos, swarms).items() if problem]
-    result.failures += _unusable_named_hosts(play, swarms)
+    result.failures += _unusable_named_hosts(play.options_for(BackupOptions).hosts, play.infos, swarms)
     if any(choice.method == "cold" for choice in choices):  # else the verdict is that of an earlier role
         checked = play.outcome("applications", ApplicationsPlan).value
         result.failures += checked.failures if checked else []
@@ -171,10 +172,10 @@ def _outcomes(play: Play) -> dict[str, Outcome[BackupResult]]:
     return outcomes
 
 
-def _unusable_named_hosts(play: Play, swarms: t.Sequence[Swarm]) -> t.Iterator[str]:
-    for host in play.options_for(BackupOptions).hosts:
+def _unusable_named_hosts(named: t.Sequence[str], infos: HostInfos, swarms: t.Sequence[Swarm]) -> t.Iterator[str]:
+    for host in named:
         if not any(host in swarm.infos for swarm in swarms):
-            why = play.infos[host].why if host in play.infos else "it is not a manager of this play"
+            why = infos[host].why if host in infos else "it is not a manager of this play"
             yield f"host {host}: FAILED: it was named, but {why}"
 
 
@@ -198,8 +199,8 @@ def _copy_problems(copies: t.Sequence[CopyResult]) -> str:
     return " ".join(copy.problem for copy in copies if copy.problem)
 
 
-def _metrics(play: Play, backup: BackupResult, copies: t.Sequence[CopyResult]) -> t.Iterator[MetricsFile]:
-    if backup.manifest and play.site.swarm_metrics_directory:
+def _metrics(directory: str, backup: BackupResult, copies: t.Sequence[CopyResult]) -> t.Iterator[MetricsFile]:
+    if backup.manifest and directory:
         yield backup_metrics(
             cluster_id=backup.manifest.cluster.id,
             created=backup.manifest.created,

@@ -36,6 +36,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics impor
     data_run_metrics,
     point_metrics,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Scope
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import (
@@ -117,17 +119,17 @@ class BackupDataStats:
     swarms: list[PointStats]
 
 
-def _swarms(play: Play, run: Run) -> list[Swarm]:
+def _swarms(infos: HostInfos, run: Run) -> list[Swarm]:
     """The swarms of the play. A running restore of data is a problem of its swarm."""
     swarms = []
-    for swarm in swarms_of(play.infos):
+    for swarm in swarms_of(infos):
         refusal = overlap(run, swarm.infos, "back up data")
         swarms.append(dataclasses.replace(swarm, problem=str(refusal)) if refusal else swarm)
     return swarms
 
 
 def _new_points(play: Play, run: Run, began: float) -> list[NewPoint]:
-    swarms = (swarm for swarm in _swarms(play, run) if swarm.host and not swarm.problem)
+    swarms = (swarm for swarm in _swarms(play.infos, run) if swarm.host and not swarm.problem)
     return [NewPoint(play, swarm, moment_text(began)) for swarm in swarms]
 
 
@@ -260,7 +262,7 @@ def report(play: Play) -> BackupDataReport:
             summary.lines.append(f"swarm {point.cluster_id}: no data is selected")
         else:
             stats.append(_report_point(play, point, summary))
-    swarms = _swarms(play, planned.run)
+    swarms = _swarms(play.infos, planned.run)
     for swarm in (each for each in swarms if each.problem or not each.host):
         summary.failures.append(f"swarm {swarm.cluster_id}: FAILED: {swarm.problem}")
         stats.append(PointStats(swarm.cluster_id, "", complete=False))
@@ -273,15 +275,17 @@ def report(play: Play) -> BackupDataReport:
     summary.failures += checked.failures if checked else []
     summary.stats = BackupDataStats(not summary.failures, stats)
     if play.site.swarm_metrics_directory and not play.check:
-        summary.metrics = list(_metrics(play, stats))
+        summary.metrics = list(_metrics(play.outcomes("stored", StoredPoint), play.now, stats))
     return summary
 
 
-def _metrics(play: Play, stats: t.Iterable[PointStats]) -> t.Iterator[MetricsFile]:
-    stored = (outcome.value for outcome in play.outcomes("stored", StoredPoint).values())
+def _metrics(
+    outcomes: t.Mapping[str, Outcome[StoredPoint]], now: float, stats: t.Iterable[PointStats]
+) -> t.Iterator[MetricsFile]:
+    stored = (outcome.value for outcome in outcomes.values())
     points = {each.point.cluster_id: each.point for each in stored if each}
     for swarm in stats:
-        yield data_run_metrics(swarm.cluster_id, swarm.complete, play.now)
+        yield data_run_metrics(swarm.cluster_id, swarm.complete, now)
         if swarm.complete:
             yield point_metrics(points[swarm.cluster_id], swarm.size, swarm.paused)
 

@@ -31,7 +31,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import swar
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.bootstrap import BootstrapOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import HostVariables, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import quorum_line
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import (
@@ -95,11 +95,15 @@ def plan(play: Play) -> BootstrapPlan:
         joining.require_configuration(f"create a swarm on {first}", infos[first])
         lines.append(f"{first} will create a swarm at {selection.addresses[first]}")
     joins, join_details = _plan_joins(play, hosts, selection.managers, first)
-    wanted = {host: _desired_node(play, host, is_manager=host in selection.managers) for host in hosts}
+    zone_label = play.site.swarm_zone_label
+    wanted = {
+        host: _desired_node(host, play.inventory(host), zone_label, is_manager=host in selection.managers)
+        for host in hosts
+    }
     workloads = workloads_of(play, infos[first], infos.values())
     lines += [f"{host} will join as a {role}" for role, steps in joins.items() for host in steps]
     lines += [_describe_update(update) for update in _node_updates(infos[first], infos, wanted)]
-    lines += [*join_details, *_impact_lines(play, workloads, wanted)]
+    lines += [*join_details, *_impact_lines(play.infos, workloads, wanted)]
     network = joining.inventory_network(play, first, selection.addresses[first])
     return BootstrapPlan(
         lines=lines or ["The swarm already matches the inventory"],
@@ -207,11 +211,10 @@ def _plan_joins(
     return {"manager": manager_joins, "worker": worker_joins}, lines
 
 
-def _desired_node(play: Play, host: str, *, is_manager: bool) -> DesiredNode:
-    variables = play.inventory(host)
+def _desired_node(host: str, variables: HostVariables, zone_label: str, *, is_manager: bool) -> DesiredNode:
     labels = decode(dict[str, t.Any], variables.swarm_labels or {}, f"swarm_labels of {host}")
-    if play.site.swarm_zone_label and variables.swarm_zone:
-        labels[play.site.swarm_zone_label] = variables.swarm_zone
+    if zone_label and variables.swarm_zone:
+        labels[zone_label] = variables.swarm_zone
     availability = None if variables.swarm_availability is None else str(variables.swarm_availability)
     return DesiredNode("manager" if is_manager else None, availability, labels)
 
@@ -244,15 +247,15 @@ def _describe_update(update: NodeUpdate) -> str:
     return f"{update.name}: {', '.join(parts)}"
 
 
-def _impact_lines(play: Play, workloads: Workloads, wanted: t.Mapping[str, DesiredNode]) -> list[str]:
+def _impact_lines(infos: HostInfos, workloads: Workloads, wanted: t.Mapping[str, DesiredNode]) -> list[str]:
     """What drains, promotions and new labels will do to tasks. Raises Refused if one would leave its data behind."""
     if not workloads.services:
         return []
     before = {place.node.id: place for place in workloads.places}
     after = dict(before)
     for host, desired in wanted.items():
-        node_id = play.infos[host].node_id or host
-        place = before.get(node_id) or _new_place(host, play.infos[host], like=workloads.places[0])
+        node_id = infos[host].node_id or host
+        place = before.get(node_id) or _new_place(host, infos[host], like=workloads.places[0])
         after[node_id] = _changed_place(place, desired)
     future = dataclasses.replace(workloads, places=list(after.values()))
     lines = []

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
+import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import BackupInfo
@@ -18,6 +19,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copy_outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.results import CopyResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.copy_archive import CopyArchiveOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Scope
 
@@ -43,7 +45,8 @@ def plan(play: Play) -> CopyPlan:
     copies = copy_plan(play)
     if not copies:
         raise Refused(_ATTEMPTED, "no destination is configured", "Set swarm_copies")
-    archives, targets = _archives(play), " and ".join(copy.target for copy in copies)
+    archives = _archives(play.outcomes("info", BackupInfo), play.site.swarm_backup_directory)
+    targets = " and ".join(copy.target for copy in copies)
     lines = [f"Will copy {archive} from {host} to {targets}" for host, archive in archives.items()]
     return CopyPlan(lines=lines, steps=archives, copies=copies)
 
@@ -51,7 +54,7 @@ def plan(play: Play) -> CopyPlan:
 @PLANNER.phase(required=["__copy_archive_info", "swarm_copies_taken", "swarm_copies_made"])
 def report(play: Play) -> CopyReport:
     """Report the outcome of each copy."""
-    return _report(play, _archives(play))
+    return _report(play, _archives(play.outcomes("info", BackupInfo), play.site.swarm_backup_directory))
 
 
 @PLANNER.phase(scope=Scope.DELEGATING_HOST)
@@ -70,15 +73,15 @@ def delegated_report(play: Play) -> CopyReport:
     return result
 
 
-def _archives(play: Play) -> dict[str, str]:
+def _archives(listings: t.Mapping[str, Outcome[BackupInfo]], directory: str) -> dict[str, str]:
     """Return the path of each host's archive. Raises Refused if one is missing or damaged."""
     paths = {}
-    for host, outcome in play.outcomes("info", BackupInfo).items():
+    for host, outcome in listings.items():
         if outcome.value is None:
             raise Refused(_ATTEMPTED, f"{host}: {outcome.cause}")
         if not outcome.value.archives:
             remedy = "Run quorate.swarm.backup first, or set swarm_backup_directory or copy_archive_archive"
-            raise Refused(_ATTEMPTED, f"no archive was found in {play.site.swarm_backup_directory} on {host}", remedy)
+            raise Refused(_ATTEMPTED, f"no archive was found in {directory} on {host}", remedy)
         archive = outcome.value.archives[0]
         if not archive.good:
             raise Refused(_ATTEMPTED, archive.problem or "", "Select another archive with copy_archive_archive")

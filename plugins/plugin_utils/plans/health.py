@@ -43,6 +43,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.settling impo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.notices import Notice, merged_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.health import HealthOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Scope
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import LEADERLESS, Swarm, strays, swarms_of
@@ -126,7 +127,7 @@ def _possible_managers(infos: HostInfos) -> list[str]:
 )
 def judge(play: Play) -> HealthResult:
     """Run the checks on every swarm."""
-    troubles, archives = _troubles(play), _archives_by_cluster(play)
+    troubles, archives = _troubles(play), _archives_by_cluster(play.outcomes("archives", BackupInfo))
     swarms = _swarms(troubles)
     results = [
         assess(
@@ -185,10 +186,12 @@ def _swarms(troubles: Troubles) -> list[Swarm]:
     return [swarms[cluster_id] for cluster_id in sorted(swarms)]
 
 
-def _archives_by_cluster(play: Play) -> collections.defaultdict[str | None, list[ArchiveInfo]]:
+def _archives_by_cluster(
+    listings: t.Mapping[str, Outcome[BackupInfo]],
+) -> collections.defaultdict[str | None, list[ArchiveInfo]]:
     """Group the archives of all hosts. Those without a readable manifest have the key None."""
     archives: collections.defaultdict[str | None, list[ArchiveInfo]] = collections.defaultdict(list)
-    for outcome in play.outcomes("archives", BackupInfo).values():
+    for outcome in listings.values():
         for archive in listed_archives(outcome):
             archives[archive.manifest.cluster.id if archive.manifest else None].append(archive)
     return archives

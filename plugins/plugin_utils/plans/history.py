@@ -19,6 +19,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.history impo
     HistoryEvent,
     HistoryResult,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.history import HistoryOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import NO_ANSWER, Plan, Play
@@ -53,23 +54,22 @@ def plan(play: Play) -> HistoryPlan:
     """Choose one manager per swarm, or one host for the archive."""
     responding = [host for host in play.hosts if not play.infos[host].is_silent]
     if play.site.swarm_archive:
-        return _choose_archive_reader(play, responding)
-    return _choose_log_readers(play, responding)
+        return _choose_archive_reader(play.infos, play.site.swarm_archive_on, responding)
+    return _choose_log_readers(play.infos, responding)
 
 
-def _choose_archive_reader(play: Play, responding: list[str]) -> HistoryPlan:
+def _choose_archive_reader(infos: HostInfos, archive_host: str | None, responding: list[str]) -> HistoryPlan:
     if not responding:
-        raise Refused(_ATTEMPTED, f"no host can read the archive ({describe_states(play.infos)})")
-    archive_host = play.site.swarm_archive_on
+        raise Refused(_ATTEMPTED, f"no host can read the archive ({describe_states(infos)})")
     reader = archive_host if archive_host in responding else responding[0]
-    cluster_ids = [swarm.cluster_id for swarm in swarms_of(play.infos)]
+    cluster_ids = [swarm.cluster_id for swarm in swarms_of(infos)]
     return HistoryPlan(steps={reader: _ANY_SWARM}, swarms={reader: cluster_ids}, unread=[])
 
 
-def _choose_log_readers(play: Play, responding: list[str]) -> HistoryPlan:
+def _choose_log_readers(infos: HostInfos, responding: list[str]) -> HistoryPlan:
     decided = HistoryPlan(swarms={}, unread=[])
-    for swarm in swarms_of(play.infos):
-        with_log = (host for host in responding if host in swarm.infos and play.infos[host].state_directory.raft)
+    for swarm in swarms_of(infos):
+        with_log = (host for host in responding if host in swarm.infos and infos[host].state_directory.raft)
         reader = swarm.host or next(with_log, None)
         if reader:
             decided.steps[reader] = swarm.cluster_id
@@ -79,7 +79,7 @@ def _choose_log_readers(play: Play, responding: list[str]) -> HistoryPlan:
                 f"swarm {swarm.cluster_id}: no host can read its log ({describe_states(swarm.infos)})"
             )
     if not decided.steps:
-        raise Refused(_ATTEMPTED, f"no manager can read its log ({describe_states(play.infos)})", "Set swarm_archive")
+        raise Refused(_ATTEMPTED, f"no manager can read its log ({describe_states(infos)})", "Set swarm_archive")
     return decided
 
 

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
+import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
@@ -39,6 +40,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.progress
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.scheduler import SwarmScheduler
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.work import describe_work, require_work
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.maintain import MaintainOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Scope
 
@@ -96,9 +98,10 @@ def rehearse(play: Play) -> RehearsalPlan:
 )
 def proceed(play: Play) -> RoundPlan:
     """Allow the next round in the swarms in which nothing has failed, unless the time is up."""
-    if is_out_of_time(play):
+    decided = play.required("plan", MaintainPlan)
+    if is_out_of_time(decided, play.options_for(MaintainOptions).minutes, play.now):
         return RoundPlan(hosts=[])
-    steps, stopped = play.required("plan", MaintainPlan).nodes, set(backup_problems(play))
+    steps, stopped = decided.nodes, set(backup_problems(play))
     for host, step in steps.items():
         progress = NodeProgress(play, host)
         if progress.has_started and not progress.has_succeeded:
@@ -189,7 +192,8 @@ def report(play: Play) -> MaintainReport:
     """Report the outcome for each node, and fail if anything failed or was skipped."""
     decided, options = play.required("plan", MaintainPlan), play.options_for(MaintainOptions)
     nodes = {node.id: node for info in play.host_infos("now").values() for node in info.nodes}
-    out_of_service = {node.id for node in nodes.values() if Absence.of(node.labels)} - _cleaned_up(play)
+    cleaned_up = _cleaned_up(play.outcomes("rest", object))
+    out_of_service = {node.id for node in nodes.values() if Absence.of(node.labels)} - cleaned_up
     result, waiting = MaintainReport(), []
     for host, step in decided.nodes.items():
         progress = NodeProgress(play, host)
@@ -207,9 +211,9 @@ def report(play: Play) -> MaintainReport:
         else:
             waiting.append(host)
     if waiting:
-        reason = (
-            f", because {options.minutes} minutes have passed. Run again to continue" if is_out_of_time(play) else ""
-        )
+        reason = ""
+        if is_out_of_time(decided, options.minutes, play.now):
+            reason = f", because {options.minutes} minutes have passed. Run again to continue"
         result.lines.append(f"not started: {', '.join(waiting)}{reason}")
     result.failures += [*decided.left_out, *backup_problems(play).values(), *_broken_at_the_end(play, decided)]
     result.rebalance = options.rebalance and bool(decided.nodes) and not waiting and not play.check
@@ -226,9 +230,9 @@ def _broken_at_the_end(play: Play, decided: MaintainPlan) -> list[str]:
     return [text for cluster_id, texts in checked.broken.items() if cluster_id not in stopped for text in texts]
 
 
-def _cleaned_up(play: Play) -> set[str]:
+def _cleaned_up(outcomes: t.Mapping[str, Outcome[object]]) -> set[str]:
     """The IDs of the abandoned nodes that were returned to service."""
-    attempts = (item for outcome in play.outcomes("rest", object).values() for item in outcome.items)
+    attempts = (item for outcome in outcomes.values() for item in outcome.items)
     return {attempt.loop_item(AbandonedNode).id for attempt in attempts if not attempt.cause}
 
 

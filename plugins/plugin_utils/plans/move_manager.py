@@ -105,7 +105,7 @@ def choose(play: Play) -> SelectionPlan:
     infos, named = play.latest("swarm_managers_group"), _named_hosts(play)
     result = SelectionPlan()
     for host in named or [host for host in _participants(play) if _needs_move(play, host)]:
-        if _moves_alone(play, host) and single_manager_move.is_needed(play, host):
+        if _moves_alone(play.latest("swarm_managers_group"), host) and single_manager_move.is_needed(play, host):
             result.alone[host] = single_manager_move.LoneMove.of(play, host, infos[host])
         elif next_step(play, host).is_needed:
             result.moves.append(host)
@@ -251,16 +251,15 @@ def _needs_move(play: Play, host: str) -> bool:
         node_changes.former_nodes(info, view.nodes, has_moved=True) for view in infos.values()
     ):
         return True  # it has left, and not joined again
-    if _moves_alone(play, host) and single_manager_move.is_needed(play, host):
+    if _moves_alone(play.latest("swarm_managers_group"), host) and single_manager_move.is_needed(play, host):
         return True
     return bool(temporary_address(info) or info.state_directory.rejoin) or lacks_raft_address(
         info, play.address_of(host)
     )
 
 
-def _moves_alone(play: Play, host: str) -> bool:
+def _moves_alone(infos: HostInfos, host: str) -> bool:
     """Whether a host is the only manager of its swarm. It is not if the swarm was restored elsewhere."""
-    infos = play.latest("swarm_managers_group")
     return single_manager_move.is_only_manager(infos[host]) and not _other_manager(infos, host)
 
 

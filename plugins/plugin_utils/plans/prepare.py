@@ -11,6 +11,7 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.results.requirements import RequirementsResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import described
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import names_directory
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.swarm import SwarmOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
@@ -37,7 +38,9 @@ class CrashOutput:
 def plan(play: Play) -> PreparePlan:
     """Give each host the optional programs that the configured copies and data backups need there."""
     decided = PreparePlan(steps={host: [] for host in play.hosts})
-    for host, program in sorted({*_programs_of_copies(play), *_programs_of_data(play)}):
+    managers, workers = play.members("swarm_managers_group"), play.members("swarm_workers_group")
+    programs = {*_programs_of_copies(play.site, managers), *_programs_of_data(play.site, [*managers, *workers])}
+    for host, program in sorted(programs):
         if program == "rclone":
             decided.lines.append(
                 "The controller needs rclone for the directory of swarm_data_repository; it will not be checked"
@@ -50,10 +53,9 @@ def plan(play: Play) -> PreparePlan:
     return decided
 
 
-def _programs_of_copies(play: Play) -> t.Iterator[tuple[str, str]]:
+def _programs_of_copies(site: SwarmOptions, managers: list[str]) -> t.Iterator[tuple[str, str]]:
     """Pairs of a host and a program that it runs to make or fetch a copy. Any manager may hold the archive."""
-    managers = play.members("swarm_managers_group")
-    entries = [*play.site.swarm_copies, play.site.swarm_archive_restic]
+    entries = [*site.swarm_copies, site.swarm_archive_restic]
     for copy in (described(entry) for entry in entries if entry and isinstance(entry, dict)):
         if copy.get("recipients"):
             yield from ((host, "age") for host in managers)
@@ -62,13 +64,12 @@ def _programs_of_copies(play: Play) -> t.Iterator[tuple[str, str]]:
             yield from ((host, "restic") for host in hosts)
 
 
-def _programs_of_data(play: Play) -> t.Iterator[tuple[str, str]]:
+def _programs_of_data(site: SwarmOptions, nodes: list[str]) -> t.Iterator[tuple[str, str]]:
     """Pairs of a host and a program that it runs to back up or restore data. A task may move to any node."""
-    if not play.site.swarm_data_repository:
+    if not site.swarm_data_repository:
         return
-    nodes = [*play.members("swarm_managers_group"), *play.members("swarm_workers_group")]
     yield from ((host, "restic") for host in ("localhost", *nodes))
-    if names_directory(play.site.swarm_data_repository):
+    if names_directory(site.swarm_data_repository):
         yield "localhost", "rclone"
 
 

@@ -220,7 +220,8 @@ def plan(play: Play) -> RecoveryPlan:
         return recovery
     _add_survivor(recovery, infos)
     recovery.network = joining.inventory_network(play, recovery.survivor, play.address_of(recovery.survivor))
-    _add_fencing(recovery, play, infos)
+    lost = play.options_for(RecoverQuorumOptions).lost_managers
+    _add_fencing(recovery, infos, lost, play.site.swarm_dead_man_timeout)
     if not play.check:
         recovery.through = recovery.force_on = recovery.survivor
         recovery.finish = sorted({*recovery.finish, *recovery.stop})
@@ -288,7 +289,7 @@ def _add_survivor(recovery: RecoveryPlan, infos: HostInfos) -> None:
     recovery.lines += [f"{host} has survived, with raft entries up to {raft.commit_index}" for host, raft in ranking]
 
 
-def _add_fencing(recovery: RecoveryPlan, play: Play, infos: HostInfos) -> None:
+def _add_fencing(recovery: RecoveryPlan, infos: HostInfos, lost: list[str], dead_man_timeout: int | None) -> None:
     """Plan to stop the other survivors. Refuse if any further manager may be running."""
     survivor = infos[recovery.survivor]
     fence = fencing.fence_plan(
@@ -297,7 +298,7 @@ def _add_fencing(recovery: RecoveryPlan, play: Play, infos: HostInfos) -> None:
         cluster_id=recovery.cluster_id,
         node_id=survivor.node_id,
         managers=[fencing.KnownNode(node_id, "", address) for node_id, address in survivor.known_managers.items()],
-        lost=play.options_for(RecoverQuorumOptions).lost_managers,
+        lost=lost,
         variable="recover_quorum_lost_managers",
         may_stop=True,
     )
@@ -307,7 +308,7 @@ def _add_fencing(recovery: RecoveryPlan, play: Play, infos: HostInfos) -> None:
     recovery.stop, recovery.lost, recovery.fenced = fence.running, fence.lost, list(survivor.known_managers)
     recovery.skip_start = [host for host in recovery.skip_start if host not in fence.running]
     recovery.lines += [f"{host}: no manager of this swarm runs there" for host in fence.stopped]
-    recovery.restart_after = fencing.restart_after(play.site.swarm_dead_man_timeout)
+    recovery.restart_after = fencing.restart_after(dead_man_timeout)
 
 
 def _require_startable(infos: HostInfos, hosts: t.Iterable[str]) -> None:

@@ -62,7 +62,7 @@ def plan(play: Play) -> RejoinPlan:
     """Decide how the host rejoins, and through which manager."""
     options = play.options_for(RejoinManagerOptions)
     target, attempted = options.host, f"rejoin {options.host}"
-    info = _require_host(play, target)
+    info = _require_host(play.infos, target)
     swarm = _find_swarm(play.infos, target)
     own = next((node for node in swarm.view.nodes if node.id == info.node_id), None)
     _refuse_copied_state(play.infos, target, own)
@@ -79,7 +79,7 @@ def plan(play: Play) -> RejoinPlan:
             raise refusal
     if rejoins:
         node_changes.require_joinable(attempted, swarm.view, info)
-    address = _advertise_address(play, target, swarm, replaced)
+    address = _advertise_address(play.infos[target], play.address_of(target), target, swarm, replaced)
     join = joining.plan_join(play, target, swarm.view, replaced, rejoin=rejoins, address=address, attempted=attempted)
     describe = _describe_rejoin if rejoins else _describe_cleanup
     lines, intent = describe(target, info, swarm, replaced)
@@ -136,10 +136,10 @@ def report(play: Play) -> Plan:
     return Plan(failures=[f"Could not rejoin {target}: {cause or 'the other managers cannot reach it'}. {outcome}"])
 
 
-def _require_host(play: Play, target: str) -> HostInfo:
-    if target not in play.infos:
+def _require_host(infos: HostInfos, target: str) -> HostInfo:
+    if target not in infos:
         raise _refused(target, "it is not a host of this play", "Set rejoin_manager_host to a manager in the inventory")
-    info = play.infos[target]
+    info = infos[target]
     if info.is_silent:
         remedy = (
             f"Repair the host. If it is permanently lost, run quorate.swarm.remove_node with remove_node_node={target}"
@@ -190,11 +190,10 @@ def _is_at(info: HostInfo, node: Node) -> bool:
     return not node.places.isdisjoint(info.aliases | info.own_addresses)
 
 
-def _advertise_address(play: Play, target: str, swarm: Swarm, replaced: list[Node]) -> str:
+def _advertise_address(info: HostInfo, inventory_address: str, target: str, swarm: Swarm, replaced: list[Node]) -> str:
     """The address to advertise: that of the inventory; none if the host remembers one; else one that its nodes had."""
-    info = play.infos[target]
-    if play.address_of(target) or joining.previous_network(info, swarm.cluster_id).advertise_address:
-        return play.address_of(target)
+    if inventory_address or joining.previous_network(info, swarm.cluster_id).advertise_address:
+        return inventory_address
     known = [host_of(node.manager.address) for node in replaced if node.manager] + [node.address for node in replaced]
     return next((address for address in known if address in info.aliases | info.own_addresses), "")
 

@@ -26,7 +26,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.ca import Ca
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import Destination, copy_plan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.failed_results import if_returned
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.renew_trust import RenewTrustOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
@@ -63,7 +63,7 @@ class ArchivesPlan(Plan):
 def plan(play: Play) -> RenewalPlan:
     """Check that every node is available, and select the swarms to renew."""
     swarms = swarms_of(play.infos)
-    _require_all_nodes(play, swarms)
+    _require_all_nodes(play.infos, swarms)
     result = RenewalPlan(unlock_keys={}, former={})
     renewed = []
     for swarm in swarms:
@@ -97,10 +97,10 @@ def prove(play: Play) -> Plan:
     """Verify that every node certificate and both join tokens belong to the current root CA."""
     result = Plan()
     for swarm in swarms_of(play.host_infos("now")):
-        problems = "; ".join(_verification_problems(play, swarm))
+        problems = "; ".join(_verification_problems(play.outcomes("made", CaResult), swarm))
         if problems:
             result.failures.append(f"swarm {swarm.cluster_id}: {problems}. Fix this, then run again.")
-        elif _was_renewed(play, swarm):
+        elif _was_renewed(play.outcomes("made", CaResult), swarm):
             root_ca = _root_ca(swarm)
             result.lines.append(
                 f"swarm {swarm.cluster_id}: {', '.join(swarm.infos)} have certificates of the root CA "
@@ -131,7 +131,7 @@ def archives(play: Play) -> ArchivesPlan:
     for swarm in swarms_of(play.host_infos("now")):
         up_to_date = []
         for host in swarm.infos:
-            current, outdated = _classify_archives(play, host, _root_ca(swarm))
+            current, outdated = _classify_archives(play.outcome("listed", BackupInfo, host), host, _root_ca(swarm))
             up_to_date += current
             for key, paths in outdated.items():
                 result.lines.append(f"archives on {host} with the old keys, opened by {key}: {', '.join(paths)}")
@@ -150,9 +150,9 @@ def _root_ca(swarm: Swarm) -> RootCa:
     return RootCa(cluster.id, cluster.root_ca_sha256, cluster.root_ca_issued)
 
 
-def _require_all_nodes(play: Play, swarms: t.Sequence[Swarm]) -> None:
+def _require_all_nodes(infos: HostInfos, swarms: t.Sequence[Swarm]) -> None:
     problems = [problem for swarm in swarms for problem in _unavailable_nodes(swarm)]
-    problems += [f"{host}: {problem}" for host, problem in strays(play.infos, swarms).items() if problem]
+    problems += [f"{host}: {problem}" for host, problem in strays(infos, swarms).items() if problem]
     if problems or not swarms:
         raise Refused(
             _ATTEMPTED,
@@ -181,8 +181,8 @@ def _unavailable_nodes(swarm: Swarm) -> t.Iterator[str]:
             yield f"{host}: its certificate cannot be read, which requires root and python3-cryptography"
 
 
-def _verification_problems(play: Play, swarm: Swarm) -> t.Iterator[str]:
-    yield from (outcome.cause for outcome in _ca_outcomes(play, swarm) if outcome.cause)
+def _verification_problems(renewals: t.Mapping[str, Outcome[CaResult]], swarm: Swarm) -> t.Iterator[str]:
+    yield from (outcome.cause for outcome in _ca_outcomes(renewals, swarm) if outcome.cause)
     yield from _unavailable_nodes(swarm)
     cluster = swarm.view.facts.cluster
     if cluster:
@@ -195,17 +195,19 @@ def _verification_problems(play: Play, swarm: Swarm) -> t.Iterator[str]:
         yield "its join tokens do not match its root CA"
 
 
-def _ca_outcomes(play: Play, swarm: Swarm) -> list[Outcome[CaResult]]:
-    return [outcome for host, outcome in play.outcomes("made", CaResult).items() if host in swarm.infos]
+def _ca_outcomes(renewals: t.Mapping[str, Outcome[CaResult]], swarm: Swarm) -> list[Outcome[CaResult]]:
+    return [outcome for host, outcome in renewals.items() if host in swarm.infos]
 
 
-def _was_renewed(play: Play, swarm: Swarm) -> bool:
-    return any(outcome.changed for outcome in _ca_outcomes(play, swarm))
+def _was_renewed(renewals: t.Mapping[str, Outcome[CaResult]], swarm: Swarm) -> bool:
+    return any(outcome.changed for outcome in _ca_outcomes(renewals, swarm))
 
 
-def _classify_archives(play: Play, host: str, root_ca: RootCa) -> tuple[list[ArchiveInfo], dict[str, list[str]]]:
+def _classify_archives(
+    listed: Outcome[BackupInfo], host: str, root_ca: RootCa
+) -> tuple[list[ArchiveInfo], dict[str, list[str]]]:
     """Return a host's archives with the current root CA, and the paths of the swarm's others by key fingerprint."""
-    listing = if_returned(play.outcome("listed", BackupInfo, host), BackupInfo)
+    listing = if_returned(listed, BackupInfo)
     current = []
     outdated: dict[str, list[str]] = {}
     for archive in listing.archives if listing else ():
@@ -233,7 +235,7 @@ def _outdated_copies(play: Play, swarm: Swarm, up_to_date: t.Container[str]) -> 
                 for name in map(os.path.basename, listing.value.archives)
                 if cluster_of_name(name) == swarm.cluster_id
                 and name.removesuffix(ENCRYPTED) not in up_to_date
-                and (_was_renewed(play, swarm) or moment(time_of_name(name)) < rotated)
+                and (_was_renewed(play.outcomes("made", CaResult), swarm) or moment(time_of_name(name)) < rotated)
             ]
             if older:
                 yield f"copies in {target} with the old keys: {', '.join(older)}"

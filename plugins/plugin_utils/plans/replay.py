@@ -25,6 +25,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.succession import Succession
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.replay import ReplayOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import recreation
@@ -61,11 +62,10 @@ def plan(play: Play) -> RecreationPlan:
     return decided
 
 
-def _environments(decided: RecreationPlan, play: Play) -> dict[str, dict[str, str]] | None:
+def _environments(decided: RecreationPlan, outcome: Outcome[BackupInfo]) -> dict[str, dict[str, str]] | None:
     """The variables that say where each service has its data, if the point lacks them. Raises Refused."""
     if not decided.read_specs:
         return None
-    outcome = play.outcome("specs", BackupInfo, decided.host)
     archive = outcome.value.archives[0] if outcome.value else None
     if archive is None or archive.specs is None:
         cause = (archive.problem if archive else outcome.cause) or f"it could not be read on {decided.host}, see above"
@@ -90,7 +90,8 @@ def _add_data(decided: RecreationPlan, play: Play, chosen: ChosenPoint) -> None:
         return not replayed.isdisjoint(services) if services else not options.only
 
     node_ids = {host: info.node_id for host, info in infos.items() if info.node_id}
-    decided.data = DataPlan.of(play, chosen, succession, node_ids, is_wanted, environments=_environments(decided, play))
+    environments = _environments(decided, play.outcome("specs", BackupInfo, decided.host))
+    decided.data = DataPlan.of(play, chosen, succession, node_ids, is_wanted, environments=environments)
     decided.nodes = {point.hostname(key): name for key, name in succession.renamed().items()}
     for host in decided.data.hosts.keys() & node_ids.keys():
         known = decided.volumes.get(node_ids[host], [])

@@ -35,6 +35,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.unfinished_rest
     stopped_services,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.restore_data import RestoreDataOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import recreation
@@ -86,8 +87,8 @@ class RestoreDataStats:
     set_aside: dict[str, list[str]]  #: the volumes and paths with the previous data, by host
 
 
-def _selectors(play: Play) -> list[Selector]:
-    selectors = Selector.parse(play.options_for(RestoreDataOptions).restore_data, "restore_data")
+def _selectors(options: RestoreDataOptions) -> list[Selector]:
+    selectors = Selector.parse(options.restore_data, "restore_data")
     if not selectors:
         raise Refused(ATTEMPTED, "no data is named", "Add -e restore_data=service/NAME, stack/NAME or volume/NAME")
     return selectors
@@ -97,7 +98,7 @@ def _selectors(play: Play) -> list[Selector]:
 def begin(play: Play) -> Request:
     """Validate the options, refuse to overlap with another run, and choose a manager."""
     options = play.options_for(RestoreDataOptions)
-    selectors = Selector.parse(options.restore_data, "restore_data") if options.cancel else _selectors(play)
+    selectors = Selector.parse(options.restore_data, "restore_data") if options.cancel else _selectors(options)
     swarm = recreation.only_swarm(play, ATTEMPTED)
     run = this_run("restore_data", swarm.infos)
     if refusal := overlap(run, swarm.infos, ATTEMPTED):
@@ -109,8 +110,8 @@ def begin(play: Play) -> Request:
     return request
 
 
-def _unfinished(play: Play, swarm: SwarmData) -> UnfinishedRestores:
-    results = {host: outcome.value for host, outcome in play.outcomes("staged", DataRestoreResult).items()}
+def _unfinished(staged: t.Mapping[str, Outcome[DataRestoreResult]], swarm: SwarmData) -> UnfinishedRestores:
+    results = {host: outcome.value for host, outcome in staged.items()}
     return UnfinishedRestores(swarm, {host: result.staged for host, result in results.items() if result})
 
 
@@ -126,7 +127,7 @@ def plan(play: Play) -> RestoreDataPlan:
         point.nodes, swarm.swarm.infos, play.options_for(RestoreDataOptions).nodes, "restore_data_nodes"
     )
     choice, omitted_nodes = CopyChoice(point, play.site.swarm_data_from), succession.given - succession.hosts.keys()
-    selected = choice.selected(_selectors(play), omitted_nodes, ATTEMPTED)
+    selected = choice.selected(_selectors(play.options_for(RestoreDataOptions)), omitted_nodes, ATTEMPTED)
     omitted = [copy for copy in selected if copy.node_id in omitted_nodes]
     if omitted == selected:
         raise Refused(ATTEMPTED, "restore_data_nodes leaves out all selected data", "Map at least one node to a host")
@@ -142,7 +143,7 @@ def plan(play: Play) -> RestoreDataPlan:
     ]
     stopped = {step.id for step in live.services}
     unfinished = {name: found for name, each in swarm.services.items() if (found := restored_point(each.spec))}
-    if mixed := _unfinished(play, swarm).mixed_with_other_point(point.id):
+    if mixed := _unfinished(play.outcomes("staged", DataRestoreResult), swarm).mixed_with_other_point(point.id):
         cause = f"the restore of another recovery point has replaced only a part of the data of {', '.join(mixed)}"
         raise Refused(ATTEMPTED, cause, "Finish that restore first, or cancel it with restore_data_cancel=true")
     others = [name for name in unfinished if swarm.services[name].facts.id not in stopped]
@@ -266,9 +267,9 @@ def report(play: Play) -> Plan:
 def cancel(play: Play) -> CancelPlan:
     """Decide which data gets its previous content back, and where the stopped services start."""
     swarm = SwarmData(play, recreation.only_swarm(play, ATTEMPTED))
-    unfinished = _unfinished(play, swarm)
+    unfinished = _unfinished(play.outcomes("staged", DataRestoreResult), swarm)
     planned = CancelPlan(point="", services=[], names=[], outcome=unfinished.data_lines(is_done=True))
-    planned.failures = _host_failures(play, "staged")
+    planned.failures = _host_failures(play.outcomes("staged", DataRestoreResult))
     planned.failures += [
         f"Service {name} has been deployed, and uses partly restored data. Finish the restore instead of cancelling it."
         for name in unfinished.running_on_mixture()
@@ -295,20 +296,21 @@ def cancel(play: Play) -> CancelPlan:
 @PLANNER.phase(required=["__restore_data_reverted"])
 def reverted(play: Play) -> Plan:
     """Start no task while any data is half replaced."""
-    failures = _host_failures(play, "reverted")
+    failures = _host_failures(play.outcomes("reverted", DataRestoreResult))
     return Plan(failures=[*failures, "The services stay stopped."] if failures else [])
 
 
-def _host_failures(play: Play, name: str) -> list[str]:
-    outcomes = play.outcomes(name, DataRestoreResult).items()
-    return [f"{host}: {each.cause or 'the host did not answer'}." for host, each in outcomes if each.value is None]
+def _host_failures(outcomes: t.Mapping[str, Outcome[DataRestoreResult]]) -> list[str]:
+    return [
+        f"{host}: {each.cause or 'the host did not answer'}." for host, each in outcomes.items() if each.value is None
+    ]
 
 
 @PLANNER.phase(required=["__restore_data_plan", "__restore_data_discarded", "__swarm_applications"])
 def cancelled(play: Play) -> Plan:
     """Report which data is in place, and whether the services run."""
     planned = play.required("plan", CancelPlan)
-    summary = Plan(lines=list(planned.outcome), failures=_host_failures(play, "discarded"))
+    summary = Plan(lines=list(planned.outcome), failures=_host_failures(play.outcomes("discarded", DataRestoreResult)))
     for host, outcome in play.outcomes("discarded", DataRestoreResult).items():
         summary.lines += [f"{host}: {note}" for note in (outcome.value.notes if outcome.value else ())]
     if planned.names:

@@ -111,7 +111,7 @@ def change(play: Play, *, resume: bool = True) -> ChangePlan:
     for rotation in rotations_of(play):
         if rotation.problem:
             continue
-        step, description = _choose_change(play, rotation, resume=resume)
+        step, description = _choose_change(play.options_for(RotateUnlockKeyOptions), play.now, rotation, resume=resume)
         result.lines.append(f"swarm {rotation.swarm.cluster_id}: {description}")
         if step:
             result.steps[str(rotation.swarm.host)] = step
@@ -171,9 +171,11 @@ def report(play: Play) -> RotationReport:
     )
 
 
-def _choose_change(play: Play, rotation: Rotation, *, resume: bool) -> tuple[KeyChange | None, str]:
+def _choose_change(
+    options: RotateUnlockKeyOptions, now: float, rotation: Rotation, *, resume: bool
+) -> tuple[KeyChange | None, str]:
     """Return the change to a swarm's key, if any, and its description."""
-    options, current = play.options_for(RotateUnlockKeyOptions), rotation.current
+    current = rotation.current
     has_autolock = current is not None
     wants_autolock = has_autolock if options.autolock == "unchanged" else options.autolock == "enabled"
     step = KeyChange(rotation.swarm.cluster_id, wants_autolock, rotate=False, current_fingerprint=current or "")
@@ -183,7 +185,7 @@ def _choose_change(play: Play, rotation: Rotation, *, resume: bool) -> tuple[Key
         return None, "autolock will stay off"
     if resume and rotation.interrupted and not options.only:
         return None, f"will finish the interrupted rotation to the key {current}"
-    if not _is_due(rotation, options, play.now):
+    if not _is_due(rotation, options, now):
         return None, f"will keep the key {current}"
     return dataclasses.replace(step, rotate=True), f"will rotate the key {current}"
 

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
+import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.engine import EngineResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock import (
@@ -151,7 +152,8 @@ def wait(play: Play) -> WaitPlan:
 @PLANNER.phase(required=["__unlock_info", "__unlock_tried", "__unlock_waited"], ignored=["__unlock_restarted"])
 def follow_up(play: Play) -> FollowUpPlan:
     """Select the engines to restart and the managers to check, now that the wait is over."""
-    tried, waited = _unlock_statuses(play, "tried"), _unlock_statuses(play, "waited")
+    tried = _unlock_statuses(play.outcomes("tried", UnlockResult))
+    waited = _unlock_statuses(play.outcomes("waited", UnlockResult))
     may_restart = play.options_for(UnlockOptions).restart_if_stuck
     before = {swarm.cluster_id: swarm for swarm in swarms_of(play.infos)}
     hold_tasks, release_tasks = [], []
@@ -226,8 +228,8 @@ def _restart_impact(infos: HostInfos) -> list[str]:
 
 def _host_statuses(play: Play) -> dict[str, HostStatus]:
     statuses = {host: _initial_status(info) for host, info in play.infos.items()}
-    statuses.update(_unlock_statuses(play, "tried"))
-    statuses.update(_unlock_statuses(play, "waited"))
+    statuses.update(_unlock_statuses(play.outcomes("tried", UnlockResult)))
+    statuses.update(_unlock_statuses(play.outcomes("waited", UnlockResult)))
     for host, restart in play.outcomes("restarted", EngineResult).items():
         statuses[host] = dataclasses.replace(
             statuses[host],
@@ -243,8 +245,8 @@ def _initial_status(info: HostInfo) -> HostStatus:
     return HostStatus(state=info.state, description=info.why, error=info.cause, quorum=quorum)
 
 
-def _unlock_statuses(play: Play, name: str) -> dict[str, HostStatus]:
-    return {host: _status_after_unlock(outcome) for host, outcome in play.outcomes(name, UnlockResult).items()}
+def _unlock_statuses(outcomes: t.Mapping[str, Outcome[UnlockResult]]) -> dict[str, HostStatus]:
+    return {host: _status_after_unlock(outcome) for host, outcome in outcomes.items()}
 
 
 def _status_after_unlock(outcome: Outcome[UnlockResult]) -> HostStatus:

@@ -118,7 +118,7 @@ def plan(play: Play) -> VerifyPlan:
         if host not in play.outcomes("listed", ArchiveListing):  # it skipped the listing: an archive is named
             steps[host] = [play.site.swarm_archive]
         elif not listing.skipped:  # otherwise the role does not run on this host
-            steps[host] = _select(play, host, listing)
+            steps[host] = _select(play.options_for(VerifyBackupOptions), play.site.swarm_archive_on, host, listing)
     return VerifyPlan(steps=steps)
 
 
@@ -137,7 +137,9 @@ def _plan_points(play: Play, points: PointVerification) -> VerifyPlan:
     return VerifyPlan(steps={host: list(points.archives) for host in play.hosts}, data=points.steps())
 
 
-def _select(play: Play, host: str, outcome: Outcome[ArchiveListing]) -> list[str]:
+def _select(
+    options: VerifyBackupOptions, archive_on: str | None, host: str, outcome: Outcome[ArchiveListing]
+) -> list[str]:
     """Return the newest archives of each swarm. Raises Refused if there are none."""
     listing = outcome.value
     if listing is None:
@@ -145,10 +147,10 @@ def _select(play: Play, host: str, outcome: Outcome[ArchiveListing]) -> list[str
     by_swarm: dict[str, list[str]] = {}
     for path, original_name in newest_first(listing.archives, listing.renamed).items():
         by_swarm.setdefault(cluster_of_name(original_name), []).append(path)
-    limit = play.options_for(VerifyBackupOptions).newest or None
+    limit = options.newest or None
     selected = [path for archives in by_swarm.values() for path in archives[:limit]]
     if not selected:
-        cause = f"no archive was found in {listing.place} on {play.site.swarm_archive_on or host}"
+        cause = f"no archive was found in {listing.place} on {archive_on or host}"
         raise Refused("verify archives", cause, "Set swarm_backup_directory, swarm_archive_on or swarm_archive")
     return selected
 
@@ -163,7 +165,8 @@ def host_keys(play: Play) -> KeysPlan:
 @PLANNER.phase(required=["__verify_backup_points", "__verify_backup_found", "__verify_backup_tried"])
 def report(play: Play) -> VerifyReport:
     """Report which archives are good, and what each test restore produced."""
-    level, results = play.options_for(VerifyBackupOptions).level, list(_verifications(play))
+    level = play.options_for(VerifyBackupOptions).level
+    results = list(_verifications(play.outcomes("found", BackupInfo)))
     points = _point_verification(play)
     if points:
         results = [dataclasses.replace(each, path=points.archives[each.path]) for each in results]
@@ -196,8 +199,8 @@ def _with_data(summary: VerifyReport, stats: VerifyStats, points: PointVerificat
     )
 
 
-def _verifications(play: Play) -> t.Iterator[Verification]:
-    for host, outcome in play.outcomes("found", BackupInfo).items():
+def _verifications(found: t.Mapping[str, Outcome[BackupInfo]]) -> t.Iterator[Verification]:
+    for host, outcome in found.items():
         for item in outcome.items:
             info = item.value.archives[0] if item.value else None
             yield Verification(host, item.loop_item(str), info.problem if info else item.message, info)

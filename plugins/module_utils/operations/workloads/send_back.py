@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Move tasks back to the nodes that have their data. No volume is touched.
 
-The temporary placement is recorded on the service (place.py), so a later run can finish the work.
+The temporary placement is recorded on the service (placer.py), so a later run can finish the work.
 """
 
 from __future__ import annotations

@@ -14,7 +14,7 @@ from interpreter import Run
 from simulated.call import Failed
 from simulated_modules import MODULES
 from simulated_swarm import Json
-from test_plans import Site
+from test_plans import Site, only_manager
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import bring_nodes_back, drain_managers
 
@@ -90,9 +90,9 @@ def test_health_without_a_remedy_ignores_the_remedy_of_an_earlier_run_in_the_pla
     assert (failures("restart"), failures("none")) == (["broken earlier"], [])
 
 
-@pytest.mark.parametrize("operation", ["restore", "recover_quorum"])
+@pytest.mark.parametrize("operation", ["restore", "recover_quorum", "move_manager"])
 def test_a_recovery_fails_if_the_held_tasks_cannot_be_released(site: Site, operation: str, monkeypatch) -> None:
-    case, hold = CASES[operation](site), MODULES["swarm_hold"]
+    case, hold = {**CASES, "move_manager": only_manager}[operation](site), MODULES["swarm_hold"]
 
     def fail_to_release(call):
         if call.options["after_outage"] and call.options["state"] == "absent":

@@ -32,6 +32,14 @@ class PlannerCall:
 
 
 @dataclasses.dataclass(frozen=True)
+class IgnoredFailure:
+    role: str
+    result: str
+    is_read_by_task: bool
+    later_calls: list[PlannerCall]
+
+
+@dataclasses.dataclass(frozen=True)
 class _Context:
     role: str
     file: str = ""
@@ -55,6 +63,11 @@ class _Task:
         """The conditions on which the names are defined. A skipped set_fact sets nothing."""
         return self.context.runs_if if "ansible.builtin.set_fact" in self.content else self.context.included_if
 
+    @functools.cached_property
+    def text(self) -> str:
+        """All of the task that may have templates."""
+        return f"{self.content} {self.context.runs_if} {self.context.variables}"
+
     @property
     def loops(self) -> set[str]:
         return {condition for condition in self.context.included_if if condition.startswith("loop ")}
@@ -64,6 +77,23 @@ def planner_calls() -> Iterator[PlannerCall]:
     """All calls of swarm_plan, from each entry point of each role."""
     for role, name in _entry_points():
         yield from _calls_in(list(_file(name, _Context(role))))
+
+
+def ignored_failures() -> Iterator[IgnoredFailure]:
+    """All tasks that register a result and go on after a failure, from each entry point of each role."""
+    for role, name in _entry_points():
+        tasks = list(_file(name, _Context(role)))
+        calls = list(_calls_in(tasks))
+        for number, task in enumerate(tasks):
+            if task.content.get("ignore_errors") is True and "register" in task.content:
+                result = task.content["register"]
+                later = [other for other in tasks[number + 1 :] if result not in other.registers]
+                yield IgnoredFailure(
+                    role=role,
+                    result=result,
+                    is_read_by_task=any(re.search(rf"{result}\b", other.text) for other in later),
+                    later_calls=[call for call in calls if result in call.possible],
+                )
 
 
 def _entry_points() -> Iterator[tuple[str, str]]:

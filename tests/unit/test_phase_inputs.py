@@ -8,13 +8,14 @@ from __future__ import annotations
 import collections
 import functools
 
-from role_flow import PlannerCall, planner_calls
+from role_flow import PlannerCall, ignored_failures, planner_calls
 
 from ansible_collections.quorate.swarm.plugins.action.swarm_plan import find_phase
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import short_name
 
 #: bring_back shares its tasks with replay, but its plan never asks for data to be restored.
 NEVER_RUN = {("bring_back", "data_restored")}
+ONLY_FOR_REPLAY = ("__swarm_specs", "__swarm_data_checked", "__swarm_data_restored")
 
 
 @functools.cache
@@ -50,3 +51,20 @@ def test_no_two_inputs_of_a_phase_are_read_by_the_same_name() -> None:
         phase = find_phase(call.operation, call.phase)
         names = [short_name(call.operation, name) for name in (*phase.inputs, *phase.ignored)]
         assert len(names) == len(set(names)), call
+
+
+def test_a_result_whose_failure_is_ignored_is_read_later() -> None:
+    """Otherwise the run would succeed although the task has failed."""
+    unread = {
+        (each.role, each.result)
+        for each in ignored_failures()
+        if not each.is_read_by_task and not is_input(each.result, each.later_calls)
+    }
+    assert unread == {("bring_back", result) for result in ONLY_FOR_REPLAY}
+
+
+def is_input(result: str, later: list[PlannerCall]) -> bool:
+    if result.endswith("_delegated"):  # it reaches the planner as part of the result that it is named after
+        return True
+    phases = (find_phase(call.operation, call.phase) for call in later if (call.operation, call.phase) not in NEVER_RUN)
+    return any(result in phase.inputs for phase in phases)

@@ -11,6 +11,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import REJOIN_OPTIONAL, REJOIN_REQUIRED
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
@@ -328,20 +329,7 @@ def send_back(play: Play) -> SendBackPlan:
     return plan_send_back(Observation(play, swarm), names)
 
 
-@PLANNER.phase(
-    required=[
-        "__swarm_info",
-        "__swarm_later",
-        "__swarm_managers",
-        "__swarm_workers",
-        "__swarm_after",
-        "__swarm_unparked",
-        "__swarm_outage_released",
-        "__bring_nodes_back_send_back",
-        "__bring_nodes_back_sent_back",
-    ],
-    optional=["__swarm_joined", "__swarm_replaced", "__swarm_released"],
-)
+@PLANNER.phase(required=[*REJOIN_REQUIRED, "__bring_nodes_back_send_back", "__bring_nodes_back_sent_back"], optional=REJOIN_OPTIONAL)
 def report(play: Play) -> Plan:
     """The report of the role bring_nodes_back itself."""
     plan = report_rejoins(play, Baseline.from_variable(play.options_for(BringNodesBackOptions).before))

@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.progress import NODE_RESULTS
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
@@ -83,19 +84,7 @@ def rehearse(play: Play) -> RehearsalPlan:
     return decided
 
 
-@PLANNER.phase(
-    required=["__maintain_plan"],
-    optional=[
-        "backup_result",
-        "__maintain_rehearsal",
-        "__maintain_rehearsed",
-        "__maintain_prepared",
-        "__maintain_begun",
-        "__maintain_ended",
-        "__maintain_containers",
-        "__maintain_checked",
-    ],
-)
+@PLANNER.phase(required=["__maintain_plan"], optional=[*NODE_RESULTS, "backup_result", "__maintain_rehearsal", "__maintain_rehearsed"])
 def proceed(play: Play) -> RoundPlan:
     """Allow the next round in the swarms in which nothing has failed, unless the time is up."""
     decided = play.required("plan", MaintainPlan)
@@ -111,16 +100,7 @@ def proceed(play: Play) -> RoundPlan:
     return RoundPlan(hosts=[host for host, step in steps.items() if step.cluster_id not in stopped])
 
 
-@PLANNER.phase(
-    required=["__maintain_plan"],
-    optional=[
-        "__maintain_ended",
-        "__maintain_containers",
-        "__maintain_checked",
-        "__maintain_prepared",
-        "__maintain_begun",
-    ],
-)
+@PLANNER.phase(required=["__maintain_plan"], optional=NODE_RESULTS)
 def inspect(play: Play) -> InspectionPlan:
     """Select the nodes that have just been maintained. They check the applications together with their managers."""
     steps = play.required("plan", MaintainPlan).nodes
@@ -174,20 +154,7 @@ def clean_up(play: Play) -> CleanupPlan:
     return decided
 
 
-@PLANNER.phase(
-    required=["__maintain_plan", "__maintain_rehearsal", "__maintain_rehearsed", "__maintain_now", "__maintain_rest"],
-    optional=[
-        "backup_result",
-        "__maintain_prepared",
-        "__maintain_begun",
-        "__maintain_ended",
-        "__maintain_containers",
-        "__maintain_checked",
-        "ansible_failed_result",
-        "ansible_failed_task",
-        "__swarm_applications",
-    ],
-)
+@PLANNER.phase(required=["__maintain_plan", "__maintain_rehearsal", "__maintain_rehearsed", "__maintain_now", "__maintain_rest"], optional=[*NODE_RESULTS, "backup_result", "ansible_failed_result", "ansible_failed_task", "__swarm_applications"])
 def report(play: Play) -> MaintainReport:
     """Report the outcome for each node, and fail if anything failed or was skipped."""
     decided, options = play.required("plan", MaintainPlan), play.options_for(MaintainOptions)

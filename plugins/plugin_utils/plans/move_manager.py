@@ -12,6 +12,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage import hold_report
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.move import MoveResult
@@ -150,11 +151,12 @@ def _describe_lone_move(result: SelectionPlan, play: Play, host: str) -> list[st
 
 
 @PLANNER.phase(
-    required=["__swarm_info", "__swarm_managers", "__swarm_after", "__swarm_unparked", "__move_manager_moved"]
+    required=["__swarm_info", "__swarm_managers", "__swarm_after", "__swarm_unparked", "__swarm_outage_released", "__move_manager_moved"]
 )
 def verify_alone(play: Play) -> Plan:
     """The report of roles/move_manager/tasks/alone.yml."""
-    return single_manager_move.report(play)
+    moved, holds = single_manager_move.report(play), hold_report(play)
+    return Plan(lines=[*moved.lines, *holds.lines], failures=[*moved.failures, *holds.failures])
 
 
 @PLANNER.phase(required=["__swarm_moving", "__swarm_info"], ignored=["__swarm_later"])

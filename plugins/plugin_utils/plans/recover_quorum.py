@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import REJOIN_OPTIONAL, REJOIN_REQUIRED
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import majority
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
@@ -373,23 +374,7 @@ def expected_applications(play: Play) -> Expected:
 add_application_check(PLANNER, expected_applications, required=["__swarm_info", "__recover_quorum_plan"])
 
 
-@PLANNER.phase(
-    required=[
-        "__swarm_info",
-        "__swarm_later",
-        "__swarm_managers",
-        "__swarm_after",
-        "__recover_quorum_plan",
-        "__recover_quorum_result",
-        "__swarm_workers",
-        "__swarm_wake",
-        "__swarm_unparked",
-        "__recover_quorum_ready",
-        "__swarm_applications",
-        "__swarm_outage_released",
-    ],
-    optional=["__swarm_joined", "__swarm_replaced", "__swarm_released", "__swarm_hosts"],
-)
+@PLANNER.phase(required=[*REJOIN_REQUIRED, "__recover_quorum_plan", "__recover_quorum_result", "__swarm_wake", "__recover_quorum_ready", "__swarm_applications"], optional=[*REJOIN_OPTIONAL, "__swarm_hosts"])
 def report(play: Play) -> RecoveryReport:
     """Compare the swarm with its previous state, and fail if managers are missing."""
     recovery, result = play.required("plan", RecoveryPlan), play.outcome("result", CompletedRecovery).value

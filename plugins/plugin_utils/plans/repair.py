@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import REJOIN_OPTIONAL, REJOIN_REQUIRED
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.results.repair import RepairResult, WorkerIdentities
@@ -291,21 +292,7 @@ def expected_applications(play: Play) -> Expected:
 add_application_check(PLANNER, expected_applications, required=["__repair_info", "__repair_plan"])
 
 
-@PLANNER.phase(
-    required=[
-        "__swarm_info",
-        "__swarm_later",
-        "__swarm_managers",
-        "__swarm_after",
-        "__swarm_workers",
-        "__swarm_unparked",
-        "__swarm_outage_released",
-        "__repair_plan",
-        "__repair_alone",
-        "__repair_checked",
-    ],
-    optional=["__swarm_joined", "__swarm_replaced", "__swarm_released"],
-)
+@PLANNER.phase(required=[*REJOIN_REQUIRED, "__repair_plan", "__repair_alone", "__repair_checked"], optional=REJOIN_OPTIONAL)
 def report(play: Play) -> RepairReport:
     """Report the swarm's status, and fail if nodes are missing, damaged or unchecked."""
     planned, alone = _planned(play), play.outcome("alone", RepairResult).value

@@ -8,6 +8,7 @@ from __future__ import annotations
 import os
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import REJOIN_OPTIONAL, REJOIN_REQUIRED
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import (
     ArchivedSpecs,
@@ -290,25 +291,7 @@ def expected_applications(play: Play) -> Expected:
 add_application_check(PLANNER, expected_applications, required=["__restore_info", "__restore_plan", "__restore_result"])
 
 
-@PLANNER.phase(
-    required=[
-        "__swarm_info",
-        "__swarm_later",
-        "__swarm_managers",
-        "__swarm_after",
-        "__swarm_workers",
-        "__swarm_unparked",
-        "__restore_begin",
-        "__restore_archive",
-        "__restore_compare",
-        "__restore_plan",
-        "__restore_result",
-        "__restore_expected",
-        "__swarm_applications",
-        "__swarm_outage_released",
-    ],
-    optional=["__swarm_joined", "__swarm_replaced", "__swarm_released", "__swarm_data_outcome"],
-)
+@PLANNER.phase(required=[*REJOIN_REQUIRED, "__restore_begin", "__restore_archive", "__restore_compare", "__restore_plan", "__restore_result", "__restore_expected", "__swarm_applications"], optional=[*REJOIN_OPTIONAL, "__swarm_data_outcome"])
 def report(play: Play) -> RestoreReport:
     """Compare the swarm with the archive, and fail if nodes are missing or expectations are not met."""
     restore, result = play.required("plan", RestorePlan), play.outcome("result", CompletedRestore).value

@@ -41,6 +41,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner imp
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import recreation
 
 PLANNER = Planner(settings=["data"])
+#: SwarmData reads the settings of each host if a role has collected them, which this one does not.
+_HOST_SETTINGS = ("__restore_data_settings",)
 _RUN_AGAIN = "The services stay stopped until you run the same command again, or with restore_data_cancel=true."
 
 
@@ -94,7 +96,7 @@ def _selectors(options: RestoreDataOptions) -> list[Selector]:
     return selectors
 
 
-@PLANNER.phase(required=["__restore_data_info"], ignored=["__restore_data_settings"])
+@PLANNER.phase(required=["__restore_data_info"], ignored=_HOST_SETTINGS)
 def begin(play: Play) -> Request:
     """Validate the options, refuse to overlap with another run, and choose a manager."""
     options = play.options_for(RestoreDataOptions)
@@ -117,7 +119,7 @@ def _unfinished(staged: t.Mapping[str, Outcome[DataRestoreResult]], swarm: Swarm
 
 @PLANNER.phase(
     required=["__restore_data_info", "__restore_data_staged", "__restore_data_point"],
-    ignored=["__restore_data_settings"],
+    ignored=_HOST_SETTINGS,
 )
 def plan(play: Play) -> RestoreDataPlan:
     """Decide which host gets which data, and which services stop for it."""
@@ -263,7 +265,7 @@ def report(play: Play) -> Plan:
     return summary
 
 
-@PLANNER.phase(required=["__restore_data_info", "__restore_data_staged"], ignored=["__restore_data_settings"])
+@PLANNER.phase(required=["__restore_data_info", "__restore_data_staged"], ignored=_HOST_SETTINGS)
 def cancel(play: Play) -> CancelPlan:
     """Decide which data gets its previous content back, and where the stopped services start."""
     swarm = SwarmData(play, recreation.only_swarm(play, ATTEMPTED))

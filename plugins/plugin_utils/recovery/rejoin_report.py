@@ -19,6 +19,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage impo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import ManagersPlan, WorkersPlan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import Baseline, status_lines
 
+#: The results that report_rejoins reads, for the declarations of the phases that call it.
+REJOIN_REQUIRED = ('__swarm_info', '__swarm_later', '__swarm_managers', '__swarm_workers', '__swarm_outage_released', '__swarm_unparked', '__swarm_after')
+REJOIN_OPTIONAL = ('__swarm_joined', '__swarm_replaced', '__swarm_released')
+
 
 @dataclasses.dataclass
 class _AbsentManagers:
@@ -33,7 +37,7 @@ def final_view(play: Play) -> HostInfo:
 
 
 def report_rejoins(play: Play, before: Baseline, lost: t.Sequence[str] = ()) -> Plan:
-    """Report the swarm's status. Missing nodes are failures, except for the managers in C(lost)."""
+    """Report the swarm's status. Missing nodes are failures, except for the managers in `lost`."""
     swarm = final_view(play)
     if not swarm.nodes:
         host = play.required("managers", ManagersPlan).through.host

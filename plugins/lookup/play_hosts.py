@@ -49,9 +49,9 @@ _raw:
   elements: str
 """
 
+import contextlib
 import importlib
 import typing as t
-from pathlib import Path
 
 from ansible import context
 from ansible.errors import AnsibleLookupError
@@ -93,5 +93,5 @@ def _import_planners(role: str) -> None:
     Ansible keeps no bytecode of collections, so otherwise every planning task compiles them again.
     """
     for operation in (role, *_FURTHER_PLANNERS.get(role, ())):
-        if (Path(__file__).parents[1] / "plugin_utils" / "plans" / f"{operation}.py").is_file():
+        with contextlib.suppress(ModuleNotFoundError):  # not every role has one
             importlib.import_module(f"{_PLANS}.{operation}")

@@ -19,7 +19,8 @@ from pathlib import Path
 from ..errors import BadArchive, Refused, SwarmError
 from ..file_names import NODE_CERTIFICATE, NODE_KEY
 from ..raft.editor.cut import cut
-from ..raft.point_in_time import Point, find_point
+from ..raft.point_in_time import find_point
+from ..raft.reached_point import Point
 from ..raft.store import RaftContents
 from ..state import certificates, node_keys
 from ..state.facts import StateFacts, check_state, manifest_of, read_state

@@ -12,11 +12,13 @@ import time
 import typing as t
 from pathlib import Path
 
-from ..engine.client import Engine
 from ..engine.model import Json
 from ..engine.storage import LocalData, bound_path, is_system_path, paths_overlap
 from ..errors import Refused
 from ..workloads.workload import volumes_of
+
+if t.TYPE_CHECKING:  # planners import this file, and need not load the Docker SDK
+    from ..engine.client import Engine
 
 #: Label of the volumes that this collection creates: C(scratch) for temporary ones, C(set-aside) for replaced data.
 OWN_VOLUME = "quorate.swarm.volume"

@@ -22,6 +22,7 @@ from ..parsing.times import parse_time
 from .editor.cut import reach
 from .history import KINDS, Event, committed_log, history
 from .objects import Change, changes_of, written_at
+from .reached_point import AmbiguousRemoval, Point
 from .seal import DoesNotOpen, RaftKeys
 from .store import CHANGES
 
@@ -40,44 +41,6 @@ class LogEntry:
     index: int
     time: str = ""  #: empty if it is undated
     changes: tuple[Change, ...] = ()  #: the creations and removals of objects other than tasks
-
-
-@dataclasses.dataclass(frozen=True)
-class AmbiguousRemoval:
-    """An object that is kept, although it may have been removed by the requested time."""
-
-    kind: str
-    name: str
-    index: int  #: of the entry that removes it
-    earliest: str
-    latest: str  #: empty if no dated entry follows
-
-
-@dataclasses.dataclass(frozen=True)
-class Point:
-    """The point in the log that was reached."""
-
-    index: int  #: of the last entry that is kept
-    time: str  #: of the last dated entry that is kept; empty if there is none
-    ambiguous: tuple[AmbiguousRemoval, ...] = ()
-    clock_went_back: bool = False  #: whether later entries are dated before the requested time, too
-
-    def summary(self) -> list[str]:
-        """Describe it for the operator."""
-        dated = f", last change at {self.time}" if self.time else ""
-        lines = [f"Point in time: raft log entry {self.index}{dated}"]
-        lines += [
-            f"AMBIGUOUS: {removal.kind[:-1]} {removal.name} is kept, but may already have been removed by the requested "
-            f"time. It was removed between {removal.earliest} and {removal.latest or 'the backup'}; Swarm does not record "
-            f"when. For the state after the removal, give {removal.index} instead of the time"
-            for removal in self.ambiguous
-        ]
-        if self.clock_went_back:
-            lines.append(
-                "AMBIGUOUS: the leader's clock went back, so the requested time occurs more than once in the log. This is "
-                "the first occurrence. For another, give the index of a log entry, which history_file lists"
-            )
-        return lines
 
 
 def find_point(state_dir: Path, keys: RaftKeys, at: str, *, created: str | None = None) -> Point:

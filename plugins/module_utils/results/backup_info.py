@@ -9,7 +9,7 @@ import dataclasses
 import typing as t
 
 from ..encoding import encode
-from ..raft.point_in_time import AmbiguousRemoval, Point
+from ..raft.reached_point import AmbiguousRemoval, Point
 from .manifest import Inventory, InventoryItem, Manifest
 from .steps import Step
 

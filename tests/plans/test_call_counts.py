@@ -76,7 +76,7 @@ EXPECTED = {
         "recover_quorum",
         CASES["recover_quorum"],
         73,
-        {"command": 1, "gossip": 1, "info": 13, "member": 2, "node": 2, "recover": 2},
+        {"gossip": 1, "info": 13, "join_token_info": 1, "member": 2, "node": 2, "recover": 2},
     ),
     "restore_data": ("restore_data", CASES["restore_data"], 25, {"data_restore": 10, "data_services": 3, "info": 8}),
 }

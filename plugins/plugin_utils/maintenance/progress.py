@@ -19,7 +19,13 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.model im
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 
 #: The results that NodeProgress reads. A host registers them when its turn comes.
-NODE_RESULTS = ('__maintain_prepared', '__maintain_begun', '__maintain_ended', '__maintain_containers', '__maintain_checked')
+NODE_RESULTS = (
+    "__maintain_prepared",
+    "__maintain_begun",
+    "__maintain_ended",
+    "__maintain_containers",
+    "__maintain_checked",
+)
 
 
 @dataclasses.dataclass(frozen=True)

@@ -11,7 +11,6 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import REJOIN_OPTIONAL, REJOIN_REQUIRED
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
@@ -67,7 +66,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases impo
     WorkersPlan,
     decided_at,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import report_rejoins
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import (
+    REJOIN_OPTIONAL,
+    REJOIN_REQUIRED,
+    report_rejoins,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import Baseline
 
 PLANNER = Planner()
@@ -329,7 +332,10 @@ def send_back(play: Play) -> SendBackPlan:
     return plan_send_back(Observation(play, swarm), names)
 
 
-@PLANNER.phase(required=[*REJOIN_REQUIRED, "__bring_nodes_back_send_back", "__bring_nodes_back_sent_back"], optional=REJOIN_OPTIONAL)
+@PLANNER.phase(
+    required=[*REJOIN_REQUIRED, "__bring_nodes_back_send_back", "__bring_nodes_back_sent_back"],
+    optional=REJOIN_OPTIONAL,
+)
 def report(play: Play) -> Plan:
     """The report of the role bring_nodes_back itself."""
     plan = report_rejoins(play, Baseline.from_variable(play.options_for(BringNodesBackOptions).before))

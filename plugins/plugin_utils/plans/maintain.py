@@ -8,7 +8,6 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.progress import NODE_RESULTS
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
@@ -33,6 +32,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.model im
     StartPlan,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.progress import (
+    NODE_RESULTS,
     NodeProgress,
     backup_problems,
     backups,
@@ -84,7 +84,10 @@ def rehearse(play: Play) -> RehearsalPlan:
     return decided
 
 
-@PLANNER.phase(required=["__maintain_plan"], optional=[*NODE_RESULTS, "backup_result", "__maintain_rehearsal", "__maintain_rehearsed"])
+@PLANNER.phase(
+    required=["__maintain_plan"],
+    optional=[*NODE_RESULTS, "backup_result", "__maintain_rehearsal", "__maintain_rehearsed"],
+)
 def proceed(play: Play) -> RoundPlan:
     """Allow the next round in the swarms in which nothing has failed, unless the time is up."""
     decided = play.required("plan", MaintainPlan)
@@ -154,7 +157,10 @@ def clean_up(play: Play) -> CleanupPlan:
     return decided
 
 
-@PLANNER.phase(required=["__maintain_plan", "__maintain_rehearsal", "__maintain_rehearsed", "__maintain_now", "__maintain_rest"], optional=[*NODE_RESULTS, "backup_result", "ansible_failed_result", "ansible_failed_task", "__swarm_applications"])
+@PLANNER.phase(
+    required=["__maintain_plan", "__maintain_rehearsal", "__maintain_rehearsed", "__maintain_now", "__maintain_rest"],
+    optional=[*NODE_RESULTS, "backup_result", "ansible_failed_result", "ansible_failed_task", "__swarm_applications"],
+)
 def report(play: Play) -> MaintainReport:
     """Report the outcome for each node, and fail if anything failed or was skipped."""
     decided, options = play.required("plan", MaintainPlan), play.options_for(MaintainOptions)

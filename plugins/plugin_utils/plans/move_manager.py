@@ -12,7 +12,6 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage import hold_report
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.move import MoveResult
@@ -37,6 +36,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import JoinEndpoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import single_manager_move
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage import hold_report
 
 PLANNER = Planner()
 add_application_check(PLANNER, required=["__move_manager_info"])
@@ -151,7 +151,14 @@ def _describe_lone_move(result: SelectionPlan, play: Play, host: str) -> list[st
 
 
 @PLANNER.phase(
-    required=["__swarm_info", "__swarm_managers", "__swarm_after", "__swarm_unparked", "__swarm_outage_released", "__move_manager_moved"]
+    required=[
+        "__swarm_info",
+        "__swarm_managers",
+        "__swarm_after",
+        "__swarm_unparked",
+        "__swarm_outage_released",
+        "__move_manager_moved",
+    ]
 )
 def verify_alone(play: Play) -> Plan:
     """The report of roles/move_manager/tasks/alone.yml."""

@@ -8,7 +8,6 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import REJOIN_OPTIONAL, REJOIN_REQUIRED
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import majority
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
@@ -47,7 +46,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases impo
     previewed_changes,
     rejoin_phases,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import report_rejoins
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import (
+    REJOIN_OPTIONAL,
+    REJOIN_REQUIRED,
+    report_rejoins,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import Baseline
 
 PLANNER = Planner()
@@ -374,7 +377,17 @@ def expected_applications(play: Play) -> Expected:
 add_application_check(PLANNER, expected_applications, required=["__swarm_info", "__recover_quorum_plan"])
 
 
-@PLANNER.phase(required=[*REJOIN_REQUIRED, "__recover_quorum_plan", "__recover_quorum_result", "__swarm_wake", "__recover_quorum_ready", "__swarm_applications"], optional=[*REJOIN_OPTIONAL, "__swarm_hosts"])
+@PLANNER.phase(
+    required=[
+        *REJOIN_REQUIRED,
+        "__recover_quorum_plan",
+        "__recover_quorum_result",
+        "__swarm_wake",
+        "__recover_quorum_ready",
+        "__swarm_applications",
+    ],
+    optional=[*REJOIN_OPTIONAL, "__swarm_hosts"],
+)
 def report(play: Play) -> RecoveryReport:
     """Compare the swarm with its previous state, and fail if managers are missing."""
     recovery, result = play.required("plan", RecoveryPlan), play.outcome("result", CompletedRecovery).value

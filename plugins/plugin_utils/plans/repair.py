@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import REJOIN_OPTIONAL, REJOIN_REQUIRED
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.results.repair import RepairResult, WorkerIdentities
@@ -25,7 +24,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms impo
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import fencing, parking
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage import moved_in_outage
-from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import report_rejoins
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import (
+    REJOIN_OPTIONAL,
+    REJOIN_REQUIRED,
+    report_rejoins,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import Baseline
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair import (
     description,
@@ -292,7 +295,9 @@ def expected_applications(play: Play) -> Expected:
 add_application_check(PLANNER, expected_applications, required=["__repair_info", "__repair_plan"])
 
 
-@PLANNER.phase(required=[*REJOIN_REQUIRED, "__repair_plan", "__repair_alone", "__repair_checked"], optional=REJOIN_OPTIONAL)
+@PLANNER.phase(
+    required=[*REJOIN_REQUIRED, "__repair_plan", "__repair_alone", "__repair_checked"], optional=REJOIN_OPTIONAL
+)
 def report(play: Play) -> RepairReport:
     """Report the swarm's status, and fail if nodes are missing, damaged or unchecked."""
     planned, alone = _planned(play), play.outcome("alone", RepairResult).value

@@ -8,7 +8,6 @@ from __future__ import annotations
 import os
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import REJOIN_OPTIONAL, REJOIN_REQUIRED
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import (
     ArchivedSpecs,
@@ -47,7 +46,12 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms impo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.timeline import Phase, timeline
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import merged_nodes, parking, replacements
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import previewed_changes, rejoin_phases
-from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import final_view, report_rejoins
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import (
+    REJOIN_OPTIONAL,
+    REJOIN_REQUIRED,
+    final_view,
+    report_rejoins,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore import description
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore.checks import RestoreChecks
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore.comparison import (
@@ -291,7 +295,19 @@ def expected_applications(play: Play) -> Expected:
 add_application_check(PLANNER, expected_applications, required=["__restore_info", "__restore_plan", "__restore_result"])
 
 
-@PLANNER.phase(required=[*REJOIN_REQUIRED, "__restore_begin", "__restore_archive", "__restore_compare", "__restore_plan", "__restore_result", "__restore_expected", "__swarm_applications"], optional=[*REJOIN_OPTIONAL, "__swarm_data_outcome"])
+@PLANNER.phase(
+    required=[
+        *REJOIN_REQUIRED,
+        "__restore_begin",
+        "__restore_archive",
+        "__restore_compare",
+        "__restore_plan",
+        "__restore_result",
+        "__restore_expected",
+        "__swarm_applications",
+    ],
+    optional=[*REJOIN_OPTIONAL, "__swarm_data_outcome"],
+)
 def report(play: Play) -> RestoreReport:
     """Compare the swarm with the archive, and fail if nodes are missing or expectations are not met."""
     restore, result = play.required("plan", RestorePlan), play.outcome("result", CompletedRestore).value

@@ -20,8 +20,16 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases impo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import Baseline, status_lines
 
 #: The results that report_rejoins reads, for the declarations of the phases that call it.
-REJOIN_REQUIRED = ('__swarm_info', '__swarm_later', '__swarm_managers', '__swarm_workers', '__swarm_outage_released', '__swarm_unparked', '__swarm_after')
-REJOIN_OPTIONAL = ('__swarm_joined', '__swarm_replaced', '__swarm_released')
+REJOIN_REQUIRED = (
+    "__swarm_info",
+    "__swarm_later",
+    "__swarm_managers",
+    "__swarm_workers",
+    "__swarm_outage_released",
+    "__swarm_unparked",
+    "__swarm_after",
+)
+REJOIN_OPTIONAL = ("__swarm_joined", "__swarm_replaced", "__swarm_released")
 
 
 @dataclasses.dataclass

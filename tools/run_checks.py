@@ -18,7 +18,7 @@ import time
 from collections.abc import Callable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 
-from checks.branch_coverage import coverage
+from checks.branch_coverage import IS_MEASURED, coverage
 from checks.distribution import build, docs, package
 from checks.linters import (
     ansible_lint,
@@ -54,7 +54,7 @@ DISTRIBUTION: Steps = {"package": package, "docs": docs}
 FAST_TESTS: Steps = {
     "units": units,
     "plans": plans,
-    "coverage": coverage,
+    **({"coverage": coverage} if IS_MEASURED else {}),
     "interface": interface,
     "playbooks": playbooks,
 }

@@ -70,3 +70,5 @@ jobs:
       - if: inputs.newest
         run: make update
       - run: make test
+        env:
+          QUORATE_COVERAGE: "1"

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 import errno
+import gc
 import importlib
 import json
 import socket
@@ -39,6 +40,11 @@ def pytest_make_parametrize_id(val: object, argname: str) -> str | None:
     Several workers collect the tests, and all must see the same names.
     """
     return argname if isinstance(val, (bytes, str)) and len(val) > 60 else None
+
+
+def pytest_collection_finish() -> None:
+    """Spare every later garbage collection the ten thousand collected tests."""
+    gc.freeze()
 
 
 @pytest.fixture(autouse=True)

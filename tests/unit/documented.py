@@ -16,11 +16,17 @@ PLUGINS = "ansible_collections.quorate.swarm.plugins."
 MODULES = sorted(path.stem for path in (Path(__file__).parents[2] / "plugins/modules").glob("*.py"))
 
 
+@functools.lru_cache(maxsize=None)
+def parse_yaml(text: str) -> Any:
+    """Like yaml.safe_load, but quick. Callers share the result, and must not change it."""
+    return yaml.load(text, Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader))
+
+
 def fragment(name: str) -> dict[str, Any]:
     """The options of a fragment, such as quorate.swarm.timeouts.wait."""
     file, dummy, section = name.split(".", 2)[2].partition(".")
     found = importlib.import_module(f"{PLUGINS}doc_fragments.{file}").ModuleDocFragment
-    options: dict[str, Any] = yaml.safe_load(getattr(found, section.upper() or "DOCUMENTATION")).get("options", {})
+    options: dict[str, Any] = parse_yaml(getattr(found, section.upper() or "DOCUMENTATION")).get("options", {})
     return options
 
 
@@ -31,7 +37,7 @@ def module_of(name: str) -> Any:
 @functools.lru_cache(maxsize=None)
 def options_of(module: str) -> dict[str, Any]:
     """The options of a module. What it says itself of one comes before what a fragment says."""
-    documentation = yaml.safe_load(module_of(module).DOCUMENTATION)
+    documentation = parse_yaml(module_of(module).DOCUMENTATION)
     found: dict[str, Any] = {}
     for name in documentation["extends_documentation_fragment"]:
         found.update(fragment(name))

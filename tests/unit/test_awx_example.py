@@ -10,14 +10,15 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-import yaml
+
+from ansible_collections.quorate.swarm.tests.unit.documented import parse_yaml
 
 COLLECTION = Path(__file__).resolve().parents[2]
 EXAMPLE = COLLECTION / "docs" / "examples" / "awx"
 
 
 def load(path: Path) -> Any:
-    return yaml.safe_load(path.read_text(encoding="utf-8"))
+    return parse_yaml(path.read_text(encoding="utf-8"))
 
 
 SURVEYS: dict[str, list[dict[str, Any]]] = load(EXAMPLE / "controller" / "surveys.yml")["swarm_surveys"]

@@ -15,8 +15,8 @@ from pathlib import Path
 from typing import Any, Iterator
 
 import pytest
-import yaml
 
+from ansible_collections.quorate.swarm.tests.unit.documented import parse_yaml
 from ansible_collections.quorate.swarm.tests.unit.source_strings import strings_in
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -42,7 +42,7 @@ def task_messages(value: Any) -> Iterator[str]:
 @functools.cache
 def messages_in(source: str, suffix: str) -> list[str]:
     if suffix == ".yml":
-        return list(task_messages(yaml.safe_load(source)))
+        return list(task_messages(parse_yaml(source)))
     return list(strings_in(ast.parse(PLUGIN_DOCUMENTATION.sub("", source)), {}))
 
 

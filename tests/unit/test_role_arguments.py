@@ -12,9 +12,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-import yaml
 from ansible.plugins.filter.core import to_bool
 from jinja2 import Environment
+
+from ansible_collections.quorate.swarm.tests.unit.documented import parse_yaml
 
 COLLECTION = Path(__file__).resolve().parents[2]
 ROLES = sorted(path.name for path in (COLLECTION / "roles").iterdir() if path.is_dir())
@@ -23,7 +24,7 @@ HELPER_ROLES = {"fetch_archive", "membership", "metrics", "swarm", "unlock_key_e
 
 
 def load(*parts: str) -> Any:
-    return yaml.safe_load(COLLECTION.joinpath(*parts).read_text(encoding="utf-8"))
+    return parse_yaml(COLLECTION.joinpath(*parts).read_text(encoding="utf-8"))
 
 
 def options_of(role: str) -> dict[str, Any]:
@@ -116,7 +117,7 @@ def refusals_of(role: str) -> list[str]:
     name = f"{role}_confirmed"
     conditions = []
     for path in sorted((COLLECTION / "roles" / role / "tasks").glob("*.yml")):
-        for task in tasks_of(yaml.safe_load(path.read_text(encoding="utf-8"))):
+        for task in tasks_of(parse_yaml(path.read_text(encoding="utf-8"))):
             if name in task.get("ansible.builtin.fail", {}).get("msg", ""):
                 when = task["when"] if isinstance(task["when"], list) else [task["when"]]
                 conditions += [condition for condition in when if name in condition]
@@ -159,7 +160,7 @@ def test_yes_and_no_count_as_they_are_meant(role: str) -> None:
     unclear = [
         expression
         for path in sorted((COLLECTION / "roles" / role / "tasks").glob("*.yml"))
-        for expression in expressions_of(yaml.safe_load(path.read_text(encoding="utf-8")))
+        for expression in expressions_of(parse_yaml(path.read_text(encoding="utf-8")))
         if flags and re.search(rf"\b({flags})\b(?! \| bool\b)", expression)
     ]
     assert unclear == []
@@ -181,7 +182,7 @@ def stats_of(role: str) -> list[dict[str, Any]]:
                 yield from tasks(entry.get(part, []))
 
     files = (COLLECTION / "roles" / role / "tasks").glob("*.yml")
-    found = [task for path in files for task in tasks(yaml.safe_load(path.read_text()) or [])]
+    found = [task for path in files for task in tasks(parse_yaml(path.read_text()) or [])]
     return [task["ansible.builtin.set_stats"] for task in found if "ansible.builtin.set_stats" in task]
 
 
@@ -207,7 +208,7 @@ def test_what_a_plan_hands_over_is_documented_and_the_run_fails_afterwards(role:
     """Ansible drops the statistics of a task that fails."""
     assert f"`quorate_{role}`" in (COLLECTION / "roles" / role / "README.md").read_text(encoding="utf-8")
     plan = (COLLECTION / f"plugins/plugin_utils/plans/{role}.py").read_text(encoding="utf-8")
-    files = [yaml.safe_load(path.read_text(encoding="utf-8")) for path in (COLLECTION / "roles").glob("*/tasks/*.yml")]
+    files = [parse_yaml(path.read_text(encoding="utf-8")) for path in (COLLECTION / "roles").glob("*/tasks/*.yml")]
     blocks = [task["block"] for tasks in files for task in tasks_of(tasks) if "block" in task]
     reports = [
         tasks[number + 1 :]

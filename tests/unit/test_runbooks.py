@@ -10,7 +10,8 @@ import re
 from pathlib import Path
 
 import pytest
-import yaml
+
+from ansible_collections.quorate.swarm.tests.unit.documented import parse_yaml
 
 COLLECTION = Path(__file__).resolve().parents[2]
 DOCS = COLLECTION / "docs"
@@ -37,11 +38,11 @@ def known_variables() -> set[str]:
     }
     found |= set(re.findall(r"`(swarm_\w+)`", (COLLECTION / "roles/swarm/README.md").read_text()))
     found |= {path.stem for kind in ("modules/*.py", "filter/*.yml") for path in (COLLECTION / "plugins").glob(kind)}
-    found |= set(yaml.safe_load((COLLECTION / "meta/runtime.yml").read_text())["plugin_routing"]["filter"])
+    found |= set(parse_yaml((COLLECTION / "meta/runtime.yml").read_text())["plugin_routing"]["filter"])
     found |= set(PLAYBOOKS)  # backup_data begins like an option of backup
     found |= {f"{role}_result" for role in ROLES} | {"fetch_archive_found", "fetch_archive_path"}
     for path in (COLLECTION / "roles").glob("*/meta/argument_specs.yml"):
-        for entry_point in yaml.safe_load(path.read_text(encoding="utf-8"))["argument_specs"].values():
+        for entry_point in parse_yaml(path.read_text(encoding="utf-8"))["argument_specs"].values():
             found |= set(entry_point["options"])
     return found
 

@@ -6,14 +6,19 @@
 from __future__ import annotations
 
 import json
+import os
 from pathlib import Path
 
 from stage import COPY, ROOT
 
 from checks.running import BUILD, Outcome, StepFailed, run
 
+#: Measuring slows the tests down by a third, so it is on request.
+IS_MEASURED = bool(os.environ.get("QUORATE_COVERAGE"))
 #: The options with which pytest records coverage, in the file that COVERAGE_FILE names.
-RECORDING = (f"--cov={COPY / 'plugins'}", f"--cov-config={ROOT / 'pyproject.toml'}", "--cov-report=")
+RECORDING = (
+    (f"--cov={COPY / 'plugins'}", f"--cov-config={ROOT / 'pyproject.toml'}", "--cov-report=") if IS_MEASURED else ()
+)
 #: The code that deletes, overwrites, pauses or stops something, below plugins/.
 DESTRUCTIVE = (
     "module_utils/operations/",

@@ -26,7 +26,7 @@ SIMULATION_PATH = os.pathsep.join(str(ROOT / name) for name in ("build", "tools"
 
 
 def units(core: str = "") -> Outcome:
-    """The unit tests with an ansible-core, or with that of .venv and a record of their coverage."""
+    """The unit tests with an ansible-core, by default that of .venv."""
     if core:
         return _unit_tests(f"units-{core}", core_environment(core), "tests/unit")
     return _unit_tests("units", VENV, *RECORDING, "tests/unit")

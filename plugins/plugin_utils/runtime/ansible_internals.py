@@ -20,6 +20,7 @@ import typing as t
 
 from ansible.executor import module_common
 from ansible.plugins.action import ActionBase
+from ansible.plugins.connection import ConnectionBase
 from ansible.utils.unsafe_proxy import AnsibleUnsafeText, wrap_var
 from ansible.utils.vars import load_extra_vars
 
@@ -198,6 +199,8 @@ def _clients(interruption: BaseException) -> t.Iterator[subprocess.Popen[bytes]]
     substitute: it has the tunnel and the repository server too, and does not give the pipes, whose closing ends sudo.
     """
     for frame, dummy in traceback.walk_tb(interruption.__traceback__):
+        if not isinstance(frame.f_locals.get("self"), ConnectionBase):
+            continue
         for value in list(frame.f_locals.values()):
             if isinstance(value, subprocess.Popen):
                 yield value

@@ -42,12 +42,12 @@ def test_an_interruption_ends_only_the_client(transport, hanging_program):
     connection.set_options(var_options={"ansible_ssh_executable": str(hanging_program), "ansible_ssh_args": ""})
     pid_file = hanging_program.with_suffix(".pid")
 
-    with subprocess.Popen(["cat"], stdin=subprocess.PIPE) as other_child:
+    with subprocess.Popen(["cat"], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as other_child:
         with pytest.raises(ansible_internals.ConnectionInterrupted), ansible_internals.interrupted_when(
             pid_file.exists
         ):
             connection.exec_command(f"exec {hanging_program}", sudoable=False)
-        assert other_child.poll() is None
+        assert other_child.communicate(b"alive")[0] == b"alive"
 
     pid = int(pid_file.read_text())
     deadline = time.monotonic() + 30

@@ -7,8 +7,10 @@ Usage: .venv/bin/python tools/run_matrix.py [GROUP...] [--only VERSION...] [--wh
 
 The groups are core (ansible-core: playbooks, unit tests and sanity, and with the oldest and the newest the demonstration,
 which backs up an autolocked swarm of three managers, loses them and restores it), engine (Docker Engine: the demonstration
-and scenarios), sdk (Docker SDK for Python: modules against a real engine, and the unit tests of what talks to it), python (the oldest of a node) and galaxy
-(what Galaxy checks when a collection is imported). Without a GROUP all of them run, one cell after the other. The table has
+and scenarios), sdk (Docker SDK for Python: modules against a real engine, and the unit tests of what talks to it), python (the
+oldest of a node) and galaxy (what Galaxy checks when a collection is imported).
+
+Without a GROUP all of them run, one cell after the other. The table has
 the last result of each cell, kept in tests/results/tested_versions.json, so that they need not all run at once. The exit status is 0
 when no cell of this run failed.
 """
@@ -20,12 +22,12 @@ import json
 import os
 import re
 import shutil
+import subprocess
 import sys
 import time
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
-from subprocess import CalledProcessError
 from typing import Any
 
 from checks.distribution import build
@@ -158,6 +160,12 @@ def engine_cells() -> Iterator[Cell]:
         yield Cell("engine", version, DEMONSTRATION, on_engine)
         yield Cell("engine", version, "scenarios of facts, members, nodes and backup", scenarios)
 
+    def variants() -> tuple[Outcome, str]:
+        status = subprocess.call([sys.executable, ROOT / "tools/long_tests.py", "--matrix"])
+        return Outcome(failed=int(status != 0), output=f"exit status {status}, see above"), "several"
+
+    yield Cell("engine", "variants", "further engines and faults of the long tests", variants)
+
 
 def sdk_cells() -> Iterator[Cell]:
     for version, core in SDKS.items():
@@ -218,7 +226,7 @@ def run_cell(cell: Cell) -> Row:
     start = time.monotonic()
     try:
         outcome, version = cell.action()
-    except (StepFailed, MissingPython, CalledProcessError) as failed:
+    except (StepFailed, MissingPython, subprocess.CalledProcessError) as failed:
         outcome, version = Outcome(passed=0, failed=1, output=str(failed)), cell.version
     verdict = "FAILED" if outcome.failed else "ok"
     tests = f"{outcome.passed} passed" if outcome.passed > 1 or outcome.failed > 1 else ""

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import pytest
-from cases import KEY, RED
+from cases import KEY, RED, restore_data
 from interpreter import Run
 from simulated_modules import MODULES
 from test_plans import Site
@@ -63,3 +63,12 @@ def test_the_hold_of_a_worker_that_joins_again_is_released(tmp_path, monkeypatch
     holds = recorded_calls(monkeypatch, "swarm_hold")
     assert not Run(site.world, "bring_nodes_back", {"bring_nodes_back_confirmed": True}).failures
     assert holds[-1].options["state"] == "absent"
+
+
+@pytest.mark.parametrize(("service", "renewing"), [("db", []), ("queue", ["m1", "w1"])])
+def test_only_hosts_that_may_have_waited_for_others_renew_their_reservation(tmp_path, monkeypatch, service, renewing):
+    site = Site(tmp_path, None)
+    options = {**restore_data(site).options, "restore_data": f"service/{service}"}
+    calls = recorded_calls(monkeypatch, "swarm_data_restore")
+    assert not Run(site.world, "restore_data", options).failures
+    assert [call.name for call in calls if call.options["state"] == "reserved"] == renewing

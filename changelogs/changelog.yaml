@@ -218,8 +218,8 @@ releases:
         - Engine restarts remove leftover VXLAN interfaces, which kept tasks from
           starting.
         - move_manager - ``move_manager_hosts`` accepts subscripts and regular expressions.
-        - restore, recover_quorum - fail if tasks that were held during the outage
-          cannot be released. A held service keeps its ``update_config``.
+        - restore, recover_quorum, move_manager - fail if tasks that were held during
+          the outage cannot be released. A held service keeps its ``update_config``.
         - bring_back, replay - a service that was archived during a drain or rebalance
           comes back without the temporary constraint or replica count.
         - Operations refuse to overwrite a damaged label of a temporary change, or
@@ -227,6 +227,8 @@ releases:
         - A drain keeps a service's own ``node.id!=`` constraint.
         - history, report - no longer list a change of ``membership`` after the first
           update of a node.
+        - Roles that join nodes apply ``docker_host`` and the other connection options
+          when they read the join token.
       deprecated_features:
         - The filters ``archive_copies``, ``cron_fields``, ``host_addresses``, ``name_list``,
           ``needs_become``, ``prometheus_metrics``, ``schedule_command``, ``superseded_copies``
@@ -262,11 +264,11 @@ releases:
           CA rotation.
         - Plans name the published ports that will close. ``backup_method=auto`` avoids
           that, unless ``backup_managers_take_traffic`` is false.
-        - swarm_info - add the subsets ``applications`` and ``overlay``. ``ansible-doc``
-          marks the new options of all modules.
+        - swarm_info - add the subsets ``applications``, ``overlay`` and ``storage``.
+          ``ansible-doc`` marks the new options of all modules.
         - The collection installs from a checkout with ``ansible-galaxy collection
           install .``, and the links of its manual work in the installed copy.
-        - Playbooks and modules start faster.
+        - Playbooks and modules start faster, and recoveries make fewer module calls.
         - health - report what an interrupted operation has left on a service, with
           the command that finishes or undoes it.
         - A warning about several hosts is printed once. Plans announce no stopping

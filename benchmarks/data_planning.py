@@ -51,13 +51,18 @@ def swarm(count: int) -> Play:
         }
         for node in NODES
     }
-    said = {
+    task_results = {
         "saved": results,
         "archived": {"m1": {"archive": "/a", "checksum": "1"}},
         "fetched": {"m1": {"checksum": "1"}},
     }
     return data_play(
-        *apps, volumes=volumes, images=images, said=said, swarm_data_bind_mounts=True, restore_data=["all"]
+        *apps,
+        volumes=volumes,
+        images=images,
+        task_results=task_results,
+        swarm_data_bind_mounts=True,
+        restore_data=["all"],
     )
 
 

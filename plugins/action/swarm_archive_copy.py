@@ -15,7 +15,7 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import ENCRYPTED
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.places import names_place
-from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_copy import ArchiveCopyResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import allows_become, entry_at, place_options
@@ -23,10 +23,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation i
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ansible_internals import keep_remote_tmp
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.become import disable_become_on_controller
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import stage
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import temporary_directory
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import module_options
-
-Json = t.Dict[str, t.Any]
 
 
 class ActionModule(ActionBase):
@@ -78,7 +76,7 @@ def decrypted(archive: str, identity: str) -> str:
     if not identity:
         remedy = "Set swarm_archive_age_identity to the identity file that decrypts the archive"
         raise CopyFailed(attempted, "no age identity is set", remedy)
-    plain = os.path.join(stage(), os.path.basename(archive)[: -len(ENCRYPTED)])
+    plain = os.path.join(temporary_directory(), os.path.basename(archive)[: -len(ENCRYPTED)])
     command = map(os.path.expanduser, ["age", "--decrypt", "--identity", identity, "--output", plain, archive])
     try:
         done = subprocess.run(list(command), capture_output=True, text=True, check=False)

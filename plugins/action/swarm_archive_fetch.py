@@ -19,7 +19,7 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.choice import is_latest, is_path
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import ENCRYPTED, cluster_of_name
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.places import names_place
-from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations import parse_directory
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
@@ -31,9 +31,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ansible_internals import keep_remote_tmp
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.become import disable_become_on_controller
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import stage
-
-Json = t.Dict[str, t.Any]
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import temporary_directory
 
 
 class ActionModule(ActionBase):
@@ -58,7 +56,7 @@ class ActionModule(ActionBase):
         except SwarmError as error:
             return {**result, **failure(error)}
         if archive:
-            options["folder"] = stage() if here == "localhost" else self._make_tmp_path()
+            options["folder"] = temporary_directory() if here == "localhost" else self._make_tmp_path()
         answer: Json = self._execute_module(module_args=options, task_vars=task_vars)
         answer.pop("invocation", None)  # since ansible-core 2.22 it has the passwords
         has_searched = options.get("directory") or (is_path(archive) and is_latest(os.path.basename(archive)))
@@ -79,7 +77,7 @@ class ActionModule(ActionBase):
 
     def _fetched(self, path: str, checksum: str) -> str:
         """Transfer a file to the controller, once for all its copies. Returns its path there."""
-        here = os.path.join(stage(checksum), os.path.basename(path))
+        here = os.path.join(temporary_directory(checksum), os.path.basename(path))
         if not os.path.exists(here):
             self._connection.fetch_file(path, f"{here}.partial")
             os.replace(f"{here}.partial", here)

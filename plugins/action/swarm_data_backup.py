@@ -9,7 +9,7 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.quorate.swarm.plugins.module_utils.argspec import register_secret
-from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.module_action import Json
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.module_action import CompatModuleAction
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import tunnel
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import VOLUMES, Repository

@@ -8,7 +8,7 @@ from __future__ import annotations
 import time
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.module_action import Json
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.module_action import CompatModuleAction
 
 

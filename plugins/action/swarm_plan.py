@@ -15,13 +15,13 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.plugins.action import ActionBase
 from ansible.template import Templar
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat import delegation, planners
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import present
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import (
     NO_ANSWER,
-    Json,
     MissingInput,
     Play,
     RawResult,
@@ -29,7 +29,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import PlannerPhase, Scope, short_name
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import HOST_VARIABLES, SITE, options_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import (
+    HOST_VARIABLES,
+    SHARED_ROLE,
+    options_of,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.spelling import (
     check_extra_vars,
     warn_of_misspellings,
@@ -95,7 +99,9 @@ class ActionModule(ActionBase):
             delegates=delegates,
             groups=task_vars["groups"],
             options=options,
-            said={short_name(operation, name): _results(operation, name, of_hosts, delegates) for name in names},
+            task_results={
+                short_name(operation, name): _results(operation, name, of_hosts, delegates) for name in names
+            },
             ignored=ignored,
             variables={host: self._of_inventory(known, settings) for host, known in variables.items()},
             check=bool(self._task.check_mode),
@@ -149,12 +155,12 @@ def _options(operation: str, site_entry_points: t.Sequence[str], settings: Setti
     Some of the site are read for those operations only that need them, because they may be in a vault. Keys are never read.
     """
     options: Json = {}
-    for role, entry_points in ((SITE, ("main", *site_entry_points)), (operation, ("main",))):
+    for role, entry_points in ((SHARED_ROLE, ("main", *site_entry_points)), (operation, ("main",))):
         known = {name: option for name, option in options_of(role, *entry_points).items() if not option.get("no_log")}
         given = {name: value for name in known if (value := settings.get(name)) is not None}
         checked = ArgumentSpecValidator(known).validate(given)
         if checked.error_messages:
             raise AnsibleActionFail(f"Could not plan {operation}: {'; '.join(checked.error_messages)}.")
-        prefix = "" if role == SITE else f"{role}_"
+        prefix = "" if role == SHARED_ROLE else f"{role}_"
         options.update((name.removeprefix(prefix), value) for name, value in checked.validated_parameters.items())
     return options

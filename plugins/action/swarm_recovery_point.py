@@ -11,7 +11,7 @@ from pathlib import Path
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import guarded
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
@@ -23,10 +23,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import VerificationRecord
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import stage
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import temporary_directory
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
-
-Json = t.Dict[str, t.Any]
 
 ARGUMENTS: Json = {
     "step": {
@@ -93,7 +91,9 @@ class ActionModule(ActionBase):
         if check_mode:
             return StoredPoint(point, [])
         takes_all = boolean(settings.get("swarm_prune_all_series"))
-        return storing.store(catalog, point, Path(archive) if archive else None, Path(stage()), takes_all=takes_all)
+        return storing.store(
+            catalog, point, Path(archive) if archive else None, Path(temporary_directory()), takes_all=takes_all
+        )
 
 
 def _read(
@@ -108,4 +108,4 @@ def _read(
     if point.archive is None:
         remedy = f"Set swarm_recovery_point to another one of: {points.listing(own)}"
         raise Refused(f"use recovery point {point.id}", "it is incomplete, and has no raft archive", remedy)
-    return ChosenPoint(point, own, str(catalog.extract_archive(chosen, point.archive, Path(stage()))))
+    return ChosenPoint(point, own, str(catalog.extract_archive(chosen, point.archive, Path(temporary_directory()))))

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 
 def split_address(address: str) -> tuple[str, int]:
-    """Host and port of C(ip:port), C([ip6]:port) or a bare address; the port is 2377 when there is none."""
+    """Host and port of `ip:port`, `[ip6]:port` or a bare address; the port is 2377 when there is none."""
     host, dummy, port = address.rpartition(":")
     if host.endswith("]") or (host and ":" not in host):
         return host.strip("[]"), int(port)

@@ -13,7 +13,7 @@ from .parsing.options import parse_option
 class ParsingModule(AnsibleModule):
     """An AnsibleModule that sees only the clean form of its options.
 
-    Parsing afterwards would be too late: Ansible masks the string C(KEY1,KEY2), splits it, and then prints the parts.
+    Parsing afterwards would be too late: Ansible masks the string `KEY1,KEY2`, splits it, and then prints the parts.
     """
 
     def _load_params(self) -> None:

@@ -23,7 +23,7 @@ def key_of(field: dataclasses.Field[t.Any]) -> str:
 
 
 def encode(value: t.Any) -> t.Any:
-    """Return a value as JSON. A class whose JSON differs from its fields defines C(to_json)."""
+    """Return a value as JSON. A class whose JSON differs from its fields defines `to_json`."""
     if hasattr(value, "to_json"):
         return value.to_json()
     if dataclasses.is_dataclass(value):

@@ -16,10 +16,10 @@ class SwarmError(Exception):
         attempted: What was attempted, on which host or object, as a phrase in the infinitive ("read the node list").
         cause: Why it failed; defaults to the class attribute.
         remedy: What the operator does next, as a sentence; defaults to the class attribute.
-        details: Machine-readable facts. They are returned as C(error_details) and must not hold secrets.
+        details: Machine-readable facts. They are returned as `error_details` and must not hold secrets.
     """
 
-    #: Machine-readable identifier, derived from the class name, such as C(not_a_manager).
+    #: Machine-readable identifier, derived from the class name, such as `not_a_manager`.
     kind = "swarm_error"
     cause = ""
     remedy = ""

@@ -9,7 +9,7 @@ import typing as t
 
 
 def abridged(items: t.Iterable[str], most: int = 5, separator: str = ", ") -> str:
-    """The first C(most) items, and the number of the others."""
+    """The first `most` items, and the number of the others."""
     texts = list(items)
     more = f" and {len(texts) - most} more" if len(texts) > most else ""
     return separator.join(texts[:most]) + more

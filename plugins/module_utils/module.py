@@ -115,9 +115,9 @@ def run(work: t.Callable[[Host], object], arguments: dict[str, t.Any], **rules: 
     """Run a module.
 
     Args:
-        work: What it does. Returns the result; a C(diff) in it is left out where nobody wants to see it.
+        work: What it does. Returns the result; a `diff` in it is left out where nobody wants to see it.
         arguments: Its options, those of argspec.py included.
-        rules: What else AnsibleModule is told about them, such as C(required_if).
+        rules: What else AnsibleModule is told about them, such as `required_if`.
     """
     quick_start.imports_are_done()
     if "client_cert" in arguments:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Times as facts, manifests and escrows have them, C(2026-01-31T02:03:04Z), and durations for people."""
+"""Times as facts, manifests and escrows have them, `2026-01-31T02:03:04Z`, and durations for people."""
 
 from __future__ import annotations
 

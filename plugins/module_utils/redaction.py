@@ -10,7 +10,7 @@ import typing as t
 
 _MASK = "********"
 _LONGEST = 600
-#: Shorter values, such as C(true) or C(node), occur in messages by chance.
+#: Shorter values, such as `true` or `node`, occur in messages by chance.
 _SHORTEST_VALUE = 8
 _CREDENTIALS = re.compile(
     r"""

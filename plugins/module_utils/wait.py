@@ -62,7 +62,7 @@ def watch(
     timeout: float,
     tolerate: tuple[type[SwarmError], ...] = (),
 ) -> Seen:
-    """Probe likewise, but do not fail when the time is up: return the last answer, or C(first) when there was none."""
+    """Probe likewise, but do not fail when the time is up: return the last answer, or `first` when there was none."""
     seen = [first]
 
     def look() -> Seen:

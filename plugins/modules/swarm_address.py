@@ -96,7 +96,7 @@ from ..module_utils.errors import Refused
 from ..module_utils.host.addresses import HostAddress
 from ..module_utils.host.daemon import has_systemd
 from ..module_utils.module import Host, run
-from ..module_utils.operations.nodes.temporary_address import HOLD, Loan, take
+from ..module_utils.operations.nodes.temporary_address import DEFAULT_LIFETIME, TemporaryAddress, take
 from ..module_utils.results.address import AddressResult, AddressState
 from ..module_utils.state.facts import read_state
 
@@ -105,7 +105,7 @@ ARGUMENTS: dict[str, t.Any] = {
     "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
     "interface": {"type": "str"},
     "prefix": {"type": "int"},
-    "hold_timeout": {"type": "int", "default": HOLD},
+    "hold_timeout": {"type": "int", "default": DEFAULT_LIFETIME},
     "force": {"type": "bool", "default": False},
 }
 
@@ -145,13 +145,13 @@ def ensure_address(host: Host) -> AddressResult:
             take(host.run, before)
     elif params["state"] == "present" and before is None:
         wanted = {"interface": params["interface"], "prefix": params["prefix"], "hold": params["hold_timeout"]}
-        loan = Loan(host.run, host.addresses, host.state.path, **wanted)
-        loan.prepare(address)
-        after = loan.place
+        temporary = TemporaryAddress(host.run, host.addresses, host.state.path, **wanted)
+        temporary.prepare(address)
+        after = temporary.place
         if not has_systemd():
             host.warn("This host has no systemd, so the address will not be removed automatically.")
         if not host.check:
-            loan.give()
+            temporary.give()
     state = state_of(address, after)
     return AddressResult(
         **vars(state), changed=before != after, diff={"before": state_of(address, before), "after": state}

@@ -95,7 +95,7 @@ from ..module_utils.engine.storage import Policy
 from ..module_utils.engine.survey import survey
 from ..module_utils.errors import Refused
 from ..module_utils.module import Host, run
-from ..module_utils.operations.workloads.hold import Held, hold, release
+from ..module_utils.operations.workloads.hold import NodeHolds, hold, release
 from ..module_utils.operations.workloads.outage_hold import hold_after_outage, release_after_outage
 from ..module_utils.results.hold import HoldResult
 from ..module_utils.workloads.impact import Event, Fate, impact_of
@@ -127,7 +127,7 @@ def _change_node(host: Host) -> HoldResult:
     found = survey(engine)
     found.require_manager()
     node = find_node(found.nodes, params["node"])
-    held = Held(engine, node.id if node else params["node"])
+    held = NodeHolds(engine, node.id if node else params["node"])
     if params["state"] == "absent":
         if params["force"] and not host.check:
             held.lift()

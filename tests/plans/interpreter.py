@@ -472,7 +472,7 @@ class Run:
         plugin = swarm_recovery_point.ActionModule.__new__(swarm_recovery_point.ActionModule)
         plugin._task = SimpleNamespace(name="", action="swarm_recovery_point", args=options, check_mode=check)
         plugin._templar, plugin._loader = SimpleNamespace(template=lambda value: value), None
-        with mock.patch.object(swarm_recovery_point, "stage", self._stage):
+        with mock.patch.object(swarm_recovery_point, "temporary_directory", self._stage):
             answer: Json = plugin.run(task_vars=variables)
         return answer
 

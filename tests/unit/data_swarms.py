@@ -65,7 +65,7 @@ def data_play(
     down=(),
     drained=(),
     keeps_digests=False,
-    said=None,
+    task_results=None,
     facts=None,
     removed=(),
     histories=None,
@@ -93,7 +93,7 @@ def data_play(
         more = {"storage": HostStorage(name, f"id-{name}", [each.name for each in own]), **(facts or {}).get(name, {})}
         info["data"] = encode(DataInfo(own, (images or {}).get(name, []), keeps_digests, services, **more))
         info["workloads"] = encode(WorkloadInfo.of(found))
-    return hosts.play({**infos, **dict.fromkeys(down, hosts.UNREACHABLE)}, said=said, **options)
+    return hosts.play({**infos, **dict.fromkeys(down, hosts.UNREACHABLE)}, task_results=task_results, **options)
 
 
 def swarm_of(play):

@@ -106,7 +106,7 @@ def play(
     infos: dict[str, Any],
     *,
     variables: dict[str, Any] | None = None,
-    said: dict[str, dict[str, Any]] | None = None,
+    task_results: dict[str, dict[str, Any]] | None = None,
     **options: Any,
 ) -> Play:
     """A play on these hosts, which have said this as C(info), and perhaps more, with these options."""
@@ -118,7 +118,7 @@ def play(
             "swarm_workers": [host for host in infos if host[0] == "w"],
         },
         options={**defaults("swarm"), **options},
-        said={"info": infos, **(said or {})},
+        task_results={"info": infos, **(task_results or {})},
         variables={host: {"ansible_host": address_of(host), **(variables or {}).get(host, {})} for host in infos},
     )
 
@@ -126,5 +126,11 @@ def play(
 def strict(lenient: Play) -> Play:
     """The same play as swarm_plan makes it, in which a missing field of a result is an error."""
     return Play(
-        lenient.hosts, lenient.groups, lenient.options, lenient.said, lenient.variables, lenient.check, lenient.now
+        lenient.hosts,
+        lenient.groups,
+        lenient.options,
+        lenient.task_results,
+        lenient.variables,
+        lenient.check,
+        lenient.now,
     )

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Find the archive that the user means by a path, a file name or C(latest)."""
+"""Find the archive that the user means by a path, a file name or `latest`."""
 
 from __future__ import annotations
 
@@ -64,7 +64,7 @@ def by_path(wanted: str, relative_to: str | None, cluster_ids: t.Sequence[str]) 
 
 
 def in_directory(wanted: str, directory: Path, relative_to: str | None, cluster_ids: t.Sequence[str]) -> Path:
-    """Resolve C(latest), or a file name, which may also be in C(relative_to). Raises as by_path() does."""
+    """Resolve `latest`, or a file name, which may also be in `relative_to`. Raises as by_path() does."""
     if not is_latest(wanted):
         paths = [os.path.join(folder, wanted) for folder in (directory, relative_to) if folder]
         found = [path for path in paths if os.path.exists(path)]

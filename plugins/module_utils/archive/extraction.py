@@ -51,7 +51,7 @@ def extract(archive: ArchiveFacts, target: Path) -> None:
 
 
 def _extract_members(archive: ArchiveFacts, target: Path) -> None:
-    """No link is ever created and no name contains C(..), so nothing is written outside the target."""
+    """No link is ever created and no name contains `..`, so nothing is written outside the target."""
     with open_reader(archive.path) as reader:
         changed = reader.bad("it was changed after it had been verified", "Run again when nothing writes to it")
         for member in reader.members():

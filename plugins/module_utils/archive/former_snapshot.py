@@ -24,7 +24,7 @@ def take_former_snapshot(directory: Path, copy: Path, manifest: dict[str, t.Any]
     """Close a gap between two archives of a manager: an engine has written a snapshot since the last one, and dropped that before it.
 
     So the moments between could not be gone back to. Where the log of the copy still begins before, the snapshot of the last
-    archive is put beside the new one, which engines ignore. C(raft.since) in the manifest then says how far it goes back.
+    archive is put beside the new one, which engines ignore. `raft.since` in the manifest then says how far it goes back.
     """
     raft, former = manifest["raft"], of_same_manager(directory, manifest)
     if not former:

@@ -18,7 +18,7 @@ from .reader import FILE, is_macos_metadata
 
 
 @dataclasses.dataclass(frozen=True)
-class Listed:
+class ListedArchive:
     """An archive of a directory: its manifest, or what is wrong with it.
 
     One that is foreign has no manifest; something else may be wrong with it as well.
@@ -36,10 +36,10 @@ class Listed:
         return self.manifest["created"] if self.manifest else time_of_name(self.path.name)
 
 
-def describe(path: Path, *, quick: bool = False) -> Listed:
+def describe(path: Path, *, quick: bool = False) -> ListedArchive:
     """Read an archive up to its manifest. A problem is returned, not raised.
 
-    With C(quick), give up at the first file that is no part of a swarm state: the path may be any large tar file.
+    With `quick`, give up at the first file that is no part of a swarm state: the path may be any large tar file.
     """
     size = 0
     try:
@@ -49,15 +49,15 @@ def describe(path: Path, *, quick: bool = False) -> Listed:
                 if is_macos_metadata(member.name):
                     continue
                 if search.offer(member) and search.manifest:
-                    return Listed(path, size, search.manifest)
+                    return ListedArchive(path, size, search.manifest)
                 if quick and member.kind == FILE and STATE not in member.name:
                     break
-            return Listed(path, reader.size, None, problem=search.not_found(), is_foreign=True)
+            return ListedArchive(path, reader.size, None, problem=search.not_found(), is_foreign=True)
     except SwarmError as problem:
-        return Listed(path, size, None, problem=problem)
+        return ListedArchive(path, size, None, problem=problem)
 
 
-def list_archives(directory: Path) -> list[Listed]:
+def list_archives(directory: Path) -> list[ListedArchive]:
     """The archives of a directory by their manifests, newest first. One that cannot be read is listed with its problem.
 
     Only files with the name of an archive are looked at. A directory that does not exist has none.

@@ -136,16 +136,16 @@ def is_unchanged(older: t.Mapping[str, t.Any], newer: t.Mapping[str, t.Any]) -> 
 
 
 def archive_name(*, cluster: str, node: str, created: str) -> str:
-    """The file name of an archive: C(swarm_<cluster>_<node>_<YYYYmmddTHHMMSSZ>.tar.gz).
+    """The file name of an archive: `swarm_<cluster>_<node>_<YYYYmmddTHHMMSSZ>.tar.gz`.
 
-    Characters of the cluster's and the node's ID or name that do not belong in it become C(-).
+    Characters of the cluster's and the node's ID or name that do not belong in it become `-`.
     """
     parts = [re.sub(r"[^A-Za-z0-9.-]", "-", part) or "-" for part in (cluster, node)]
     return "_".join(["swarm", *parts, re.sub("[-:]", "", created)]) + ".tar.gz"
 
 
 def time_of_name(path: str) -> str:
-    """When the archive of that name was made, C(YYYY-MM-DDTHH:MM:SSZ); empty when it is not the name of an archive, which may be
+    """When the archive of that name was made, `YYYY-MM-DDTHH:MM:SSZ`; empty when it is not the name of an archive, which may be
     encrypted."""
     match = _NAME.fullmatch(path)
     return "{}-{}-{}T{}:{}:{}Z".format(*match.groups()[1:]) if match else ""

@@ -30,14 +30,14 @@ from .verification import ArchiveFacts
 
 
 @dataclasses.dataclass(frozen=True)
-class Opened:
+class OpenedArchive:
     """An archive that was read to its end, and extracted.
 
     Attributes:
         copy: The extracted state directory.
         facts: What that says, its raft store decoded.
         contents: What its raft store holds.
-        reissued: When the node certificate of the copy had C(expired), and when the one C(expires) that was issued in its
+        reissued: When the node certificate of the copy had `expired`, and when the one `expires` that was issued in its
             place, ISO 8601 in UTC; None when that was not necessary.
         unlock_key: What opens it; None without autolock.
         point: The point in time that the copy was taken back to; None if none was asked for.
@@ -61,10 +61,10 @@ class Opened:
 
 def open_archive(
     archive: ArchiveFacts, copy: Path, *, unlock_keys: t.Collection[bytes], at: str | None = None
-) -> Opened:
+) -> OpenedArchive:
     """Extract an archive, open every record of its raft store, and compare it with the manifest.
 
-    With C(at), the copy is then made what it was at that moment: a time, the index of a log entry, or C(before secret/db-password),
+    With `at`, the copy is then made what it was at that moment: a time, the index of a log entry, or `before secret/db-password`,
     right before that was removed.
 
     Raises:
@@ -99,7 +99,7 @@ def _in_archive(text: str, archive: ArchiveFacts, copy: Path) -> str:
     return text.replace(f"{copy}/", f"{archive.path}:{archive.prefix}")
 
 
-def _open_copy(archive: ArchiveFacts, copy: Path, unlock_keys: t.Collection[bytes], at: str | None) -> Opened:
+def _open_copy(archive: ArchiveFacts, copy: Path, unlock_keys: t.Collection[bytes], at: str | None) -> OpenedArchive:
     attempted = f"verify the archive {archive.path}"
     wanted = (archive.manifest or {}).get("unlock_key_fingerprint")
     node_key = node_keys.parse_node_key((copy / NODE_KEY).read_bytes())
@@ -129,7 +129,7 @@ def _open_copy(archive: ArchiveFacts, copy: Path, unlock_keys: t.Collection[byte
             remedy = "Use a later point or an archive from before the rotation, or quorate.swarm.bring_back for single objects"
             raise Refused(f"go back to {at}", cause, remedy)
         key = contents.cluster.unlock_keys[0] if contents.cluster.autolock else None
-    return Opened(archive, copy, facts, contents, reissued, key, point, newest.join_tokens)
+    return OpenedArchive(archive, copy, facts, contents, reissued, key, point, newest.join_tokens)
 
 
 def _go_back(copy: Path, key: bytes | None, at: str, *, created: str | None) -> tuple[Point, StateFacts]:

@@ -22,8 +22,8 @@ from .restic_program import environment_of
 from .retention import UNRECORDED, archive_copies
 from .series_record import SeriesRecord
 
-#: doc_fragments/place.py. Ansible masks a value with no_log wherever it sees it, also where C(20) is a part of a path;
-#: C(GOGC=20) is in no path.
+#: doc_fragments/place.py. Ansible masks a value with no_log wherever it sees it, also where `20` is a part of a path;
+#: `GOGC=20` is in no path.
 PLACE_ARGUMENTS: dict[str, t.Any] = {
     "directory": {"type": "path"},
     "repository": {"type": "str"},

@@ -31,7 +31,7 @@ _KINDS = {
 
 @dataclasses.dataclass(frozen=True)
 class Member:
-    """One entry of an archive. Its kind is FILE, DIRECTORY, or a description such as C(a symbolic link)."""
+    """One entry of an archive. Its kind is FILE, DIRECTORY, or a description such as `a symbolic link`."""
 
     name: str
     kind: str
@@ -45,12 +45,12 @@ def is_macos_metadata(name: str) -> bool:
 
 
 def kind_of(mode: int) -> str:
-    """The kind of a member, from its C(st_mode)."""
+    """The kind of a member, from its `st_mode`."""
     return _KINDS.get(stat.S_IFMT(mode), "a device or socket")
 
 
 def is_normal(name: str) -> bool:
-    """Whether a path stays below the place it is put: relative, no C(..), no empty or C(.) part, nothing unprintable."""
+    """Whether a path stays below the place it is put: relative, no `..`, no empty or `.` part, nothing unprintable."""
     return name.isprintable() and "\\" not in name and not {"", ".", ".."}.intersection(name.split("/"))
 
 
@@ -108,10 +108,10 @@ class ArchiveReader(abc.ABC):
         """The members, with their names as they are stored."""
 
     def members(self) -> t.Iterator[Member]:
-        """Walk over the archive to its end. Names are relative, without C(.) parts; that of the top directory is empty.
+        """Walk over the archive to its end. Names are relative, without `.` parts; that of the top directory is empty.
 
         Raises:
-            BadArchive: The archive is damaged, exceeds a limit, or has a path that contains C(..).
+            BadArchive: The archive is damaged, exceeds a limit, or has a path that contains `..`.
         """
         for count, member in enumerate(self._stored_members(), 1):
             self._check_count(count)

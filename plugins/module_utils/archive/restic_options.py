@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The repository options of swarm_restic_archive and swarm_restic_fetch, whose C(environment) is a dictionary."""
+"""The repository options of swarm_restic_archive and swarm_restic_fetch, whose `environment` is a dictionary."""
 
 from __future__ import annotations
 

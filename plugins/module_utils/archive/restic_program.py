@@ -36,7 +36,7 @@ _LOCK_WAIT = 300
 _INCOMPLETE = 3
 #: Snapshot IDs for one command: 130 kB, which is half of the smallest limit for arguments (macOS).
 _IDS_AT_ONCE = 2000
-#: Names of variables whose values nobody may see, such as C(AWS_SECRET_ACCESS_KEY).
+#: Names of variables whose values nobody may see, such as `AWS_SECRET_ACCESS_KEY`.
 _SECRET = re.compile(r"(KEY|PASS|PASSWORD|SAS|SECRET|TOKEN)$")
 _VARIABLES = {
     "repository": "RESTIC_REPOSITORY",
@@ -107,7 +107,7 @@ def _timed_out(verb: str, status: int, text: str, timeout: float) -> SwarmError:
 
 
 def failure(verb: str, status: int, text: str, *, has_vanished: bool = False) -> SwarmError:
-    """The error for C(restic VERB) that ended with this status and this masked message."""
+    """The error for `restic VERB` that ended with this status and this masked message."""
     low = text.lower()
     if "already locked" in low or status == 11:
         return RepositoryInUse(f"run restic {verb}", text)
@@ -141,7 +141,7 @@ def _not_started(verb: str, error: OSError) -> SwarmError:
 
 
 class ResticProgram:
-    """restic with the environment of one repository. Each command may take C(timeout) seconds."""
+    """restic with the environment of one repository. Each command may take `timeout` seconds."""
 
     def __init__(self, environment: t.Mapping[str, str], *, timeout: float) -> None:
         self._environment = dict(environment)
@@ -196,7 +196,7 @@ class ResticProgram:
         return set(self.read(["list", "snapshots", "--no-lock"]).decode().split())
 
     def forget(self, snapshots: t.Sequence[str], *, prune: bool = True, wait: bool = True) -> None:
-        """Remove any number of snapshots by their IDs. Without C(wait), a locked repository raises RepositoryInUse at once."""
+        """Remove any number of snapshots by their IDs. Without `wait`, a locked repository raises RepositoryInUse at once."""
         run = self.run if wait else self.run_once
         for start in range(0, len(snapshots), _IDS_AT_ONCE):
             end = start + _IDS_AT_ONCE
@@ -204,7 +204,7 @@ class ResticProgram:
             run(["forget", *options, *snapshots[start:end]])
 
     def run(self, command: t.Sequence[str], *, directory: Path | None = None, output: t.IO[bytes] | None = None) -> str:
-        """Run restic, waiting while the repository is locked. Writes what it prints to C(output), and returns its SHA-256."""
+        """Run restic, waiting while the repository is locked. Writes what it prints to `output`, and returns its SHA-256."""
         return wait_for(
             lambda: self.run_once(command, directory=directory, output=output),
             lambda answer: True,
@@ -223,7 +223,7 @@ class ResticProgram:
         output: t.IO[bytes] | None = None,
         source: t.IO[bytes] | None = None,
     ) -> str:
-        """Run restic with C(source) as its input. Raises RepositoryInUse instead of waiting."""
+        """Run restic with `source` as its input. Raises RepositoryInUse instead of waiting."""
         with tempfile.TemporaryFile() as errors, self._start(command, source, errors, directory) as process:
             with TimeLimit(process, self._timeout) as limit:  # restic removes its lock on SIGINT
                 checksum = sha256_of(chunks_of(t.cast("t.IO[bytes]", process.stdout)), output)

@@ -48,7 +48,7 @@ def keep_rules(given: t.Mapping[str, t.Any], *, attempted: str = "parse the rete
 
 
 def rules_of(keep: t.Any) -> dict[str, int]:
-    """The rules in the option C(keep) of a backup: a number of the newest archives, or rules by their names."""
+    """The rules in the option `keep` of a backup: a number of the newest archives, or rules by their names."""
     attempted = "parse the option keep"
     given = keep if isinstance(keep, dict) else {"keep_last": keep}
     unknown = sorted(str(name) for name in given if name not in KEEP)
@@ -100,7 +100,7 @@ def superseded_copies(paths: t.Iterable[str], like: str, keep: t.Mapping[str, t.
         paths: The copies in a place.
         like: The new copy. Copies of other swarms are never chosen, nor plain ones when this one is encrypted, and the other
             way round; nor is this one.
-        keep: The rules, such as C({"keep_daily": 7}); without any, nothing is chosen.
+        keep: The rules, such as `{"keep_daily": 7}`; without any, nothing is chosen.
     """
     rules, name = keep_rules(keep), posixpath.basename(like)
     older = [path for path in paths if _is_like(path, name) and time_of_name(path) <= time_of_name(name)]
@@ -152,7 +152,7 @@ def _is_like(path: str, like: str) -> bool:
 
 
 def kept_by(rules: t.Mapping[str, int], created: t.Mapping[str, str]) -> set[str]:
-    """The names that any rule keeps; all if there is no rule. C(created) has the time of each name, newest first."""
+    """The names that any rule keeps; all if there is no rule. `created` has the time of each name, newest first."""
     kept = set() if rules else set(created)
     for rule, number in rules.items():
         newest: dict[str, str] = {}

@@ -28,7 +28,7 @@ class ArchiveFacts:
 
     Attributes:
         manifest: None for a backup made by hand.
-        prefix: Where the state directory lies inside the archive, such as C(swarm/); empty for the top.
+        prefix: Where the state directory lies inside the archive, such as `swarm/`; empty for the top.
         files: Bytes of each file, by its path below the state directory.
         ignored: The files outside the state directory, which are never extracted.
     """

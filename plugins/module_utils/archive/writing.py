@@ -37,7 +37,7 @@ def new_archive(*, state_dir: Path, destination: Path, facts: t.Mapping[str, t.A
         state_dir: The copy. Nothing may change it until the block begins: an archive that does not match its own
             checksums is refused.
         destination: Directory of the archive; created with mode 0700 when missing.
-        facts: The manifest without C(schema) and C(files). Where another archive has its name already, one of the same manager
+        facts: The manifest without `schema` and `files`. Where another archive has its name already, one of the same manager
             and the same second, it is dated a second later.
 
     Yields: What verify() found. Its path is the one that it gets after the block; where the block fails, there is no archive.
@@ -75,7 +75,7 @@ def _walk(state_dir: Path) -> t.Iterator[str]:
 
 
 def _describe(state_dir: Path, paths: t.Iterable[str]) -> dict[str, dict[str, t.Any]]:
-    """The C(files) of the manifest."""
+    """The `files` of the manifest."""
     described = {}
     for path in paths:
         if not path.endswith("/"):

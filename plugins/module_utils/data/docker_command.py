@@ -48,7 +48,7 @@ class OneOff:
 
 
 class DockerCommand:
-    """The docker command for the engine of a module's options. Each run may take C(transfer_timeout) seconds."""
+    """The docker command for the engine of a module's options. Each run may take `transfer_timeout` seconds."""
 
     def __init__(self, params: t.Mapping[str, t.Any]) -> None:
         self._docker = ["docker", *_connection(params)]
@@ -101,7 +101,7 @@ class DockerCommand:
     def restore(
         self, container: OneOff, text: str, send: t.Callable[[Write], Delivered], *, attempted: str, remedy: str
     ) -> None:
-        """Run a script with the input that C(send) writes. Raises CopyFailed unless it has read all of that."""
+        """Run a script with the input that `send` writes. Raises CopyFailed unless it has read all of that."""
         script = Script(text)
         with self._one_off(container, script, script.restore_arguments, attempted, remedy) as program:
             sent = send(program.input.write)
@@ -164,7 +164,7 @@ class DockerCommand:
     def load(
         self, send: t.Callable[[Write], Delivered], *, attempted: str, on_id: t.Callable[[str], None] | None = None
     ) -> str:
-        """Load the stream of save() that C(send) writes, without any tag. For C(on_id), see ImageArchive.
+        """Load the stream of save() that `send` writes, without any tag. For `on_id`, see ImageArchive.
 
         Returns the ID of the image here, which is another one than before if it comes from the other image store.
         """

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Follow the tar stream of C(docker save) as it passes, with bounded memory.
+"""Follow the tar stream of `docker save` as it passes, with bounded memory.
 
 The engine reports an error that occurs during the transfer inside the stream, and the docker command then exits with 0.
 """

@@ -16,7 +16,7 @@ import shlex
 import typing as t
 from pathlib import Path
 
-from ..engine.model import Json
+from ..encoding import Json
 from ..engine.storage import LocalData, bound_path, is_network_file_system
 from ..errors import CopyFailed
 from ..host import mounts as mount_table
@@ -56,7 +56,7 @@ class Destination:
 
 
 class Layout:
-    """The snapshots of a module's options on this host. C(downloads) has those that are authoritative for any path."""
+    """The snapshots of a module's options on this host. `downloads` has those that are authoritative for any path."""
 
     def __init__(self, volumes: Volumes, snapshots: t.Iterable[Json]) -> None:
         self._volumes = volumes
@@ -99,7 +99,7 @@ class Layout:
     def require_same_approaches(self, staging: Staging) -> None:
         """Raise CopyFailed if a download differs from this host on the way to an inner copy or a mount.
 
-        The error has that path in C(details["path"]).
+        The error has that path in `details["path"]`.
         """
         attempted = f"restore {staging.location}"
         if staging.holes and not trees.is_directory(staging.content):

@@ -34,7 +34,7 @@ class Leftover(Staging):
 
     @property
     def progress(self) -> Progress:
-        """C(unused) is a partial download, or a mount for which the snapshot has nothing."""
+        """`unused` is a partial download, or a mount for which the snapshot has nothing."""
         if self.was_moved:
             return "moved"
         if not self.is_ready or self.is_in_place:
@@ -112,7 +112,7 @@ class Leftover(Staging):
             trees.flush(path)
 
     def _transfer(self, source: Path, target: Path, directory: Path) -> None:
-        """Move the entries of C(source), which stands for a C(directory) of the location, but for the holes."""
+        """Move the entries of `source`, which stands for a `directory` of the location, but for the holes."""
         for name in trees.entries_of(source):
             if directory / name in self.holes or trees.is_set_aside(name):
                 continue

@@ -12,7 +12,7 @@ import time
 import typing as t
 from pathlib import Path
 
-from ..engine.model import Json
+from ..encoding import Json
 from ..engine.storage import LocalData, bound_path, is_system_path, paths_overlap
 from ..errors import Refused
 from ..workloads.workload import volumes_of
@@ -20,7 +20,7 @@ from ..workloads.workload import volumes_of
 if t.TYPE_CHECKING:  # planners import this file, and need not load the Docker SDK
     from ..engine.client import Engine
 
-#: Label of the volumes that this collection creates: C(scratch) for temporary ones, C(set-aside) for replaced data.
+#: Label of the volumes that this collection creates: `scratch` for temporary ones, `set-aside` for replaced data.
 OWN_VOLUME = "quorate.swarm.volume"
 #: The suboptions that name data in the options of a module.
 DATA_OPTIONS: dict[str, t.Any] = {
@@ -74,7 +74,7 @@ def obstacle_of(volume: Json, shared: t.Container[str]) -> str:
 
 
 class Volumes:
-    """The volumes of this host. C(root) is the engine's data root. While the engine is down, they can only be located."""
+    """The volumes of this host. `root` is the engine's data root. While the engine is down, they can only be located."""
 
     def __init__(self, engine: Engine, root: Path) -> None:
         self._engine, self.root = engine, root
@@ -91,7 +91,7 @@ class Volumes:
         return self._find(name) is not None
 
     def locate(self, given: Json) -> Location:
-        """Locate data that is given by DATA_OPTIONS. A missing volume will get the given C(options) and C(labels)."""
+        """Locate data that is given by DATA_OPTIONS. A missing volume will get the given `options` and `labels`."""
         data = LocalData(given["kind"], given["source"])
         is_path = data.kind != "volume"
         if is_path != os.path.isabs(data.source) or (not is_path and ("/" in data.source or data.source[:1] in ".")):
@@ -156,7 +156,7 @@ class Volumes:
 
 
 def containers_using(engine: Engine, locations: t.Iterable[Location], *, writers: bool = False) -> list[Json]:
-    """The containers that mount any of these, including stopped ones; with C(writers), not those that only read."""
+    """The containers that mount any of these, including stopped ones; with `writers`, not those that only read."""
     locations, devices = list(locations), _bound_devices(engine)
 
     def uses(mount: Json) -> bool:

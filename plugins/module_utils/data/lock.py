@@ -18,13 +18,13 @@ import os
 import time
 import typing as t
 
-from ..engine.model import Json
+from ..encoding import Json
 from ..errors import Refused, TimedOut
 from ..moment import moment_text
 from ..wait import wait_for
 from . import workspace
 
-#: The option C(run) of the modules that take the lock. With suboptions, ansible-core crashes on a value of another type.
+#: The option `run` of the modules that take the lock. With suboptions, ansible-core crashes on a value of another type.
 RUN_OPTION: dict[str, t.Any] = {"run": {"type": "dict"}}
 _RUN_KEYS = ("id", "operation", "controller")
 _VERSION = 1
@@ -69,7 +69,7 @@ def exclusive(
     """Let no other backup, restore or verification of data run on this host. Raises Refused.
 
     Args:
-        run: The option C(run) of the module.
+        run: The option `run` of the module.
         reserve: Whether the run keeps the lock for its next step, if this one succeeds.
         check: Whether the file must stay as it is.
         attempted: What a refusal says could not be done.

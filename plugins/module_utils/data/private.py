@@ -107,7 +107,7 @@ def stray_secret(tree: Path, *, timeout: float) -> str:
 
 
 def _states(state: Path) -> list[Path]:
-    """The state directory, and what is kept beside it, such as C(swarm.quarantine-TIME)."""
+    """The state directory, and what is kept beside it, such as `swarm.quarantine-TIME`."""
     patterns = (f"{glob.escape(state.name)}.*", *_OWN_ENTRIES)
     return [state, *(path for pattern in patterns for path in sorted(state.parent.glob(pattern)))]
 

@@ -77,11 +77,11 @@ def started(
 ) -> t.Iterator[Program]:
     """Start a program with pipes to its input or from its output. It has ended when the block is left.
 
-    A program that ends by itself when its input is closed gets C(grace) seconds for that, before it is killed.
+    A program that ends by itself when its input is closed gets `grace` seconds for that, before it is killed.
 
     Raises:
-        CopyFailed: It failed, stopped reading its input, or reached the time limit. The details have its C(status), and
-            whether it has C(expired).
+        CopyFailed: It failed, stopped reading its input, or reached the time limit. The details have its `status`, and
+            whether it has `expired`.
     """
     with tempfile.TemporaryFile() as messages:
         try:

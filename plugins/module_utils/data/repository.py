@@ -84,7 +84,7 @@ class DataRepository:
         return wanted.difference(each["id"] for each in listed)
 
     def require_snapshots(self, wanted: t.Mapping[str, str]) -> None:
-        """Refuse if any of these snapshots is missing. C(wanted) has what each contains, by ID."""
+        """Refuse if any of these snapshots is missing. `wanted` has what each contains, by ID."""
         lost = self.missing_snapshots(wanted)
         missing = [f"{what} (snapshot {snapshot[:8]})" for snapshot, what in wanted.items() if snapshot in lost]
         if missing:

@@ -15,7 +15,7 @@ import typing as t
 #: Seconds that the wrapper of a dump needs at most to end its processes.
 ENDING_TIME = 10
 
-#: Defines C(run), which runs the script so that a failure inside a pipeline counts. See _without_pipelines().
+#: Defines `run`, which runs the script so that a failure inside a pipeline counts. See _without_pipelines().
 _RUN = r"""
 options='set -e; set -o pipefail'
 if (set -o pipefail) 2>/dev/null; then
@@ -37,7 +37,7 @@ fi
 run() { $shell -c "$options"'; eval "$QUORATE_SWARM_SCRIPT"'; }
 """
 
-#: Defines C(end_script), because the engine cannot end an exec. The script's processes are those in our session, those
+#: Defines `end_script`, because the engine cannot end an exec. The script's processes are those in our session, those
 #: with QUORATE_SWARM_DUMP, and their descendants. Children go first, so that their parents collect them: PostgreSQL as
 #: process 1 takes a killed orphan for a crashed backend, and restarts.
 _END = r"""
@@ -134,7 +134,7 @@ echo "<input of $QUORATE_SWARM_RUN>" $report
 
 
 class Script:
-    """One run of a user's script. The C(_arguments) are those of sh.
+    """One run of a user's script. The `_arguments` are those of sh.
 
     Attributes:
         variables: What the wrappers need. The script is among them, so that it is in the arguments of no process.
@@ -158,7 +158,7 @@ class Script:
         self.loss = "its output broke off before the end"
 
     def dumped(self, chunks: t.Iterable[bytes], confirm: t.Callable[[bool], None]) -> t.Iterator[bytes]:
-        """Yield the output of a dump without its trailer. Calls C(confirm) at the trailer, with whether it succeeded."""
+        """Yield the output of a dump without its trailer. Calls `confirm` at the trailer, with whether it succeeded."""
         marker, held, size, chunks = f"<end of {self._run}>".encode(), b"", 0, iter(chunks)
         for chunk in chunks:
             held += chunk
@@ -178,7 +178,7 @@ class Script:
                 yield ready
 
     def input_problem(self, messages: str, *, size: int, padding: int) -> str:
-        """Why a restore script cannot have read C(size) bytes; empty if it has. It may skip C(padding) bytes at the end."""
+        """Why a restore script cannot have read `size` bytes; empty if it has. It may skip `padding` bytes at the end."""
         report = re.search(rf"<input of {self._run}>(.*)", messages)
         if not report:
             return "its container did not report that it has finished"
@@ -208,6 +208,6 @@ def _loss(counted: int | None, received: int, surplus: int) -> str:
 def _without_pipelines(script: str) -> str:
     """The script, changed so that each pipeline in it is a syntax error. The shell's own parser then finds them.
 
-    C(|fi|) is as valid as C(|) in quotes, comments, here-documents, expansions and the patterns of C(case).
+    `|fi|` is as valid as `|` in quotes, comments, here-documents, expansions and the patterns of `case`.
     """
     return re.sub(r"(?s)\\.|\|\||>\||(\|)", lambda match: "|fi|" if match[1] else match[0], script)

@@ -27,7 +27,7 @@ def labels_files(directory: Path) -> bool:
 
 
 def has_labels(tree: bytes) -> bool:
-    """Whether the top of a snapshot is labelled, by the output of C(restic cat tree)."""
+    """Whether the top of a snapshot is labelled, by the output of `restic cat tree`."""
     nodes = json.loads(tree)["nodes"]
     return any(each["name"] == LABEL for node in nodes for each in node.get("extended_attributes") or ())
 

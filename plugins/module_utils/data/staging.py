@@ -42,7 +42,7 @@ LINEAGE = "lineage"
 class Staging:
     """Stage one snapshot and move it into place.
 
-    C(holes) are paths inside the location that belong to another copy or another file system. Nothing at or below a hole is
+    `holes` are paths inside the location that belong to another copy or another file system. Nothing at or below a hole is
     moved, in either direction, and the directories above it stay where they are.
     """
 

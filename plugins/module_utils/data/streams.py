@@ -72,7 +72,7 @@ class Delivered(t.NamedTuple):
 
 
 def deliver(repository: DataRepository, snapshot: str, write: t.Callable[[bytes], object], *, size: int) -> Delivered:
-    """Pass a stored stream to a function. Raises CopyFailed unless it has C(size) bytes; 0 stands for an unknown size."""
+    """Pass a stored stream to a function. Raises CopyFailed unless it has `size` bytes; 0 stands for an unknown size."""
     counter = _Counter(write)
     repository.restore_stream(snapshot, t.cast("t.IO[bytes]", counter))
     if size and counter.size != size:

@@ -31,7 +31,7 @@ def entries_of(directory: Path) -> list[str]:
 
 
 def has_content(path: Path, holes: t.Container[Path] = ()) -> bool:
-    """Whether a path is a file with bytes, or a tree with a regular file outside C(holes).
+    """Whether a path is a file with bytes, or a tree with a regular file outside `holes`.
 
     Provisioning creates empty files, directories and links on a fresh host, so these are no sign of surviving data. Nor is
     what a restore has set aside. A directory that cannot be read counts as content.

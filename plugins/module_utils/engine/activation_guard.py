@@ -21,7 +21,7 @@ from ..host.runner import Runner
 
 
 class ActivationGuard:
-    """Called before each new connection to the engine. C(params) are the options of the module."""
+    """Called before each new connection to the engine. `params` are the options of the module."""
 
     def __init__(self, run: Runner, params: t.Mapping[str, t.Any]) -> None:
         self._run, self._params = run, params

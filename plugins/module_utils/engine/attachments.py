@@ -8,12 +8,9 @@ An engine that leaves its swarm disconnects them for good (moby daemon/network.g
 
 from __future__ import annotations
 
-import typing as t
-
+from ..encoding import Json
 from ..state.rejoin_record import AttachedContainer
 from .client import Engine
-
-Json = t.Dict[str, t.Any]
 
 #: Local networks have IDs of 64 characters. The list of networks would tell the scope too, but hangs without a quorum.
 _SWARM_ID_LENGTH = 25

@@ -17,6 +17,7 @@ import time
 import typing as t
 import urllib.parse
 
+from ..encoding import Json
 from ..errors import (
     EngineError,
     OutOfSequence,
@@ -54,13 +55,12 @@ _INCOMPATIBLE = (TypeError, AttributeError, ImportError)
 _CHUNK = 64 << 10
 _DATA = b'"Data":"'
 
-Json = t.Dict[str, t.Any]
 Change = t.Callable[[Json], Json]
 Guard = t.Callable[[str], None]
 
 
 def without_data(chunks: t.Iterable[bytes]) -> bytes:
-    """Strip the base64 value of every C(Data) field from a streamed JSON response.
+    """Strip the base64 value of every `Data` field from a streamed JSON response.
 
     A list of configs holds their content, and no filter of the API leaves it out (Docker Engine API, ConfigList): half
     a gigabyte in a large swarm, of which only the names are wanted.
@@ -107,9 +107,9 @@ class Engine:
     kinds: Unreachable, PermissionDenied, Locked, NotAManager, QuorumLost, Unsettled, WrongKey, EngineError.
 
     Args:
-        base_url: Address of the engine, such as C(unix:///var/run/docker.sock).
+        base_url: Address of the engine, such as `unix:///var/run/docker.sock`.
         tls: Options for the SDK's TLSConfig, or None for a plain connection.
-        api_version: API version, or C(auto).
+        api_version: API version, or `auto`.
         timeout: Seconds for requests that have no limit of their own.
         guard: Called before each new connection with what is attempted. It prevents the connection by raising.
     """
@@ -298,7 +298,7 @@ class Engine:
         return Cluster.from_api(self.swarm())
 
     def services(self) -> list[Json]:
-        """All services. Plugin services, which the engine lists only on request, have no C(ContainerSpec)."""
+        """All services. Plugin services, which the engine lists only on request, have no `ContainerSpec`."""
         params = {"status": "true", "filters": json.dumps({"runtime": ["container", "plugin"]})}
         return self._read("/services", "the services", params=params)
 
@@ -396,7 +396,7 @@ class Engine:
         self.call("POST", "/swarm/unlock", attempted="unlock this manager", body={"UnlockKey": key}, timeout=timeout)
 
     def init(self, addresses: Json, *, autolock: bool = False) -> None:
-        """POST /swarm/init, with C(AdvertiseAddr), C(ListenAddr) and C(DataPathAddr)."""
+        """POST /swarm/init, with `AdvertiseAddr`, `ListenAddr` and `DataPathAddr`."""
         body = {**addresses, "Spec": {"EncryptionConfig": {"AutoLockManagers": autolock}}}
         self.call("POST", "/swarm/init", attempted="create a swarm", body=body, timeout=LONG)
 
@@ -427,7 +427,7 @@ class Engine:
         self.call("DELETE", f"/nodes/{node_id}", attempted=f"remove node {node_id}", params=params)
 
     def create(self, kind: str, body: Json, *, registry_login: str = "") -> str:
-        """Create one of C(networks), C(secrets), C(configs) or C(services), and return its ID.
+        """Create one of `networks`, `secrets`, `configs` or `services`, and return its ID.
 
         The registry login is for the nodes that pull the image of a service: the header X-Registry-Auth.
         """

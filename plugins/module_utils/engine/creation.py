@@ -11,7 +11,8 @@ import json
 import re
 import typing as t
 
-Json = t.Dict[str, t.Any]
+from ..encoding import Json
+
 Objects = t.Mapping[str, t.Sequence[Json]]
 
 #: An option that the swarm sets on each overlay network, unless its creator has.
@@ -35,7 +36,7 @@ def body_of(
     """The body that creates an object again.
 
     Args:
-        kind: C(networks), C(secrets), C(configs) or C(services).
+        kind: `networks`, `secrets`, `configs` or `services`.
         found: What an engine has answered of it.
         payload: The value of a secret or config.
         has_address_ranges: Whether a network has to have the same addresses. Else the swarm chooses them.

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from .model import Json
+from ..encoding import Json
 
 #: They are stored in manifests and appear in results, so none of them may hold a secret.
 DATA_VARIABLES = ("PGDATA", "POSTGRES_INITDB_WALDIR")

@@ -10,8 +10,8 @@ import functools
 import posixpath
 import typing as t
 
+from ..encoding import Json
 from ..errors import Refused
-from .model import Json
 from .storage import LocalData, is_named
 
 #: The option by which a module learns what other hosts have.

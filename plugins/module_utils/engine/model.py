@@ -12,12 +12,11 @@ import time
 import typing as t
 
 from ..address import host_of
+from ..encoding import Json
 from ..moment import moment
 from ..state.inventory import KINDS
 
-Json = t.Mapping[str, t.Any]
-
-#: What `swarm_info` reports as C(state). See LocalState.state for how each is recognised.
+#: What `swarm_info` reports as `state`. See LocalState.state for how each is recognised.
 STATES = ("daemon_down", "inactive", "pending", "locked", "error", "worker", "quorum_lost", "unsettled", "manager")
 
 
@@ -63,7 +62,7 @@ class LocalState:
         """One of STATES.
 
         ControlAvailable proves nothing (docs/how_swarm_behaves.md, Loss of the quorum): a manager without a leader
-        keeps it, and after a restart without quorum it is also C(pending). The error text tells a lost quorum from an
+        keeps it, and after a restart without quorum it is also `pending`. The error text tells a lost quorum from an
         election that may still run.
         """
         if self.local_node_state in ("inactive", "locked", "error"):
@@ -297,11 +296,11 @@ def inventory_of(nodes: t.Iterable[Node], **things: t.Iterable[Json]) -> dict[st
 
 
 def inventory_difference(
-    before: t.Mapping[str, t.Sequence[Json]], after: t.Mapping[str, t.Sequence[Json]]
+    before: t.Mapping[str, t.Sequence[t.Mapping[str, t.Any]]], after: t.Mapping[str, t.Sequence[t.Mapping[str, t.Any]]]
 ) -> dict[str, dict[str, list[dict[str, t.Any]]]]:
     """Compare two inventories by ID and version.
 
-    Returns: for each kind that differs, C(missing) (in before only), C(added) (in after only) and C(older), what has a
+    Returns: for each kind that differs, `missing` (in before only), `added` (in after only) and `older`, what has a
     lower version in after than in before: changes to it were lost. Empty when equal.
     """
     difference = {}
@@ -323,7 +322,7 @@ def inventory_difference(
 
 
 def version_tuple(version: str) -> tuple[int, ...]:
-    """Turn an engine version such as C(20.10.24+dfsg1) into numbers that compare (20, 10, 24)."""
+    """Turn an engine version such as `20.10.24+dfsg1` into numbers that compare (20, 10, 24)."""
     return tuple(int(number) for number in re.split(r"[^0-9.]", version)[0].split(".") if number)
 
 

@@ -14,9 +14,8 @@ import ipaddress
 import re
 import typing as t
 
+from ..encoding import Json
 from .model import Node, Task, reservations_of
-
-Json = t.Mapping[str, t.Any]
 
 #: States of a task that has ended (moby api/types/swarm TaskState).
 ENDED = frozenset(("complete", "shutdown", "failed", "rejected", "remove", "orphaned"))
@@ -30,7 +29,7 @@ class Place:
     """A node as the scheduler sees it.
 
     Attributes:
-        facts: What constraints and placement preferences name, such as C(node.labels.disk).
+        facts: What constraints and placement preferences name, such as `node.labels.disk`.
         plugins: Names of the plugins that its engine has, the built-in ones included.
         resources: Billionths of a processor, and bytes of memory.
     """
@@ -71,7 +70,7 @@ class Place:
         return _plain(self.facts.get(name, "")) == _plain(value)
 
     def meets(self, constraint: str) -> bool:
-        """Whether the node meets a constraint, such as C(node.role != manager). None meets one that Swarm does not know."""
+        """Whether the node meets a constraint, such as `node.role != manager`. None meets one that Swarm does not know."""
         match = re.fullmatch(r"\s*(\S+?)\s*(==|!=)\s*(.*?)\s*", constraint)
         if match is None:
             return False

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keep a temporary change out of the spec that C(docker service rollback) returns to."""
+"""Keep a temporary change out of the spec that `docker service rollback` returns to."""
 
 from __future__ import annotations
 

@@ -115,14 +115,14 @@ done
 
 
 class PrivateEngine:
-    """An engine in a folder. Use it in a C(with) statement.
+    """An engine in a folder. Use it in a `with` statement.
 
     Args:
         folder: An empty folder of mode 0700. It is removed at the end.
         addresses: What the engine takes for addresses of its host.
         hostname: What it takes for the name of its host.
         limit: Seconds after which it ends, whatever happens.
-        root: A folder with C(usr/bin) and C(usr/sbin), whose programs are used before those of the host.
+        root: A folder with `usr/bin` and `usr/sbin`, whose programs are used before those of the host.
 
     Attributes:
         state: Where its swarm state belongs. It does not exist yet.

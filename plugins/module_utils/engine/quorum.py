@@ -59,7 +59,7 @@ def names_of(nodes: t.Iterable[Node]) -> str:
 class QuorumHealth:
     """The quorum as the node list shows it.
 
-    C(fault_tolerance) managers may fail when all are reachable, and C(can_lose) more may fail now. It is healthy without
+    `fault_tolerance` managers may fail when all are reachable, and `can_lose` more may fail now. It is healthy without
     a reason against it: all managers are reachable, one leads, and no node is in state unknown.
     """
 
@@ -307,7 +307,7 @@ def next_managers(count: int, held: dict[str, int], free: t.Mapping[str, list[st
 
 
 def quorate(seen: t.Mapping[str, t.Any] | None) -> bool:
-    """Whether a result of swarm_info, or its C(quorum), shows a leader and a reachable majority.
+    """Whether a result of swarm_info, or its `quorum`, shows a leader and a reachable majority.
 
     An unknown quorum (None) counts as no quorum. Raises Refused for other input, such as the result of a failed task.
     """

@@ -22,7 +22,7 @@ class Defect:
     Attributes:
         id: Stable identifier, used in swarm_accepted_findings.
         versions: Affected ranges, each as the first affected and the first fixed version.
-        severity: C(error), C(warning) or C(info).
+        severity: `error`, `warning` or `info`.
         consequence: What happens, as a sentence without a full stop.
         remedy: What to do about it, likewise.
         source: URL of the upstream report.

@@ -12,7 +12,8 @@ from __future__ import annotations
 import collections
 import typing as t
 
-from .model import Json, Node, Task, replicas_of, seconds_since
+from ..encoding import Json
+from .model import Node, Task, replicas_of, seconds_since
 from .placement import ENDED, REPLACED
 
 #: Seconds that a new task has to run before it is trusted. Twice Swarm's default delay between two restarts.
@@ -35,7 +36,7 @@ def by_position(tasks: t.Iterable[Task]) -> list[list[Task]]:
 
 
 def running_tasks(tasks: t.Iterable[Task], nodes: t.Iterable[Node]) -> list[Task]:
-    """Return the tasks that should run and do run, on a node that is not down. C(tasks) includes the task history."""
+    """Return the tasks that should run and do run, on a node that is not down. `tasks` includes the task history."""
     up = {node.id for node in nodes if node.state != "down"}
     running = []
     for group in by_position(tasks):

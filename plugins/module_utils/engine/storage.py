@@ -14,9 +14,9 @@ import posixpath
 import re
 import typing as t
 
-from .model import Json
+from ..encoding import Json
 
-#: Service label with the volumes and bind mounts whose content may be lost, separated by commas. C(*) or C(true) is all.
+#: Service label with the volumes and bind mounts whose content may be lost, separated by commas. `*` or `true` is all.
 DISPOSABLE = "quorate.swarm.disposable"
 #: Service label that selects data for backups. Labels that begin with it and a dot configure them.
 BACKUP = "quorate.swarm.backup"
@@ -38,7 +38,7 @@ _PER_TASK = re.compile(r"\.Task\.(ID|Name)\b")
 
 @dataclasses.dataclass(frozen=True)
 class Policy:
-    """What the user has declared about storage. Patterns match a volume name or a host path, alone or after C(SERVICE:)."""
+    """What the user has declared about storage. Patterns match a volume name or a host path, alone or after `SERVICE:`."""
 
     disposable: tuple[str, ...] = ()
     shared: tuple[str, ...] = ()
@@ -47,7 +47,7 @@ class Policy:
 
     @classmethod
     def from_options(cls, options: Json, prefix: str = "") -> Policy:
-        """Read the options of a module (argspec.VOLUMES), or with the prefix C(swarm_) the variables of a site."""
+        """Read the options of a module (argspec.VOLUMES), or with the prefix `swarm_` the variables of a site."""
 
         def patterns(name: str) -> tuple[str, ...]:
             return tuple(pattern.strip() for pattern in options.get(prefix + name) or ())
@@ -60,7 +60,7 @@ class Policy:
 class LocalData:
     """A named volume or a bind mount that exists on one node only."""
 
-    kind: str  #: C(volume) or C(bind mount)
+    kind: str  #: `volume` or `bind mount`
     source: str  #: the name of the volume, or the path on the host
 
     def __str__(self) -> str:
@@ -84,8 +84,8 @@ def paths_overlap(one: str, other: str) -> bool:
     )
 
 
-def bound_path(options: Json) -> str:
-    """The host directory behind a volume of the local driver with the option C(o=bind); empty for any other volume."""
+def bound_path(options: t.Mapping[str, str]) -> str:
+    """The host directory behind a volume of the local driver with the option `o=bind`; empty for any other volume."""
     is_bind = {"bind", "rbind"}.intersection((options.get("o") or "").split(","))
     return str(options.get("device") or "") if is_bind else ""
 
@@ -124,7 +124,7 @@ def local_data(
     Args:
         spec: The spec of the service.
         policy: What the user has declared.
-        values: For the templates in volume names, such as C({"Task.Slot": "2"}). Others stay as they are.
+        values: For the templates in volume names, such as `{"Task.Slot": "2"}`. Others stay as they are.
         shared: Volumes and directories that were found to be shared storage on the node of the task.
     """
     name = spec["Name"]
@@ -156,7 +156,7 @@ def _is_local(mount: Json, harmless: t.Iterable[str]) -> bool:
 
 
 def _patterns_for(service: str, declared: t.Iterable[str]) -> list[str]:
-    """The patterns that apply to a service, without their C(SERVICE:)."""
+    """The patterns that apply to a service, without their `SERVICE:`."""
     patterns = []
     for entry in filter(None, declared):
         owner, pattern = entry.split(":", 1) if ":" in entry and not entry.startswith("/") else ("*", entry)
@@ -173,7 +173,7 @@ def is_named(source: str, patterns: t.Iterable[str]) -> bool:
 
 
 def rendered(source: str, values: t.Mapping[str, str]) -> str:
-    """The name of a volume with these values for its templates, such as C(Task.Slot). Others stay as they are."""
+    """The name of a volume with these values for its templates, such as `Task.Slot`. Others stay as they are."""
     return TEMPLATE.sub(lambda match: values.get(match[1], match[0]), source)
 
 

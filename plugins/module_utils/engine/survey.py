@@ -30,7 +30,7 @@ class Survey:
         local: What the engine reports about itself; None when it is down.
         nodes: The node list; empty if unknown.
         health: The quorum; None if unknown.
-        error: Why state is not C(manager), as the error that an operation needing a manager would raise.
+        error: Why state is not `manager`, as the error that an operation needing a manager would raise.
     """
 
     state: str

@@ -9,8 +9,9 @@ import collections
 import dataclasses
 import typing as t
 
+from ..encoding import Json
 from ..redaction import redacted
-from .model import Json, Task, seconds_since
+from .model import Task, seconds_since
 from .placement import ENDED, REPLACED
 from .running_tasks import by_position, desired_count, is_crash_looping
 

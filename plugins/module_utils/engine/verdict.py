@@ -32,7 +32,7 @@ def verdict(
 ) -> Reasons:
     """Yield every problem that the checks find. The arguments are options of swarm_quorum.
 
-    C(host_addresses) are those of this host, if they are to be checked. Without a node list, the only problem is
+    `host_addresses` are those of this host, if they are to be checked. Without a node list, the only problem is
     the reason why the engine cannot provide one.
     """
     if found.health is None:

@@ -20,7 +20,7 @@ ENGINE_INTERFACES = ("docker0", "docker_gwbridge")
 class HostAddress:
     """An IP address of an interface of this host, with the length of its prefix.
 
-    Its kind is C(permanent), C(leased) when its lifetime is limited, or C(temporary) when it is a lent one that the host
+    Its kind is `permanent`, `leased` when its lifetime is limited, or `temporary` when it is a lent one that the host
     does not choose for connections of its own (deprecated). One of the loopback kind is none that another host can reach.
     """
 

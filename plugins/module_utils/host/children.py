@@ -13,7 +13,7 @@ _PR_SET_PDEATHSIG = 1
 
 
 def ending_with_parent(by: signal.Signals) -> t.Callable[[], object] | None:
-    """A C(preexec_fn) with which the child gets a signal when the thread that started it ends. None where prctl() is missing."""
+    """A `preexec_fn` with which the child gets a signal when the thread that started it ends. None where prctl() is missing."""
     try:
         import ctypes  # some builds of Python lack it
 

@@ -190,7 +190,7 @@ class Daemon:
     def stop(self, *, looked_at_later: bool = False) -> None:
         """Stop the engine so that nothing starts it again, see that it is down, and remove its leftover interfaces.
 
-        With C(looked_at_later) that look is left to the caller, who asks for active_units() after what must not be done
+        With `looked_at_later` that look is left to the caller, who asks for active_units() after what must not be done
         while it runs. Only systemd is believed so far.
 
         Raises:

@@ -45,7 +45,7 @@ _KEYS = {
     "registry-mirror": "registry-mirrors",
     "storage-opt": "storage-opts",
 }
-#: Answers of C(dockerd --validate) that say nothing about the configuration: the engine is older than 23.0, systemctl
+#: Answers of `dockerd --validate` that say nothing about the configuration: the engine is older than 23.0, systemctl
 #: has printed an argument without its quotes, or this user cannot read a file.
 _NO_VERDICT = re.compile(r"unknown flag: --validate|accepts no argument|permission denied")
 
@@ -115,9 +115,11 @@ def read_config(daemon: Daemon) -> DaemonConfig | None:
 def command_line(definition: str) -> list[str]:
     """The ExecStart of Daemon.definition(), with its variables expanded (systemd.service(5), Command lines)."""
     found = re.search(r"^ExecStart=.*? argv\[\]=(.*?) ; ignore_errors=", definition, re.MULTILINE)
+    if not found:
+        return []
     variables = _variables(definition)
     argv: list[str] = []
-    for word in found[1].split() if found else ():
+    for word in found[1].split():
         if re.fullmatch(r"\$\w+", word):
             argv += _words(variables.get(word[1:], ""))
         else:

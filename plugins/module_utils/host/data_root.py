@@ -29,8 +29,8 @@ def state_directory(
     """Return the swarm state directory of this host's engine, which need not exist.
 
     Args:
-        params: The module's parameters; C(state_directory) wins when it is given.
-        engine_root_dir: C(DockerRootDir) of GET /info, or None or empty when the engine does not answer.
+        params: The module's parameters; `state_directory` wins when it is given.
+        engine_root_dir: `DockerRootDir` of GET /info, or None or empty when the engine does not answer.
         definition: Tells how the engine is started, asked when the engine cannot be.
     """
     if params.get("state_directory"):
@@ -81,7 +81,7 @@ def require_of_engine(directory: Path, engine_root_dir: str | None) -> None:
     """Refuse a swarm state directory that the engine does not use; links lead where they may.
 
     What is put there would not be what the engine starts from: its own state would become a new swarm instead. Nothing
-    follows from an engine that does not answer, whose C(engine_root_dir) is None.
+    follows from an engine that does not answer, whose `engine_root_dir` is None.
     """
     if engine_root_dir and os.path.realpath(directory) != os.path.realpath(Path(engine_root_dir) / "swarm"):
         raise Refused(

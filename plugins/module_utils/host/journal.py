@@ -55,7 +55,7 @@ def recent_errors(run: Runner, unit: str, *, seconds: float) -> list[str]:
 
 
 def message_of(line: str) -> str:
-    """The fields C(msg) and C(error) of a log line in text or JSON format, or else the line. Without credentials."""
+    """The fields `msg` and `error` of a log line in text or JSON format, or else the line. Without credentials."""
     fields = (re.search(rf'\b{name}(?:=|":)(?:"((?:\\.|[^"\\])*)"|(\S+))', line) for name in ("msg", "error"))
     parts = [(field[1] or field[2] or "").replace('\\"', '"') for field in fields if field]
     return redacted(": ".join(parts) if re.search(r'level(=|":")', line) and parts else line)

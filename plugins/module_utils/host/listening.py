@@ -13,7 +13,7 @@ _WAITING = {"tcp": "0A", "udp": "07"}
 
 
 def listening_ports() -> list[str] | None:
-    """List the ports that are bound on all addresses, such as C(8080/tcp). None if the kernel does not tell."""
+    """List the ports that are bound on all addresses, such as `8080/tcp`. None if the kernel does not tell."""
     if not (SOCKETS / "tcp").exists():
         return None
     ports = set()

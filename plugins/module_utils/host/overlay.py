@@ -73,7 +73,7 @@ def largest_packets(
 ) -> dict[str, int]:
     """For each node, the bytes of the largest unfragmented packet that one of its endpoints answers; 0 if none does.
 
-    Returns as soon as every node has answered a packet of C(mtu) bytes. Raises OSError without the namespace.
+    Returns as soon as every node has answered a packet of `mtu` bytes. Raises OSError without the namespace.
     """
     with socket_in(namespace, socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_ICMP) as icmp:
         icmp.setsockopt(socket.IPPROTO_IP, _IP_MTU_DISCOVER, _IP_PMTUDISC_PROBE)
@@ -136,7 +136,7 @@ class _Echoes:
 
 
 def _echo_request(identifier: int, size: int) -> bytes:
-    """An echo request (RFC 792) for an IP packet of C(size) bytes. Its data is zeros, which add nothing to the checksum."""
+    """An echo request (RFC 792) for an IP packet of `size` bytes. Its data is zeros, which add nothing to the checksum."""
     total = (_ECHO_REQUEST << 8) + identifier + size
     while total > 0xFFFF:
         total = (total & 0xFFFF) + (total >> 16)

@@ -15,7 +15,7 @@ from .addresses import ENGINE_INTERFACES, HostAddress
 
 @dataclasses.dataclass(frozen=True)
 class OwnAddresses:
-    """The addresses at which other nodes reach a host. C(in) applies the rule.
+    """The addresses at which other nodes reach a host. `in` applies the rule.
 
     Attributes:
         assigned: Those of its interfaces.
@@ -32,7 +32,7 @@ class OwnAddresses:
         return isinstance(address, str) and self.kind_of(address) != "none"
 
     def kind_of(self, address: str) -> str:
-        """How the host has an IP address: a kind of HostAddress, C(nat), or C(none)."""
+        """How the host has an IP address: a kind of HostAddress, `nat`, or `none`."""
         for known in self.assigned:
             if known.address == address:
                 return known.kind
@@ -49,7 +49,7 @@ class OwnAddresses:
         return dataclasses.replace(self, assigned=[known for known in self.assigned if known.kind != "temporary"])
 
     def choose(self, *, near: str) -> str:
-        """The only address of the IP version of C(near) that other hosts can use, or the only one in its subnet.
+        """The only address of the IP version of `near` that other hosts can use, or the only one in its subnet.
 
         Static addresses come before leased ones. Empty if there is none, or no reason to prefer one of several.
         """

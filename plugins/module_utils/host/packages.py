@@ -52,7 +52,7 @@ class PackageManager:
         return self._run(["env", "LC_ALL=C", *argv])
 
     def facts(self) -> dict[str, t.Any]:
-        """What swarm_info returns as C(packages). The lists of the package manager are refreshed first."""
+        """What swarm_info returns as `packages`. The lists of the package manager are refreshed first."""
         name, versions = self.name_of_engine(), self.installed()
         installed = versions.get(name, "")
         names = sorted(other for other, version in versions.items() if version == installed)
@@ -163,7 +163,7 @@ class Apt(PackageManager):
         return self._run(["dpkg-query", "--search", "*bin/dockerd"])[1].partition(":")[0]
 
     def _states(self) -> list[list[str]]:
-        """Name, version and state of each package, such as C(ii), or C(hi) for one on hold."""
+        """Name, version and state of each package, such as `ii`, or `hi` for one on hold."""
         shown = self.ask("dpkg-query", "--show", "--showformat=${Package} ${Version} ${db:Status-Abbrev}\n")
         return [line.split() for line in shown.splitlines() if len(line.split()) == 3]
 
@@ -206,7 +206,7 @@ class Dnf(PackageManager):
     name = "dnf"
     between = "-"
     _INSTALL = ("--setopt=install_weak_deps=False", f"--exclude={','.join(ENGINE_PACKAGES)}", "install")
-    #: The package name in a line of C(versionlock list).
+    #: The package name in a line of `versionlock list`.
     _LOCK = r"^([^\s!#]+?)-(?:\d+:\S+|\d[^\s-]*(?:-[^\s-]+)?)$"
 
     def refresh(self) -> None:
@@ -293,7 +293,7 @@ def package_manager(run: Runner) -> PackageManager:
 
 
 def fetching(manager: str, packages: t.Sequence[str]) -> list[str]:
-    """The command that lets a package manager fetch what it will install; C(*) is an upgrade of all."""
+    """The command that lets a package manager fetch what it will install; `*` is an upgrade of all."""
     if manager == "apt":
         what = ["--with-new-pkgs", "upgrade"] if list(packages) == ["*"] else ["install", *packages]
         return ["apt-get", "--yes", "--download-only", "--option=DPkg::Lock::Timeout=60", *what]
@@ -302,7 +302,7 @@ def fetching(manager: str, packages: t.Sequence[str]) -> list[str]:
 
 
 def engine_version(version: str) -> str:
-    """The version of an engine in that of its package: 28.5.2 in C(5:28.5.2-1~debian.12~bookworm)."""
+    """The version of an engine in that of its package: 28.5.2 in `5:28.5.2-1~debian.12~bookworm`."""
     return re.sub(r"^\d+:|(?<=\d)[^\d.].*", "", version)
 
 

@@ -79,7 +79,7 @@ def program_problems(optional: t.Iterable[str] = ()) -> dict[str, str]:
 
 
 def restic_version(printed: str) -> tuple[int, ...]:
-    """The version in what C(restic version) has printed. Empty if there is none."""
+    """The version in what `restic version` has printed. Empty if there is none."""
     found = re.search(r"^restic (\d+)\.(\d+)\.(\d+)", printed, re.MULTILINE)
     return tuple(map(int, found.groups())) if found else ()
 
@@ -95,7 +95,7 @@ def restic_problem(printed: str) -> str:
 
 
 def described(problems: t.Mapping[str, str]) -> list[str]:
-    """One phrase for each problem, such as C(PyNaCl is not installed)."""
+    """One phrase for each problem, such as `PyNaCl is not installed`."""
     return [f"{REQUIREMENTS[name].title} {problem}" for name, problem in problems.items()]
 
 

@@ -4,7 +4,7 @@
 """Find the VXLAN interfaces that an engine has left behind.
 
 An interface that is in use is in the namespace of its network. One in the namespace of the host makes every task on that
-network fail with C(error creating vxlan interface: file exists).
+network fail with `error creating vxlan interface: file exists`.
 """
 
 from __future__ import annotations

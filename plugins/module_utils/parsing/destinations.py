@@ -30,7 +30,7 @@ _SWITCHES = ("true", "false", "yes", "no", "on", "off", "none", "null")
 
 
 def without_credentials(text: str) -> str:
-    """The text with the password taken out of every address of the form C(https://user:password@host)."""
+    """The text with the password taken out of every address of the form `https://user:password@host`."""
     return _CREDENTIALS.sub(r"\1:***@", text)
 
 
@@ -109,7 +109,7 @@ def parse_directory(value: object, attempted: str) -> str:
 def parse_repository(value: object, attempted: str) -> str:
     """Return a restic repository: the address of a backend, or an absolute path. Raises Refused.
 
-    restic takes everything else for a relative path, also a host name and a bucket without C(s3:).
+    restic takes everything else for a relative path, also a host name and a bucket without `s3:`.
     """
     text = unquoted(value)
     if backend := BACKEND.match(text):

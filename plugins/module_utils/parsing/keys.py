@@ -21,7 +21,7 @@ _KEY_MATERIAL = re.compile(r"(?i:SWMKEY-1-)?([A-Za-z0-9+/]{16,})")
 
 
 def parse_unlock_keys(value: object) -> list[str]:
-    """Return the keys in a string or a list of strings as C(SWMKEY-1-...), in their order, each once.
+    """Return the keys in a string or a list of strings as `SWMKEY-1-...`, in their order, each once.
 
     Raises:
         WrongKey: Something in it is neither a key nor Docker's text around one.

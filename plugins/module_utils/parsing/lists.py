@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Parse a list, given as a YAML list or as the string that C(-e) and INI inventories make of it."""
+"""Parse a list, given as a YAML list or as the string that `-e` and INI inventories make of it."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ import typing as t
 
 from .text import trimmed, unquoted
 
-#: With further brackets inside, it is a pattern such as C([ab]-[12]) and no list.
+#: With further brackets inside, it is a pattern such as `[ab]-[12]` and no list.
 _BRACKETED = re.compile(r"\[([^\[\]]*)\]")
 
 
 def parse_list(value: object, *, names: bool = False) -> list[t.Any]:
-    """Return the items of a list, of C(a, b), C([a, b]), JSON, one item per line, or of a single value.
+    """Return the items of a list, of `a, b`, `[a, b]`, JSON, one item per line, or of a single value.
 
     Strings are trimmed, and empty ones dropped. Other items, such as dictionaries, are kept as they are. Blanks inside an item
     survive, and so do commas inside an item of a real list.

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Parse names of swarm objects, such as C(secret/db-password), and match them with the objects that exist."""
+"""Parse names of swarm objects, such as `secret/db-password`, and match them with the objects that exist."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ class ObjectName:
 
 
 def parse_object_name(value: object) -> ObjectName:
-    """Parse C(KIND/NAME), C(KIND:NAME), C(KIND NAME), C(KIND) or C(NAME). The kind may be a plural, in any letter case.
+    """Parse `KIND/NAME`, `KIND:NAME`, `KIND NAME`, `KIND` or `NAME`. The kind may be a plural, in any letter case.
 
     Raises:
         Refused: It is empty, more than one name, or of an unknown kind.
@@ -61,7 +61,7 @@ def parse_object_name(value: object) -> ObjectName:
 
 
 def parse_object_names(value: object) -> list[ObjectName]:
-    """Parse a list of names. Blanks separate them too, but C(secret x) is one secret, as our own output prints it."""
+    """Parse a list of names. Blanks separate them too, but `secret x` is one secret, as our own output prints it."""
     names = []
     for item in parse_list(value):
         for part in parse_list(str(item)):

@@ -31,7 +31,7 @@ _VERBATIM = ("environment", "paths")
 
 
 def parse_option(name: str, argument: t.Mapping[str, t.Any], value: t.Any) -> t.Any:
-    """Return the clean form of an option's value. C(argument) is its entry in the argument spec."""
+    """Return the clean form of an option's value. `argument` is its entry in the argument spec."""
     if isinstance(value, dict):
         return value  # Ansible refuses it where it wants another type
     if name in _KEYS:

@@ -19,13 +19,13 @@ _REMOTE = re.compile(r"[^/]*:/|[^/]*@[^/]*:")
 
 
 def parse_path(value: object, *, remote: bool = False) -> str:
-    """Return a path of this machine as an absolute one: C(~) is expanded, and a relative path starts at the working directory.
+    """Return a path of this machine as an absolute one: `~` is expanded, and a relative path starts at the working directory.
 
-    Empty input stays empty. C(..) is kept, because it may follow a symbolic link.
+    Empty input stays empty. `..` is kept, because it may follow a symbolic link.
 
     Args:
         value: What the user gave.
-        remote: The path is on a managed host. C(~) is left for that host to expand, and a relative path is ambiguous.
+        remote: The path is on a managed host. `~` is left for that host to expand, and a relative path is ambiguous.
 
     Raises:
         Refused: The path is ambiguous, is an address, or starts at the home directory of an unknown user.

@@ -40,7 +40,7 @@ class _Content:
 
 
 def compare_stores(state_dir: Path, original: Path, keys: RaftKeys) -> Likeness:
-    """Compare a store with an original, whose keys are given. An engine may be running on C(state_dir)."""
+    """Compare a store with an original, whose keys are given. An engine may be running on `state_dir`."""
     try:
         if Log(state_dir).snapshot.index != Log(original).snapshot.index:
             return Likeness.DIFFERENT

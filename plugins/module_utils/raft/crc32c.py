@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """CRC-32C (Castagnoli), the checksum of etcd's WAL and snapshots.
 
-The C(crc32c) package computes it when it is installed. Python itself has no such function: zlib's CRC-32 is another
+The `crc32c` package computes it when it is installed. Python itself has no such function: zlib's CRC-32 is another
 polynomial.
 """
 
@@ -24,7 +24,7 @@ _BLOCK = 1024  # bytes
 
 
 def crc32c(data: bytes, value: int = 0) -> int:
-    """The CRC-32C of data that follows data whose CRC-32C is C(value)."""
+    """The CRC-32C of data that follows data whose CRC-32C is `value`."""
     if HAS_CRC32C:
         return int(_package_crc32c(data, value))
     register = value ^ _ALL_ONES

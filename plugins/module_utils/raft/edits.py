@@ -10,9 +10,8 @@ from __future__ import annotations
 
 import typing as t
 
+from ..encoding import Json
 from .protobuf import Region, message
-
-Json = t.Mapping[str, t.Any]
 
 _CREATE, _UPDATE, _REMOVE = 1, 2, 3
 _NODE, _SERVICE, _TASK = 2, 3, 4
@@ -50,7 +49,7 @@ def pause_service(service: Region, spec: bytes, *, previous: bytes | None, reaso
     """Give a service a spec without a version, and mark its update as paused.
 
     Until the next update, Swarm then leaves its tasks alone even if they differ from the spec or share a slot
-    (manager/orchestrator/update/updater.go). C(previous) is what a rollback returns to; None leaves that as it is.
+    (manager/orchestrator/update/updater.go). `previous` is what a rollback returns to; None leaves that as it is.
     """
     status = message((1, _UPDATE_PAUSED), (2, message((1, now))), (4, reason.encode()))
     changes = {3: [spec], 5: [status], 10: []}

@@ -36,7 +36,7 @@ class Event:
         index: Index of the log entry.
         time: When, as the leader's clock said. A removal has no time of its own: it was after this, the time of the entry before.
         until: Of a removal, the time of the next entry, which it was before; empty where there is none.
-        action: C(create), C(update) or C(remove).
+        action: `create`, `update` or `remove`.
         kind: One of KINDS.
         id: ID of the object.
         name: Its name.

@@ -33,5 +33,5 @@ def is_public_label(name: str, value: str) -> bool:
 
 
 def is_public_option(name: str) -> bool:
-    """Whether a driver option is known to hold no credential. Every driver names its own, such as C(o) or C(splunk-token)."""
+    """Whether a driver option is known to hold no credential. Every driver names its own, such as `o` or `splunk-token`."""
     return _HARMLESS_OPTION.fullmatch(name) is not None

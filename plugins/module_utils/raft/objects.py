@@ -41,7 +41,7 @@ class Cluster:
         root_ca_key: PEM, its private key; empty when an external CA signs.
         unlock_keys: The unlock key, 32 bytes; none without autolock.
         fips: Whether it was made by a FIPS build of the engine.
-        force_rotate: C(Spec.CAConfig.ForceRotate), a counter. Swarm rotates the root CA whenever it changes.
+        force_rotate: `Spec.CAConfig.ForceRotate`, a counter. Swarm rotates the root CA whenever it changes.
         join_tokens: The join token of each role.
         certificate_lifetime: Seconds for which a node certificate is valid; 0 for Swarm's default.
     """
@@ -65,12 +65,12 @@ class StoreObject:
     """One object of the swarm.
 
     Attributes:
-        kind: C(nodes), C(services), C(networks), C(tasks), C(clusters), C(secrets), C(configs) and so on.
+        kind: `nodes`, `services`, `networks`, `tasks`, `clusters`, `secrets`, `configs` and so on.
         id: Its ID.
         name: Its name; the host name of a node.
-        version: Its version index, as C(Version.Index) of the Engine API.
-        facts: What else is told: C(role), C(address) and C(engine) (its version) of a node, C(size) of the payload of a secret or config,
-            C(predefined) of a network that every swarm has and no API shows.
+        version: Its version index, as `Version.Index` of the Engine API.
+        facts: What else is told: `role`, `address` and `engine` (its version) of a node, `size` of the payload of a secret or config,
+            `predefined` of a network that every swarm has and no API shows.
         cluster: What only the cluster object has.
         certificate: PEM, the certificate that was last issued to a node. The first manager has none until it renews.
     """
@@ -86,7 +86,7 @@ class StoreObject:
 
 @dataclasses.dataclass(frozen=True)
 class Change:
-    """What a log entry does to one object: C(create), C(update) or C(remove) it. The object is as it becomes."""
+    """What a log entry does to one object: `create`, `update` or `remove` it. The object is as it becomes."""
 
     action: str
     object: StoreObject

@@ -43,7 +43,7 @@ class Located:
 
 @dataclasses.dataclass
 class Swarm:
-    """The members and objects after some entries. C(time) is when the last of them was written, if it says so."""
+    """The members and objects after some entries. `time` is when the last of them was written, if it says so."""
 
     members: dict[int, RaftMember] = dataclasses.field(default_factory=dict)
     objects: dict[tuple[str, str], StoreObject] = dataclasses.field(default_factory=dict)
@@ -78,7 +78,7 @@ class Salvage:
         owner: The member that wrote the log; None if no segment says so any more.
         damaged_snapshots: Why each newer snapshot cannot be used.
         gaps: The damage in the log.
-        highest_index: The highest index of which there is any trace. Above C(last_index), entries are lost.
+        highest_index: The highest index of which there is any trace. Above `last_index`, entries are lost.
         committed_index: The highest index that is known to have been committed.
         has_open_end: Whether the log ends in damage, which may have held further entries.
         behind: The changes in the entries that are readable but lost, each with its index.

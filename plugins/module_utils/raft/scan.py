@@ -50,7 +50,7 @@ class Gap:
 
 @dataclasses.dataclass(frozen=True)
 class Scanned:
-    """A record that parses. Unless it C(is_verified) by its checksum, any of its bytes may be wrong."""
+    """A record that parses. Unless it `is_verified` by its checksum, any of its bytes may be wrong."""
 
     record: wal.Record
     is_verified: bool

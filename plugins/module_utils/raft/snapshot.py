@@ -75,7 +75,7 @@ def keep_one_member(snapshot: Snapshot, raft_id: int) -> None:
 
 
 def reseal(snapshot: Snapshot, keys: RaftKeys, change: t.Callable[[Region], t.Iterable[Region]]) -> None:
-    """Replace the content of a snapshot by the parts that C(change) makes of it, under the same key."""
+    """Replace the content of a snapshot by the parts that `change` makes of it, under the same key."""
     with open(snapshot.path, "rb") as file:
         metadata = Region.in_file(file, 0, snapshot.path.stat().st_size).part(2).part(2).octets()
         plain, key = keys.open_with_key(Region.in_file(file, *snapshot.sealed))

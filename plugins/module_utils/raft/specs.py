@@ -128,7 +128,7 @@ class Masked:
 
 
 class _Empty(str):
-    """The value of a message that is present but has no fields, such as the mode C(global)."""
+    """The value of a message that is present but has no fields, such as the mode `global`."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -152,12 +152,12 @@ def _messages() -> dict[str, dict[int, _Field]]:
 
 
 def fields_of(kind: str, spec: Region, show_env: t.Container[str] = ()) -> dict[str, Value]:
-    """The fields of a spec by their path, such as C(labels.stage) or C(mounts./data.source).
+    """The fields of a spec by their path, such as `labels.stage` or `mounts./data.source`.
 
-    Fields that have their default are left out, except choices and counts. A name that occurs again gets C(#2), C(#3) and so on.
+    Fields that have their default are left out, except choices and counts. A name that occurs again gets `#2`, `#3` and so on.
 
     Args:
-        kind: The kind of the object, as in C(StoreObject.kind).
+        kind: The kind of the object, as in `StoreObject.kind`.
         spec: Its spec.
         show_env: Names of variables in the environment whose values may be shown.
     """
@@ -191,7 +191,7 @@ def object_fields(kind: str, message: Region, show_env: t.Container[str] = ()) -
 def changed_fields(
     before: t.Mapping[str, Value], after: t.Mapping[str, Value]
 ) -> dict[str, tuple[Value | None, Value | None]]:
-    """The old and the new value of each field that differs. C(order) lists the fields that have only changed places."""
+    """The old and the new value of each field that differs. `order` lists the fields that have only changed places."""
     paths = [path for path in {**after, **before} if before.get(path) != after.get(path)]
     changes: dict[str, tuple[Value | None, Value | None]] = {}
     for path in paths:

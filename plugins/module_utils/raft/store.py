@@ -35,7 +35,7 @@ class RaftPosition:
 
     Attributes:
         term: Raft term of the last hard state.
-        commit_index: Index of the last entry this manager knows to be committed. C(--force-new-cluster) drops what is
+        commit_index: Index of the last entry this manager knows to be committed. `--force-new-cluster` drops what is
             behind it (docs/raft_store.md, Commit index).
         last_index: Index of the last entry.
         snapshot_index: Index of the newest snapshot; 0 without one.
@@ -58,7 +58,7 @@ class RaftPosition:
 
 @dataclasses.dataclass(frozen=True)
 class RaftMember:
-    """A manager in the raft group: its member number, node ID and raft address (C(IP:port))."""
+    """A manager in the raft group: its member number, node ID and raft address (`IP:port`)."""
 
     raft_id: int
     node_id: str
@@ -117,7 +117,7 @@ class Entry:
 class Log:
     """The log of a manager from its newest snapshot on, by etcd's rules (etcd server/storage/wal, ReadAll).
 
-    With C(whole), it is read from its oldest segment on, which may be long before the snapshot.
+    With `whole`, it is read from its oldest segment on, which may be long before the snapshot.
 
     Attributes:
         snapshot: The snapshot.

@@ -36,8 +36,8 @@ _NAME = re.compile(r"([0-9a-f]{16})-([0-9a-f]{16})\.wal")
 class Record:
     """One record of the WAL, its checksum proven: METADATA, ENTRY, HARD_STATE, CRC or SNAPSHOT.
 
-    Its data is a protobuf message, an entry's content still encrypted. C(crc) is the CRC-32C of all records up to and
-    with this one; its frame is between C(offset) and C(end) in the file.
+    Its data is a protobuf message, an entry's content still encrypted. `crc` is the CRC-32C of all records up to and
+    with this one; its frame is between `offset` and `end` in the file.
     """
 
     type: int
@@ -58,7 +58,7 @@ class Segment:
 
 
 def segments_from(state_dir: Path, index: int | None) -> list[Segment]:
-    """The segments that an engine reads when its snapshot is at C(index), in order and without a gap; all of them for None."""
+    """The segments that an engine reads when its snapshot is at `index`, in order and without a gap; all of them for None."""
     found = all_segments(state_dir)
     index = found[0].index if index is None else index
     first = max((place for place, segment in enumerate(found) if segment.index <= index), default=None)

@@ -12,14 +12,13 @@ import dataclasses
 import typing as t
 from pathlib import Path
 
+from ..encoding import Json
 from ..moment import moment_text
 from .history import committed_entries
 from .objects import actions_of, messages_of
 from .protobuf import Region
 from .seal import RaftKeys
 from .snapshot import newest_snapshot
-
-Json = t.Dict[str, t.Any]
 
 _MODES = {3: "Replicated", 4: "Global", 10: "ReplicatedJob", 11: "GlobalJob"}
 _MOUNT_TYPES = {0: "bind", 1: "volume", 2: "tmpfs", 3: "npipe", 4: "cluster"}
@@ -154,7 +153,7 @@ def api_node(node: Region) -> Json:
 
 
 def environment_of(service: Region) -> list[str]:
-    """The variables of a service, as C(NAME=VALUE). They may be secret."""
+    """The variables of a service, as `NAME=VALUE`. They may be secret."""
     return [entry.octets().decode(errors="replace") for entry in service.part(3).part(2).part(1).parts(5)]
 
 

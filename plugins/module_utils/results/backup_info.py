@@ -33,7 +33,7 @@ class UncommittedChange:
 
 @dataclasses.dataclass(frozen=True)
 class ReachedPoint:
-    """The point in time that the option C(at) selected."""
+    """The point in time that the option `at` selected."""
 
     index: int
     time: str
@@ -63,7 +63,7 @@ class DrillResult:
     autolock: bool
     key: t.Literal["not_needed", "proven"]
     inventory: Inventory
-    difference: dict[str, dict[str, list[InventoryItem]]]  #: by kind, then C(missing), C(added) or C(older)
+    difference: dict[str, dict[str, list[InventoryItem]]]  #: by kind, then `missing`, `added` or `older`
     containers: int
     certificate_reissued: ReissuedCertificate | None
     steps: list[Step]
@@ -81,7 +81,7 @@ class ArchivedNodeSpec:
 
 @dataclasses.dataclass(frozen=True)
 class ArchivedSpecs:
-    """What the option C(read_specs) adds."""
+    """What the option `read_specs` adds."""
 
     nodes: list[ArchivedNodeSpec]
     data_environments: dict[str, dict[str, str]]  #: by service name, see engine/data_environment.py
@@ -96,7 +96,7 @@ class ArchiveInfo:
     good: bool
     problem: str | None
     error: str | None
-    manifest: Manifest | None  #: None if it is unreadable, and for a hand-made backup below the level C(raft)
+    manifest: Manifest | None  #: None if it is unreadable, and for a hand-made backup below the level `raft`
     unknown: list[str] | None = None
     warnings: list[str] | None = None
     inventory: Inventory | None = None
@@ -109,7 +109,7 @@ class ArchiveInfo:
     boot: DrillResult | None = None
 
     def to_json(self) -> dict[str, t.Any]:
-        """Omit what the level did not inspect. From the level C(raft) on, a null means that autolock is off."""
+        """Omit what the level did not inspect. From the level `raft` on, a null means that autolock is off."""
         nullable = {"problem", "error", "manifest"}
         if self.inventory is not None:
             nullable.add("unlock_key_is_current")

@@ -12,7 +12,7 @@ from ..encoding import OMIT_NONE
 
 @dataclasses.dataclass
 class SwarmObject:
-    kind: str  #: in the plural, such as C(secrets)
+    kind: str  #: in the plural, such as `secrets`
     name: str
 
 

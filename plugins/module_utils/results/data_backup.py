@@ -22,7 +22,7 @@ class StoredData:
     entry: str  #: the file or directory at the top of the snapshot
     size: int  #: bytes of content
     allocated: int  #: bytes on the disk of the node
-    owner: str  #: C(UID:GID) of its root
+    owner: str  #: `UID:GID` of its root
     mode: int  #: permissions of its root
     options: dict[str, str]  #: of the volume
     labels: dict[str, str]  #: of the volume

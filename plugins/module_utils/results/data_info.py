@@ -18,7 +18,7 @@ class VolumeInfo:
     """A volume of one engine. Those that this collection has created for its own work are left out."""
 
     name: str
-    obstacle: str = ""  #: why it cannot be backed up, such as C(network volume); empty if it can
+    obstacle: str = ""  #: why it cannot be backed up, such as `network volume`; empty if it can
     containers: list[str] = dataclasses.field(default_factory=list)  #: names of the running containers that mount it
     path: str = ""  #: of its content, without symbolic links; empty with an obstacle
 
@@ -35,7 +35,7 @@ class StandaloneWriter:
 @dataclasses.dataclass(frozen=True)
 class ImageInfo:
     id: str
-    names: list[str]  #: its tags, and its C(name@digest) in registries
+    names: list[str]  #: its tags, and its `name@digest` in registries
     services: list[str]  #: IDs of the services whose containers on this host have it
 
 

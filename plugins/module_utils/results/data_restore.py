@@ -17,8 +17,8 @@ class RestoredData:
 
     kind: str
     source: str
-    #: C(kept): existing data stays. C(restored): there was none. C(replaced): existing data is set aside.
-    #: C(failed): the copy cannot be restored, and nothing is put in its place.
+    #: `kept`: existing data stays. `restored`: there was none. `replaced`: existing data is set aside.
+    #: `failed`: the copy cannot be restored, and nothing is put in its place.
     action: t.Literal["kept", "restored", "replaced", "failed"]
     set_aside: str = ""  #: the volume or path with the previous data, once it has been moved
     problem: str = ""  #: why it failed, with the remedy

@@ -15,8 +15,8 @@ from .steps import Step
 class TrialResult:
     """What became of one test restore."""
 
-    #: C(checked): its check command passed. C(restored): it has none. C(failed): the restore or the check failed.
-    #: C(untested): this host could not try it, or was in check mode; that says nothing about the backup.
+    #: `checked`: its check command passed. `restored`: it has none. `failed`: the restore or the check failed.
+    #: `untested`: this host could not try it, or was in check mode; that says nothing about the backup.
     result: t.Literal["checked", "restored", "failed", "untested"]
     problem: str = ""
 

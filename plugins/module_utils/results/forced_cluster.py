@@ -12,7 +12,7 @@ from ..encoding import OMIT_NONE
 from .backup_info import UncommittedChange
 from .manifest import Inventory, InventoryItem
 
-#: Objects by kind, then by C(missing), C(added) or C(older).
+#: Objects by kind, then by `missing`, `added` or `older`.
 Difference = t.Dict[str, t.Dict[str, t.List[InventoryItem]]]
 
 
@@ -21,8 +21,8 @@ class Peer:
     """The result of probing a manager's raft address."""
 
     address: str  #: ip:port
-    #: C(closed) (connection refused), C(silent) (host down or partitioned), C(alive) (a manager of this swarm),
-    #: C(other) (a manager of another swarm) or C(unclear) (an unidentified listener)
+    #: `closed` (connection refused), `silent` (host down or partitioned), `alive` (a manager of this swarm),
+    #: `other` (a manager of another swarm) or `unclear` (an unidentified listener)
     state: str
     detail: str
 

@@ -19,8 +19,8 @@ class HistoryEvent:
     index: int
     time: str  #: empty in a comparison; for a removal, the earliest possible time
     until: str  #: for a removal, the latest possible time, if known
-    action: str  #: C(create), C(update) or C(remove)
-    kind: str  #: in the plural, such as C(secrets)
+    action: str  #: `create`, `update` or `remove`
+    kind: str  #: in the plural, such as `secrets`
     id: str
     name: str
     changes: dict[str, list[FieldValue]] | None  #: old and new value by field; None if the log lacks the old spec

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The result of swarm_info. The module's RETURN documents every field.
 
-No field is named like a dictionary method (C(items), C(keys), C(get)), because a template would find the method.
+No field is named like a dictionary method (`items`, `keys`, `get`), because a template would find the method.
 """
 
 from __future__ import annotations

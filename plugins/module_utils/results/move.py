@@ -13,7 +13,7 @@ from .steps import Step
 @dataclasses.dataclass(frozen=True)
 class MoveResult:
     changed: bool
-    relocated: bool  #: whether any address changes; C(changed) also counts a cleanup
+    relocated: bool  #: whether any address changes; `changed` also counts a cleanup
     cluster_id: str
     node_id: str
     address: str

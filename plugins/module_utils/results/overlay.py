@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The subset C(overlay) of swarm_info: what one node sees of its overlay networks. None always means "not checked"."""
+"""The subset `overlay` of swarm_info: what one node sees of its overlay networks. None always means "not checked"."""
 
 from __future__ import annotations
 

@@ -25,7 +25,7 @@ class ServiceBalance:
 
 @dataclasses.dataclass(frozen=True)
 class BalanceDiff:
-    """The task counts by service name, or the string C(unknown)."""
+    """The task counts by service name, or the string `unknown`."""
 
     before: dict[str, dict[str, int] | str]
     after: dict[str, dict[str, int] | str]
@@ -33,7 +33,7 @@ class BalanceDiff:
 
 @dataclasses.dataclass(frozen=True)
 class RebalanceResult:
-    """A failed run returns the services that it had reached, if any, and no C(unmatched_labels)."""
+    """A failed run returns the services that it had reached, if any, and no `unmatched_labels`."""
 
     changed: bool = False
     services: list[ServiceBalance] = dataclasses.field(default_factory=list)

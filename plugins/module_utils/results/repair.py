@@ -14,11 +14,11 @@ from .steps import Step
 DamageKind = t.Literal[
     "raft_log", "snapshot", "rolled_back", "task_database", "state_file", "certificate", "key", "engine"
 ]
-#: C(none): nothing is damaged. C(in_place): files are replaced while the engine runs. C(restart): likewise, then the
-#: engine restarts. C(alone): a repaired copy is swapped in, and leads the swarm alone. C(replicate): the raft store must
+#: `none`: nothing is damaged. `in_place`: files are replaced while the engine runs. `restart`: likewise, then the
+#: engine restarts. `alone`: a repaired copy is swapped in, and leads the swarm alone. `replicate`: the raft store must
 #: be sent again by another manager.
 Method = t.Literal["none", "in_place", "restart", "alone", "replicate"]
-#: C(state): the state on this disk is beyond repair. C(host) and C(unlock_key): the operator can remove the obstacle.
+#: `state`: the state on this disk is beyond repair. `host` and `unlock_key`: the operator can remove the obstacle.
 Obstacle = t.Literal["", "state", "host", "unlock_key"]
 
 

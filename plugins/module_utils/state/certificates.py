@@ -143,7 +143,7 @@ def issue(
     Args:
         cluster_id: ID of the swarm.
         node_id: ID of the node.
-        role: C(manager) or C(worker).
+        role: `manager` or `worker`.
         public_key: That of the node, SubjectPublicKeyInfo in DER.
         ca_certificate: The root CA certificate, PEM.
         ca_key: Its private key, PEM.

@@ -36,7 +36,7 @@ class StateFacts:
 
     Attributes:
         docker_state: Content of docker-state.json: the addresses and the network settings of the engine.
-        known_managers: Node ID and raft address (C(IP:port)) of every manager this node knew.
+        known_managers: Node ID and raft address (`IP:port`) of every manager this node knew.
         certificate: The node certificate.
         root_ca_sha256: Hexadecimal SHA-256 of the root CA certificate (DER).
         root_ca_expires: When the root CA certificate expires, ISO 8601 in UTC.
@@ -96,9 +96,9 @@ class StateFacts:
 
     @property
     def address(self) -> str | None:
-        """The raft address, C(IP:port), or the best available substitute.
+        """The raft address, `IP:port`, or the best available substitute.
 
-        C(--advertise-addr) on a forced new cluster changes docker-state.json, but not the address of the raft member
+        `--advertise-addr` on a forced new cluster changes docker-state.json, but not the address of the raft member
         (docs/how_swarm_behaves.md, Address of a manager), so the list of known managers goes first.
         """
         own = dict(self.known_managers).get(self.node_id or "")

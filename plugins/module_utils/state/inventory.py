@@ -34,7 +34,7 @@ def position_facts(position: RaftPosition) -> dict[str, int]:
 def inventory_of_store(contents: RaftContents, *, sizes: bool = False) -> dict[str, list[dict[str, t.Any]]]:
     """List the objects in a raft store in manifest format, each kind sorted by ID.
 
-    C(sizes) adds the size of each secret and config. C(volumes) is present only if the swarm has cluster (CSI) volumes.
+    `sizes` adds the size of each secret and config. `volumes` is present only if the swarm has cluster (CSI) volumes.
     """
     addresses = {member.node_id: host_of(member.address) for member in contents.members}
     inventory: dict[str, list[dict[str, t.Any]]] = {kind: [] for kind in KINDS}
@@ -72,7 +72,7 @@ def problems_of(contents: RaftContents, before: ObjectsByKind, after: ObjectsByK
     """Compare a copied raft store with the swarm's inventories from before and after the copy.
 
     What was there before and after has to be in the copy, in a version between the two. What came or went meanwhile may
-    be in it or not. C(after) is None when the API could not be asked.
+    be in it or not. `after` is None when the API could not be asked.
     """
     problems = []
     inventory = inventory_of_store(contents)

@@ -16,7 +16,7 @@ from ..host.own_addresses import OwnAddresses, is_ip_address, may_be_nat
 
 @dataclasses.dataclass(frozen=True)
 class NetworkSettings:
-    """The address options of C(docker swarm join). An empty one is not set."""
+    """The address options of `docker swarm join`. An empty one is not set."""
 
     advertise_address: str = ""
     listen_address: str = ""
@@ -113,7 +113,7 @@ class Relocation:
 
 
 def new_raft_address(raft_address: str, given: NetworkSettings, own: OwnAddresses, *, attempted: str) -> str:
-    """The C(IP:port) of a manager that may move: the given one, else its present one if that leads here, else the host's.
+    """The `IP:port` of a manager that may move: the given one, else its present one if that leads here, else the host's.
 
     Raises:
         Refused: The given address does not lead to the host, or the host has several.
@@ -143,7 +143,7 @@ def relocation_of(
     *,
     attempted: str,
 ) -> Relocation | None:
-    """Fit the settings of a manager to a host, where its raft address C(previous) is to be C(address).
+    """Fit the settings of a manager to a host, where its raft address `previous` is to be `address`.
 
     Returns: None if the address stays, and the host has all that the engine binds to.
 

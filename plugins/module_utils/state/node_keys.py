@@ -4,7 +4,7 @@
 """Parse and decrypt certificates/swarm-node.key.
 
 Pure: bytes in, bytes out; no file is touched. The format is SwarmKit's (moby/swarmkit ca/keyreadwriter.go,
-manager/deks.go, manager/encryption): a PEM block whose headers carry C(kek-version) and, on a manager, C(raft-dek), the
+manager/deks.go, manager/encryption): a PEM block whose headers carry `kek-version` and, on a manager, `raft-dek`, the
 key of the raft store. Autolock seals the PKCS#8 body and the raft-dek under the unlock key, whose 32 bytes are what
 functions here take as a key.
 
@@ -89,12 +89,12 @@ def parse_unlock_keys(texts: t.Sequence[str]) -> list[bytes]:
 
 
 def unlock_key_text(key: bytes) -> str:
-    """An unlock key as C(docker swarm unlock-key) prints it. A secret."""
+    """An unlock key as `docker swarm unlock-key` prints it. A secret."""
     return key_texts.PREFIX + base64.b64encode(key).decode("ascii").rstrip("=")
 
 
 def fingerprint(key: bytes) -> str:
-    """Return the public identifier of an unlock key: C(uk1:) and the first half of a SHA-256 digest."""
+    """Return the public identifier of an unlock key: `uk1:` and the first half of a SHA-256 digest."""
     return "uk1:" + hashlib.sha256(b"quorate.swarm unlock key\0" + key).hexdigest()[:32]
 
 
@@ -163,7 +163,7 @@ def fitting_key(
 def open_node_key(node_key: NodeKey, key: bytes) -> bytes:
     """Decrypt a node key, so that an engine starts from it without being unlocked.
 
-    The kek-version becomes 0: with any number that the cluster object has reached, C(--force-new-cluster --autolock)
+    The kek-version becomes 0: with any number that the cluster object has reached, `--force-new-cluster --autolock`
     ends in "candidate KEK has the same version as the current KEK, but a different KEK value"
     (docs/how_swarm_behaves.md, Forced new cluster).
 

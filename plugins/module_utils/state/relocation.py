@@ -19,7 +19,7 @@ from .network_settings import Relocation
 
 
 def raft_address(facts: StateFacts) -> str:
-    """A manager's C(IP:port) by its raft store, if that was decoded. state.json may be missing or out of date."""
+    """A manager's `IP:port` by its raft store, if that was decoded. state.json may be missing or out of date."""
     members = facts.contents.members if facts.contents else ()
     return next((member.address for member in members if member.node_id == facts.node_id), facts.address or "")
 
@@ -36,7 +36,7 @@ def relocate(copy: Path, facts: StateFacts, keys: RaftKeys, relocation: Relocati
 
 
 def point_at(directory: Path, facts: StateFacts, managers: t.Sequence[tuple[str, str]]) -> None:
-    """Make a worker connect to these managers, each a node ID and C(IP:port), at the next start of its engine."""
+    """Make a worker connect to these managers, each a node ID and `IP:port`, at the next start of its engine."""
     _write(directory, {**facts.docker_state, "RemoteAddr": managers[0][1]}, managers)
 
 

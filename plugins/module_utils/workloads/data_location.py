@@ -15,8 +15,9 @@ import enum
 import posixpath
 import typing as t
 
+from ..encoding import Json
 from ..engine.host_storage import DataCopy, HostStorage
-from ..engine.model import Json, Node, Task
+from ..engine.model import Node, Task
 from ..engine.placement import REPLACED, is_active
 from ..engine.storage import LocalData, Policy, local_data
 from ..errors import Refused

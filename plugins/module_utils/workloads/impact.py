@@ -10,7 +10,8 @@ import dataclasses
 import enum
 import typing as t
 
-from ..engine.model import Json, Node, Task, is_job
+from ..encoding import Json
+from ..engine.model import Node, Task, is_job
 from ..engine.placement import may_run, most_per_node, qualifies, rooms
 from ..engine.storage import LocalData, is_anonymous, mounts_of
 from ..errors import Refused

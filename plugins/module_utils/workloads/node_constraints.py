@@ -9,11 +9,10 @@ import dataclasses
 import re
 import typing as t
 
+from ..encoding import Json
 from ..engine.placement import constraints_of
 from .node_map import NodeMap
 from .overrides.spec_edits import with_constraints
-
-Json = t.Dict[str, t.Any]
 
 #: Swarm ignores case, and white space around the key and the value (moby/swarmkit manager/constraint).
 _ON_A_NODE = re.compile(r"(\s*node\.(id|hostname)\s*[=!]=\s*)(.*?)(\s*)", re.IGNORECASE)
@@ -49,7 +48,7 @@ def constraint_changes(service: str, pairs: t.Iterable[tuple[str, str]]) -> list
     ]
 
 
-def carried_over(spec: Json, nodes: NodeMap) -> tuple[Json, list[str]]:
+def with_current_nodes(spec: Json, nodes: NodeMap) -> tuple[Json, list[str]]:
     """Return a service spec whose constraints name the present nodes, and a line for each that was changed or is stale."""
     results = [_carried_over(constraint, nodes) for constraint in constraints_of(spec)]
     lines = [line for dummy, line in results if line]

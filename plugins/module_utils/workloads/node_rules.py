@@ -8,24 +8,23 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ..encoding import Json
 from ..engine.model import Node, find_nodes
 from ..engine.quorum import Reason, majority, managers_of
 from ..errors import Refused
 from .node_map import Machine, former_nodes
 from .workload import Workloads
 
-Json = t.Mapping[str, t.Any]
-
-#: Label of a node in maintenance, see Absence.
+#: Label of a node in maintenance, see MaintenanceRecord.
 IN_MAINTENANCE = "quorate.swarm.maintenance"
-#: Label of a node that has been maintained, see Visit.
+#: Label of a node that has been maintained, see LastMaintenance.
 MAINTAINED = "quorate.swarm.maintained"
 #: Seconds for which a running job is waited for even if the user has allowed interrupting it.
 SHORT_JOB = 15
 
 
 @dataclasses.dataclass(frozen=True)
-class Absence:
+class MaintenanceRecord:
     """The previous settings of a node in maintenance, the start time, and the run that owns it."""
 
     role: str
@@ -34,7 +33,7 @@ class Absence:
     run: str
 
     @classmethod
-    def of(cls, labels: t.Mapping[str, str]) -> Absence | None:
+    def of(cls, labels: t.Mapping[str, str]) -> MaintenanceRecord | None:
         """Parse the label; None if the node is in service."""
         words = labels.get(IN_MAINTENANCE, "").split(" ", 3)
         return cls(*words) if len(words) == 4 else None
@@ -44,7 +43,7 @@ class Absence:
 
 
 @dataclasses.dataclass(frozen=True)
-class Visit:
+class LastMaintenance:
     """The last maintenance of a node: when it ended, how many seconds it took, and what was done."""
 
     ended: str
@@ -52,7 +51,7 @@ class Visit:
     work: str
 
     @classmethod
-    def of(cls, labels: t.Mapping[str, str]) -> Visit | None:
+    def of(cls, labels: t.Mapping[str, str]) -> LastMaintenance | None:
         """Parse the label; None if the node has never been maintained."""
         ended, dummy, rest = labels.get(MAINTAINED, "").partition(" ")
         seconds, dummy, work = rest.partition(" ")
@@ -245,7 +244,7 @@ def as_in_service(workloads: Workloads) -> Workloads:
     """The workloads with the availability that nodes in maintenance will have again."""
     places = []
     for place in workloads.places:
-        absence = Absence.of(place.node.labels)
+        absence = MaintenanceRecord.of(place.node.labels)
         node = dataclasses.replace(place.node, availability=absence.availability) if absence else place.node
         places.append(place.with_node(node))
     return dataclasses.replace(workloads, places=places)

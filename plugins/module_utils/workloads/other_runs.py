@@ -7,10 +7,11 @@ from __future__ import annotations
 
 import typing as t
 
-from ..engine.model import Json, Node
+from ..encoding import Json
+from ..engine.model import Node
 from ..errors import Refused
 from ..moment import moment, seconds_of
-from .node_rules import Absence
+from .node_rules import MaintenanceRecord
 from .overrides.placing_label import recorded_slots
 from .overrides.restoring_label import being_restored, excluded_nodes, restored_point
 
@@ -43,7 +44,7 @@ def require_no_restore_on(attempted: str, services: t.Iterable[Json], node_ids: 
 def run_in_progress(attempted: str, nodes: t.Iterable[Node], services: t.Iterable[Json], now: float) -> Refused | None:
     """The refusal to stop a manager while maintain works on one, or restore_data has stopped a service. Pure."""
     for node in nodes:
-        absence = Absence.of(node.labels)
+        absence = MaintenanceRecord.of(node.labels)
         if absence and absence.role == "manager" and now - moment(absence.since) < _ABANDONED:
             cause = f"maintain has had the manager {node.name} out of service since {absence.since}"
             remedy = "Run again when that run has ended. If it was interrupted, run quorate.swarm.maintain again first"

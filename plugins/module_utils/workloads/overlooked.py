@@ -11,7 +11,8 @@ from __future__ import annotations
 
 import collections
 
-from ..engine.model import Json, Task
+from ..encoding import Json
+from ..engine.model import Task
 from ..engine.placement import rooms
 from .workload import Workloads
 

@@ -11,8 +11,9 @@ import enum
 import functools
 import typing as t
 
+from ..encoding import Json
 from ..engine.host_storage import HostStorage
-from ..engine.model import Json, Node, Task
+from ..engine.model import Node, Task
 from ..engine.placement import ENDED, REPLACED, may_run
 from ..engine.storage import LocalData
 from .node_map import Machine, successor_of

@@ -10,7 +10,8 @@ import dataclasses
 import shlex
 import typing as t
 
-from ..engine.model import Json, Task, is_job
+from ..encoding import Json
+from ..engine.model import Task, is_job
 from ..engine.placement import constraints_of, is_active
 from .node_constraints import NodeReference, with_node
 from .overrides.draining_label import DRAINING, drained_nodes

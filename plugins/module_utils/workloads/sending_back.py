@@ -8,7 +8,7 @@ from __future__ import annotations
 import collections
 import typing as t
 
-from ..engine.model import Json
+from ..encoding import Json
 from .overrides.hold_label import HOLD
 from .overrides.parking_label import PARKED
 from .overrides.placing_label import placing_record

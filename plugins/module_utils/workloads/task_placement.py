@@ -13,6 +13,7 @@ import collections
 import dataclasses
 import typing as t
 
+from ..encoding import Json
 from ..engine.host_storage import HostStorage
 from ..engine.placement import Place, may_run, most_per_node
 from ..engine.storage import LocalData, Policy
@@ -21,8 +22,6 @@ from .current_copy import TaskRun
 from .data_location import DataLocator, Status, TaskData, data_on
 from .node_map import NodeMap
 from .workload import Workloads
-
-Json = t.Mapping[str, t.Any]
 
 
 @dataclasses.dataclass(frozen=True)

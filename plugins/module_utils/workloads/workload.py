@@ -12,7 +12,8 @@ import re
 import typing as t
 from pathlib import Path
 
-from ..engine.model import Json, Node, Task
+from ..encoding import Json
+from ..engine.model import Node, Task
 from ..engine.placement import Place, is_active
 from ..engine.storage import (
     BACKUP,

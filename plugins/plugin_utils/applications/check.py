@@ -124,7 +124,7 @@ class Comparison:
         return all(host in infos and infos[host].facts.applications for host in problem.hosts)
 
     def _excuse(self, kind: str, service: str) -> str:
-        site: SwarmOptions = self.now.play.site
+        site: SwarmOptions = self.now.play.shared
         if kind in site.swarm_accepted_findings:
             return "listed in swarm_accepted_findings"
         if kind in _LEFT_DATA and site.swarm_allow_empty_volumes:

@@ -10,7 +10,8 @@ import re
 import shlex
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Json, Node
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import constraints_of
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import Status, TaskData, data_label
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import evicted_services

@@ -17,7 +17,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms impo
 def after_drain(play: Play, node_ids: t.Collection[str], *, allow_stranded: bool) -> Expected:
     """Expect the swarms of these nodes to work as before, but for the tasks that have nowhere to go.
 
-    Only the module that drains knows whether the other nodes have room, so C(allow_stranded) excuses all that had to move.
+    Only the module that drains knows whether the other nodes have room, so `allow_stranded` excuses all that had to move.
     """
     cluster_ids, excused = [], {}
     for swarm in swarms_of(play.infos):
@@ -32,7 +32,7 @@ def after_drain(play: Play, node_ids: t.Collection[str], *, allow_stranded: bool
 
 
 def compared_with_health(play: Play, first: str, again: str) -> Expected:
-    """Compare with what the health checks saw: the result C(first), or C(again) of the hosts that were asked twice."""
+    """Compare with what the health checks saw: the result `first`, or `again` of the hosts that were asked twice."""
     repeated = {host: info.raw for host, info in play.host_infos(again).items() if not info.is_silent}
-    play.register("before", {**play.said[first], **repeated})
+    play.register("before", {**play.task_results[first], **repeated})
     return Expected(before="before")

@@ -112,7 +112,7 @@ def decide(play: Play, expected: Expected, *, may_wait: bool) -> ApplicationsPla
     if may_wait:
         waits = {str(each.now.swarm.host): wait for each in comparisons.values() if (wait := _wait_for(each))}
         if waits:
-            seconds = play.site.swarm_wait_timeout or _PATIENCE
+            seconds = play.shared.swarm_wait_timeout or _PATIENCE
             awaits_overlay = any(each.fails_by_network() for each in comparisons.values())
             return ApplicationsPlan(steps=waits, seconds=seconds, overlay_seconds=seconds if awaits_overlay else 0)
     plan = ApplicationsPlan(stats=Statistics())

@@ -12,7 +12,7 @@ import re
 import shlex
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Json
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import constraints_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import local_data
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.task_problems import POOL_OVERLAPS, TaskProblem

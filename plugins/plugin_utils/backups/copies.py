@@ -13,7 +13,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.places import PLACE_ARGUMENTS
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.retention import KEEP, keep_rules
-from ansible_collections.quorate.swarm.plugins.module_utils.encoding import OMIT_NONE
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import OMIT_NONE, Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations import (
     location_keys,
@@ -23,9 +23,9 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 
-#: What a copy can have, beside C(host) and C(become): for a directory, and for a restic repository.
+#: What a copy can have, beside `host` and `become`: for a directory, and for a restic repository.
 _OF_DIRECTORIES = frozenset({"directory", "recipients", *KEEP})
 _OF_RESTIC = frozenset(
     {"repository", "repository_file", "password", "password_file", "environment", "initialize", "timeout", *KEEP}
@@ -87,7 +87,7 @@ def source_options(source: t.Any, attempted: str = "use swarm_copies") -> Json:
 def copy_plan(play: Play) -> list[Destination]:
     """Return the destinations in swarm_copies. Raises Refused if an entry is invalid."""
     hosts = ("", "localhost", *play.groups["all"])
-    plan = [_destination(number, copy, hosts) for number, copy in enumerate(play.site.swarm_copies)]
+    plan = [_destination(number, copy, hosts) for number, copy in enumerate(play.shared.swarm_copies)]
     targets = [entry.target for entry in plan]
     for target in targets:
         if targets.count(target) > 1:

@@ -50,7 +50,7 @@ def _result(play: Play, host: str, archive: str, destination: Destination) -> Co
             f"Could not copy {name} to {destination.target}: {cause}. It is kept as {archive} on {host}; "
             f"correct the cause, and run quorate.swarm.copy_archive with copy_archive_host={host}."
         )
-    directory = described(play.site.swarm_copies[destination.place]).get("directory")
+    directory = described(play.shared.swarm_copies[destination.place]).get("directory")
     if not directory:
         return CopyResult("restic", destination.target, "", problem)
     path = os.path.join(directory, name) + (ENCRYPTED if destination.recipients else "")

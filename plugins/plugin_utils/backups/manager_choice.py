@@ -27,8 +27,8 @@ class Choice:
     """How one swarm is backed up."""
 
     swarm: Swarm  #: its host is the manager that is backed up, its problem why none is
-    method: str = ""  #: C(cold) or C(hot)
-    reason: str = ""  #: why C(auto) has chosen a hot backup
+    method: str = ""  #: `cold` or `hot`
+    reason: str = ""  #: why `auto` has chosen a hot backup
     peer: str = ""  #: the manager that makes a leader step down first
     impact: tuple[str, ...] = ()  #: what the stop will do to the applications
     shared: tuple[str, ...] = ()  #: the shared storage of the manager
@@ -117,7 +117,7 @@ def _choose_cold(
 
 
 def _objection(candidate: _Candidate, swarm: Swarm, options: BackupOptions, *, has_peer: bool) -> str:
-    """Why C(auto) does not stop a manager; empty when it may."""
+    """Why `auto` does not stop a manager; empty when it may."""
     host, info = candidate.host, candidate.info
     health = quorum_health(info.nodes)
     is_allowed = options.allow_control_plane_outage and health.reachable == health.managers <= 2

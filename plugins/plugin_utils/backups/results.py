@@ -46,7 +46,7 @@ class BackupStats:
 
 @dataclasses.dataclass(kw_only=True)
 class BackupReport(Plan):
-    """The variable C(backup_result)."""
+    """The variable `backup_result`."""
 
     stats: BackupStats | None = None
     good: bool

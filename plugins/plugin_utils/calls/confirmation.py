@@ -13,11 +13,10 @@ import typing as t
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, failure
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import spec_of
-
-Json = t.Dict[str, t.Any]
 
 #: These modules only read, or write a report. Any other one counts as changing a host, a swarm or a store.
 UNGUARDED = frozenset(

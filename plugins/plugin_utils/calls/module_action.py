@@ -14,6 +14,7 @@ import typing as t
 from ansible.errors import AnsibleConnectionFailure
 from ansible.utils.vars import merge_hash
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.archive_sources import with_archive_sources
@@ -24,13 +25,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansib
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.become import disable_become_on_controller
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import (
     KEY_OPTIONS,
-    as_typed,
     module_options,
+    with_variable_names,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import SITE
-
-Json = t.Dict[str, t.Any]
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import SHARED_ROLE
 
 #: Seconds for the connection, a slow sudo and the start of Python on a busy host, added to the wait of swarm_info.
 _SPARE = 60
@@ -90,9 +89,9 @@ class ModuleAction(ansible_internals.QuickPackingAction):
     def _with_variable_names(self, message: str, task_vars: t.Any) -> str:
         """In our roles, replace the module's options in a message by the variables that the user sets."""
         role = ansible_internals.collection_role(self._task)
-        if role == SITE:
-            role = self._templar.template(task_vars.get("swarm_operation", SITE))
-        return as_typed(message, role) if role else message
+        if role == SHARED_ROLE:
+            role = self._templar.template(task_vars.get("swarm_operation", SHARED_ROLE))
+        return with_variable_names(message, role) if role else message
 
     def _execute(self, options: Json, task_vars: t.Any) -> Json:
         wrap_async = self._task.async_val and not self._connection.has_native_async

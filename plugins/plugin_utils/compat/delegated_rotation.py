@@ -24,11 +24,13 @@ def _delegated(phase: PlannerPhase) -> PlannerPhase:
 
     def decide(play: Play) -> Plan:
         (caller,) = play.hosts
-        spread = dataclasses.replace(play, said={name: _by_host(answers) for name, answers in play.said.items()})
+        spread = dataclasses.replace(
+            play, task_results={name: _by_host(answers) for name, answers in play.task_results.items()}
+        )
         own = [swarm.infos for swarm in swarms_of(spread.infos) if caller in swarm.infos]
         infos = own[0] if own else {caller: spread.infos[caller]}
-        registered = {**spread.said, "info": {host: info.raw for host, info in infos.items()}}
-        plan = phase.decide(dataclasses.replace(play, hosts=list(infos), said=registered))
+        registered = {**spread.task_results, "info": {host: info.raw for host, info in infos.items()}}
+        plan = phase.decide(dataclasses.replace(play, hosts=list(infos), task_results=registered))
         return dataclasses.replace(plan, stats=None)
 
     return dataclasses.replace(phase, decide=decide, scope=Scope.DELEGATING_HOST)

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 
 #: The operations whose roles all set the fact first. For any other it may be left over from an earlier role.
 _OPERATIONS = frozenset({"bring_nodes_back", "membership", "move_manager", "recover_quorum", "restore"})
@@ -23,7 +23,7 @@ def requested(operation: str, task_vars: t.Mapping[str, t.Any]) -> list[str]:
 
 
 def answers(name: str, variables: t.Iterable[t.Mapping[str, t.Any]], delegates: t.Container[str]) -> Json:
-    """The latest result of each delegate for a name such as C(info), from the variables of the hosts that run the tasks."""
+    """The latest result of each delegate for a name such as `info`, from the variables of the hosts that run the tasks."""
     results = (
         result for known in variables for result in known.get(f"__swarm_{name}_delegated", {}).get("results", ())
     )

@@ -37,7 +37,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import
     tag_value,
     tags_of,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import Listed
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import ListedPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import POINTS, VOLUMES, Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.retention import contents_of, digest_of
 
@@ -56,7 +56,7 @@ U = t.TypeVar("U")
 class Inventory:
     """What the two repositories list of one swarm."""
 
-    points: list[Listed]  #: newest first
+    points: list[ListedPoint]  #: newest first
     snapshots: DataSnapshots
     unreadable: list[str]  #: the snapshot files, of any swarm, that restic has skipped
 
@@ -109,11 +109,12 @@ class Catalog:
 
         parts = [restic.with_timeout(OPEN_TIMEOUT) for restic in (self._points, self._volumes)]
         missing = _at_once(lambda: is_missing(parts[0]), lambda: is_missing(parts[1]))
-        for restic in itertools.compress(parts, missing) if not check_mode else ():
-            restic.run(["init"])  # one at a time: the first may create the bucket
+        if not check_mode:
+            for restic in itertools.compress(parts, missing):
+                restic.run(["init"])  # one at a time: the first may create the bucket
         return any(missing)
 
-    def listed(self) -> list[Listed]:
+    def listed(self) -> list[ListedPoint]:
         """All recovery points, newest first."""
         return _listed(self._points.with_timeout(OPEN_TIMEOUT).snapshots("--no-lock", "--tag", POINT_TAG))
 
@@ -126,13 +127,13 @@ class Catalog:
         unreadable = [*_skipped_files(POINTS, of_points), *_skipped_files(VOLUMES, of_data)]
         return Inventory(_listed(of_points.snapshots), DataSnapshots(of_data.snapshots), unreadable)
 
-    def read(self, listed: Listed) -> Point:
+    def read(self, listed: ListedPoint) -> Point:
         if listed.snapshot not in self._manifests:
             text = self._points.read(["dump", "--no-lock", listed.snapshot, f"/{MANIFEST}"])
             self._manifests[listed.snapshot] = Point.parse(text, listed.id)
         return self._manifests[listed.snapshot]
 
-    def extract_archive(self, listed: Listed, archive: PointArchive, target: Path) -> Path:
+    def extract_archive(self, listed: ListedPoint, archive: PointArchive, target: Path) -> Path:
         """Write the raft archive of a point into a directory, and return its path."""
         path = target / os.path.basename(archive.name)
         with path.open("wb") as file:
@@ -142,8 +143,8 @@ class Catalog:
             raise BadArchive(f"read the archive of recovery point {listed.id}", cause, "Choose another recovery point")
         return path
 
-    def write(self, point: Point, archive: Path | None, staging: Path) -> Listed:
-        """Seal the data of a point, and then write its manifest. C(staging) is an empty, temporary directory."""
+    def write(self, point: Point, archive: Path | None, staging: Path) -> ListedPoint:
+        """Seal the data of a point, and then write its manifest. `staging` is an empty, temporary directory."""
         contents, tags = digest_of(contents_of(point)), tags_of(point.cluster_id, point.id)
         series, count = series_of(self.repository.keep), len(point.snapshots)
         point_tags = [POINT_TAG, *tags, f"series={series}", f"contents={contents}", f"snapshots={count}"]
@@ -158,10 +159,10 @@ class Catalog:
             if self._directory:
                 sync_tree(self._directory / VOLUMES)  # the server does not
             _back_up(self._points, point, [*point_tags, *([COMPLETE_TAG] if point.is_complete else [])], staging, names)
-        return Listed(point.id, point.cluster_id, point.is_complete, "", series, contents, count)
+        return ListedPoint(point.id, point.cluster_id, point.is_complete, "", series, contents, count)
 
     def forget(self, inventory: Inventory, ids: t.Collection[str], *, wait: bool) -> None:
-        """Remove the points with these IDs, and their data. Without C(wait), a lock raises RepositoryInUse.
+        """Remove the points with these IDs, and their data. Without `wait`, a lock raises RepositoryInUse.
 
         The seals go first and the data last: after an interruption a point is whole, or its data is known to be unused.
         """
@@ -188,11 +189,11 @@ class Catalog:
         return directory.room_for_removal(self._directory) if self._directory else contextlib.nullcontext()
 
 
-def _listed(snapshots: t.Iterable[t.Mapping[str, t.Any]]) -> list[Listed]:
+def _listed(snapshots: t.Iterable[t.Mapping[str, t.Any]]) -> list[ListedPoint]:
     found = []
     for each in snapshots:
         count = tag_value(each, "snapshots")
-        point = Listed(
+        point = ListedPoint(
             id=tag_value(each, "point"),
             cluster_id=tag_value(each, "swarm"),
             is_complete=COMPLETE_TAG in each["tags"],

@@ -71,7 +71,7 @@ def needs_service_environment(point: Point) -> bool:
 def restore_command(play: Play, point: Point, name: str, environment: t.Mapping[str, str] | None) -> Command:
     """The command of the inventory replaces the recorded one, and either replaces that of the recipe.
 
-    C(environment) has the variables of the service that will run on the data; None if its spec is not at hand.
+    `environment` has the variables of the service that will run on the data; None if its spec is not at hand.
     """
     service = point.services[name]
     known = service.environment if environment is None else environment
@@ -97,7 +97,7 @@ def restore_command(play: Play, point: Point, name: str, environment: t.Mapping[
 
 def _restore_script(play: Play, name: str, service: PointService) -> str:
     """The user's own command; empty if that of the recipe is to run."""
-    given = str(overrides_of(play.site.swarm_data_services, name).get("restore") or "")
+    given = str(overrides_of(play.shared.swarm_data_services, name).get("restore") or "")
     if "/" in service.recipe and pasted_examples.recipe_for("restore", given):
         given = ""  # the backup has replaced it with the recipe, whose dump it cannot read
     return given or service.restore
@@ -114,7 +114,7 @@ def scratch_environment(play: Play, point: Point, name: str, dump_target: str) -
 
 def check_command(play: Play, point: Point, name: str, environment: t.Mapping[str, str] | None) -> Command | None:
     """The first there is of: the inventory's command, the recorded one, that of the inventory's or the recorded recipe."""
-    service, given = point.services[name], overrides_of(play.site.swarm_data_services, name)
+    service, given = point.services[name], overrides_of(play.shared.swarm_data_services, name)
     variables = _without_templates(environment or {})
     script = str(given.get("check") or service.check)
     if script:

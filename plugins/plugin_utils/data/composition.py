@@ -15,7 +15,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import
 class Composition:
     """A point, to which older complete points are added, newest first.
 
-    With C(with_retired), it also takes the copies of data that the swarm no longer has.
+    With `with_retired`, it also takes the copies of data that the swarm no longer has.
     """
 
     def __init__(self, base: Point, *, with_retired: bool) -> None:

@@ -24,7 +24,7 @@ _FROM = "swarm_data_from"
 
 
 class CopyChoice:
-    """The choices of one restore. C(preferred) is the value of swarm_data_from. Methods raise Refused.
+    """The choices of one restore. `preferred` is the value of swarm_data_from. Methods raise Refused.
 
     Attributes:
         lines: The copies that have given way.

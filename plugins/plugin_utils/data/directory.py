@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Keep the directory of swarm_data_repository usable when its disk fills up or loses power (docs/data_repository.md).
 
-Every C(path) is that directory. Only its part C(volumes) can be damaged: restic writes C(points) itself, atomically.
+Every `path` is that directory. Only its part `volumes` can be damaged: restic writes `points` itself, atomically.
 """
 
 from __future__ import annotations

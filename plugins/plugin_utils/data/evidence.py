@@ -14,7 +14,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data import points
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import Catalog
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.history import read_newest_copies, read_wanted
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import Listed
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import ListedPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import POINTS
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import (
     BackupStatus,
@@ -25,13 +25,13 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import 
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import VerificationRecord, Verified
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_store import VerificationStore
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import stage
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import temporary_directory
 
 
 def choose_each(
-    listed: t.Sequence[Listed], wanted: t.Any, cluster_ids: t.Sequence[str]
-) -> tuple[list[Listed], list[str]]:
-    """Resolve C(latest), an ID or a time for each swarm. Pure. Raises Refused if that gives no point at all.
+    listed: t.Sequence[ListedPoint], wanted: t.Any, cluster_ids: t.Sequence[str]
+) -> tuple[list[ListedPoint], list[str]]:
+    """Resolve `latest`, an ID or a time for each swarm. Pure. Raises Refused if that gives no point at all.
 
     Returns: the points, and a problem for each swarm that has no latest one. An ID or a time need not suit every swarm.
     """
@@ -57,7 +57,7 @@ def read_each(catalog: Catalog, wanted: t.Any, cluster_ids: t.Sequence[str]) -> 
         try:
             point = read_wanted(catalog, each, listed, wanted)
             if point.archive:
-                archive = str(catalog.extract_archive(each, point.archive, Path(stage())))
+                archive = str(catalog.extract_archive(each, point.archive, Path(temporary_directory())))
         except SwarmError as error:
             problems.append(f"swarm {each.cluster_id}, recovery point {each.id}: {error}")
         if point:
@@ -70,7 +70,7 @@ def record(catalog: Catalog, records: t.Sequence[VerificationRecord], *, check_m
     store, problems = VerificationStore(catalog.repository), []
     for each in () if check_mode else records:
         try:
-            store.add(each, Path(stage()))
+            store.add(each, Path(temporary_directory()))
         except SwarmError as error:
             problems.append(
                 f"The results for swarm {each.cluster_id} were not recorded, so health will not show them. {error}"
@@ -105,7 +105,7 @@ def _is_missing(path: Path) -> bool:
     return False
 
 
-def _newest(catalog: Catalog, listed: t.Sequence[Listed]) -> tuple[list[Point], str]:
+def _newest(catalog: Catalog, listed: t.Sequence[ListedPoint]) -> tuple[list[Point], str]:
     wanted = dict.fromkeys([*listed[:1], *[each for each in listed if each.is_complete][:1]])
     try:
         return [

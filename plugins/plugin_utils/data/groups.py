@@ -69,7 +69,9 @@ class NodeGroups:
         by_task: dict[tuple[str, int], dict[str, Holding]] = collections.defaultdict(dict)
         for holding in wanted:
             for use in holding.writers:
-                for slot in use.slots if self._settings[use.service].method == "dump" else ():
+                if self._settings[use.service].method != "dump":
+                    continue
+                for slot in use.slots:
                     by_task[use.service, slot][use.target] = holding
         groups = []
         for (name, slot), mounted in sorted(by_task.items()):

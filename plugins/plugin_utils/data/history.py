@@ -14,17 +14,17 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.composition import Composition
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.ledger import ledger_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Ledger, Point
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import Listed
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import ListedPoint
 
 
-def read_ledger(catalog: Catalog, listed: t.Sequence[Listed]) -> tuple[Ledger, list[str]]:
+def read_ledger(catalog: Catalog, listed: t.Sequence[ListedPoint]) -> tuple[Ledger, list[str]]:
     """The ledger of a swarm with these points, newest first, and a warning for each point that cannot be read."""
     warnings: list[str] = []
     return ledger_of(_readable(catalog, listed, warnings)), warnings
 
 
 def read_newest_copies(
-    catalog: Catalog, base: Listed, listed: t.Iterable[Listed], *, with_retired: bool = False
+    catalog: Catalog, base: ListedPoint, listed: t.Iterable[ListedPoint], *, with_retired: bool = False
 ) -> Point:
     """Read a complete point, with the copies of older complete ones for the data that it did not select."""
     composition = Composition(catalog.read(base), with_retired=with_retired)
@@ -43,15 +43,15 @@ def read_newest_copies(
 
 
 def read_wanted(
-    catalog: Catalog, chosen: Listed, listed: t.Iterable[Listed], wanted: t.Any, *, with_retired: bool = False
+    catalog: Catalog, chosen: ListedPoint, listed: t.Iterable[ListedPoint], wanted: t.Any, *, with_retired: bool = False
 ) -> Point:
-    """An ID means just that point. C(latest) and a time mean the newest complete copy of everything."""
+    """An ID means just that point. `latest` and a time mean the newest complete copy of everything."""
     if points.is_id(wanted):
         return catalog.read(chosen)
     return read_newest_copies(catalog, chosen, listed, with_retired=with_retired)
 
 
-def _readable(catalog: Catalog, listed: t.Iterable[Listed], problems: list[str]) -> t.Iterator[Point]:
+def _readable(catalog: Catalog, listed: t.Iterable[ListedPoint], problems: list[str]) -> t.Iterator[Point]:
     for each in listed:
         try:
             yield catalog.read(each)

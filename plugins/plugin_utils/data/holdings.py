@@ -11,8 +11,9 @@ import functools
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.data.lineage import Lineage
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import storage
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Json, Node
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import DataInfo
@@ -72,7 +73,7 @@ class SwarmData:
             raise Refused(f"read the services of swarm {swarm.cluster_id}", "its manager did not answer", "Run again")
         self.swarm, self.workloads = swarm, workloads_of(play, swarm.view, swarm.infos.values())
         self.nodes = self.workloads.nodes
-        self._backup_directory = play.site.swarm_backup_directory
+        self._backup_directory = play.shared.swarm_backup_directory
         self._host_settings = reported_settings(play, swarm.infos)
         self.hosts = {
             key: host for key, host in hosts_of(swarm.infos, self.nodes.values()).items() if key in self.nodes

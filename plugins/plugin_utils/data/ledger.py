@@ -16,7 +16,7 @@ import dataclasses
 import functools
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Json
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData, is_system_path
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import Claims, Status
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Machine, Match

@@ -10,6 +10,7 @@ import dataclasses
 import functools
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, is_job, replicas_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import constraints_of, may_run
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import (
@@ -21,8 +22,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage impor
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import recorded_nodes
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_constraints import (
-    carried_over,
     constraint_changes,
+    with_current_nodes,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import NodeMap
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.placing_label import recorded_slots
@@ -37,7 +38,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import Target, name_on
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.services import Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.succession import Succession
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json
 
 ATTEMPTED = "restore data"
 _MAP = "restore_data_nodes"
@@ -220,7 +220,7 @@ class LiveRestore:
     def _own_spec(self, service: Service) -> tuple[Json, list[str] | None]:
         """The spec as the user wrote it, and its constraints if they have to name the nodes that replace lost ones."""
         spec = original_spec(service.spec, keep=TASK_COUNT_OVERRIDES)
-        carried = carried_over(spec, self._successors)[0]
+        carried = with_current_nodes(spec, self._successors)[0]
         # An exclusion of the lost node must not become one of its replacement.
         pairs = [(old, old if "!=" in old else new) for old, new in zip(constraints_of(spec), constraints_of(carried))]
         changes = constraint_changes(service.name, pairs)

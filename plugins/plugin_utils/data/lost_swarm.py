@@ -33,7 +33,7 @@ class DataRestored(Plan):
     """Its failures end the run. Its problems fail it after everything else is back."""
 
     problems: list[str] = dataclasses.field(default_factory=list)
-    held_back: list[str] = dataclasses.field(default_factory=list)  #: C(service/NAME) of those that lack their data
+    held_back: list[str] = dataclasses.field(default_factory=list)  #: `service/NAME` of those that lack their data
 
 
 @dataclasses.dataclass
@@ -55,11 +55,11 @@ class DataPlan:
         is_wanted: t.Callable[[t.Collection[str]], bool] = lambda services: True,
         environments: Environments | None = None,
     ) -> DataPlan:
-        """Plan the copies and images for whose services, by name, C(is_wanted) is true. Raises Refused."""
+        """Plan the copies and images for whose services, by name, `is_wanted` is true. Raises Refused."""
         point = chosen.point
         copies: list[Copy] = [each for each in point.copies if is_wanted({use.service for use in each.uses})]
         images: list[SavedImage] = [each for each in point.images if is_wanted(each.services)]
-        choice, plan = CopyChoice(point, play.site.swarm_data_from), cls()
+        choice, plan = CopyChoice(point, play.shared.swarm_data_from), cls()
         targets = choice.resolved(succession.targets(point, copies, node_ids), _ATTEMPTED)
         targets = plan._without_refused(play, point, targets, environments)
         plan.hosts = restoring.host_steps(
@@ -150,7 +150,7 @@ def data_problems(play: Play) -> list[str]:
 def chosen_point(play: Play) -> ChosenPoint | None:
     """The recovery point that the run has read, if any. Raises Refused if an archive is named too."""
     chosen = play.outcome("point", ChosenPoint).value
-    if chosen and play.site.swarm_archive not in ("", "latest"):
+    if chosen and play.shared.swarm_archive not in ("", "latest"):
         cause = "swarm_archive is set too, but a recovery point has its own archive"
         raise Refused(f"use recovery point {chosen.point.id}", cause, "Set only one of them")
     return chosen

@@ -121,7 +121,7 @@ class Ledger:
 
     data: list[KnownData] = dataclasses.field(default_factory=list)
     images: list[str] = dataclasses.field(default_factory=list)  #: the existing services whose image was selected
-    given_up: list[str] = dataclasses.field(default_factory=list)  #: C(SERVICE:SOURCE) of mounts that may lack data
+    given_up: list[str] = dataclasses.field(default_factory=list)  #: `SERVICE:SOURCE` of mounts that may lack data
 
 
 @dataclasses.dataclass(frozen=True)
@@ -213,7 +213,7 @@ def _completed(point: Point) -> Point:
 
 
 def point_id(created: str) -> str:
-    """The ID of a point, such as C(20260131T020304Z), by the time at which its backup began."""
+    """The ID of a point, such as `20260131T020304Z`, by the time at which its backup began."""
     return re.sub("[-:]", "", created)
 
 

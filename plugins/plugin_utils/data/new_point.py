@@ -51,9 +51,9 @@ class NewPoint:
         self._play, self._created, self.id = play, created, point_id(created)
         self.manager, self.cluster_id = str(swarm.host), swarm.cluster_id
         own, self._conflicts = play_for(play, swarm)
-        self.site, self._swarm = own.site, SwarmData(own, swarm)
-        self.selection = Selection(self._swarm, self.site)
-        self.images = wanted_images(self.selection, Selector.parse(self.site.swarm_data_images, "swarm_data_images"))
+        self.shared, self._swarm = own.shared, SwarmData(own, swarm)
+        self.selection = Selection(self._swarm, self.shared)
+        self.images = wanted_images(self.selection, Selector.parse(self.shared.swarm_data_images, "swarm_data_images"))
 
     @functools.cached_property
     def comparison(self) -> Comparison:

@@ -18,7 +18,7 @@ _MOST_NAMED = 8
 
 
 @dataclasses.dataclass(frozen=True)
-class Listed:
+class ListedPoint:
     """A recovery point, as the tags of its snapshot describe it."""
 
     id: str
@@ -37,13 +37,15 @@ class Listed:
         return created_of(self.id)
 
 
-def newest_first(points: t.Iterable[Listed], now: float | None = None) -> list[Listed]:
+def newest_first(points: t.Iterable[ListedPoint], now: float | None = None) -> list[ListedPoint]:
     """Sort points. Those whose time has not come were made while a clock was ahead, and are last."""
     return sorted(points, key=lambda point: (has_come(point.created, now), point.id), reverse=True)
 
 
-def choose(points: t.Sequence[Listed], wanted: t.Any, cluster_ids: t.Sequence[str], now: float | None = None) -> Listed:
-    """Resolve C(latest), an ID or a time among sorted points. Only its ID selects an incomplete one. Raises Refused."""
+def choose(
+    points: t.Sequence[ListedPoint], wanted: t.Any, cluster_ids: t.Sequence[str], now: float | None = None
+) -> ListedPoint:
+    """Resolve `latest`, an ID or a time among sorted points. Only its ID selects an incomplete one. Raises Refused."""
     text = unquoted(wanted)
     attempted = f"choose the recovery point {text}"
     own = _of_one_swarm([point for point in points if point.id == text.upper()] or points, cluster_ids, attempted)
@@ -63,7 +65,7 @@ def is_id(wanted: t.Any) -> bool:
     return bool(created_of(unquoted(wanted).upper()))
 
 
-def _of_one_swarm(points: t.Sequence[Listed], cluster_ids: t.Sequence[str], attempted: str) -> list[Listed]:
+def _of_one_swarm(points: t.Sequence[ListedPoint], cluster_ids: t.Sequence[str], attempted: str) -> list[ListedPoint]:
     if not points:
         remedy = "Correct swarm_data_repository, or run quorate.swarm.backup_data first"
         raise Refused(attempted, "the repository has no recovery points", remedy)
@@ -79,6 +81,6 @@ def _of_one_swarm(points: t.Sequence[Listed], cluster_ids: t.Sequence[str], atte
     return [point for point in points if point.cluster_id == candidates[0]]
 
 
-def listing(points: t.Sequence[Listed]) -> str:
+def listing(points: t.Sequence[ListedPoint]) -> str:
     more = f" and {len(points) - _MOST_NAMED} older, back to {points[-1].id}" if len(points) > _MOST_NAMED else ""
     return ", ".join(map(str, points[:_MOST_NAMED])) + more

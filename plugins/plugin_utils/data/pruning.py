@@ -11,7 +11,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import points, retention
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import Catalog, Inventory
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point, created_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import Listed
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import ListedPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import Pruned, RemovedPoints
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.retention import Contents, Series, contents_of
 
@@ -31,11 +31,11 @@ class SoundPoints:
         self,
         catalog: Catalog,
         inventory: Inventory,
-        listed: t.Iterable[Listed],
-        written: t.Mapping[Listed, Contents] | None = None,
+        listed: t.Iterable[ListedPoint],
+        written: t.Mapping[ListedPoint, Contents] | None = None,
     ) -> None:
-        """C(written) has the point that this run has just stored."""
-        self.contents: dict[Listed, Contents] = dict(written or {})
+        """`written` has the point that this run has just stored."""
+        self.contents: dict[ListedPoint, Contents] = dict(written or {})
         self.problems: list[str] = []
         proven = {(each.contents, each.is_complete): contents for each, contents in self.contents.items()}
         for each in points.newest_first(listed):
@@ -58,8 +58,10 @@ class SoundPoints:
                 self.problems.append(f"The repository lacks data of recovery point {each.id}.")
 
 
-def apply_retention(catalog: Catalog, inventory: Inventory, point: Point, new: Listed, *, takes_all: bool) -> Pruned:
-    """Remove what a new point supersedes, and the data of killed runs. C(inventory) is from before the new point.
+def apply_retention(
+    catalog: Catalog, inventory: Inventory, point: Point, new: ListedPoint, *, takes_all: bool
+) -> Pruned:
+    """Remove what a new point supersedes, and the data of killed runs. `inventory` is from before the new point.
 
     Raises RepositoryInUse without waiting. A later backup then removes them.
     """

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Parse swarm_data_repository, and open its two restic repositories (docs/data_format.md).
 
-C(points) has the manifests and the raft archives, and only the controller opens it. The nodes write C(volumes), with a
+`points` has the manifests and the raft archives, and only the controller opens it. The nodes write `volumes`, with a
 password that is derived from the user's and does not reveal it.
 """
 

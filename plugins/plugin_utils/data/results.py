@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Ledger, Point
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import Listed
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import ListedPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import Verified
 
 
@@ -31,7 +31,7 @@ class Pruned:
 class RemovedPoints:
     removed: list[str]  #: IDs
     last_copies: list[str]  #: sentences on the data that no other point has
-    points: list[Listed]  #: all points before the removal, newest first
+    points: list[ListedPoint]  #: all points before the removal, newest first
     changed: bool = True
 
 
@@ -48,7 +48,7 @@ class StoredPoint:
 @dataclasses.dataclass(frozen=True)
 class ChosenPoint:
     point: Point
-    points: list[Listed]  #: all of its swarm, newest first
+    points: list[ListedPoint]  #: all of its swarm, newest first
     archive: str = ""  #: the path of its archive on the controller, if that was requested
     changed: bool = False
 

@@ -21,7 +21,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.archive.retention im
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point, created_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import Listed
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import ListedPoint
 
 #: What a point has: the lineages of its copies, and the following.
 Contents = t.FrozenSet[str]
@@ -48,11 +48,13 @@ def digest_of(contents: Contents) -> str:
 class Series:
     """The older points of a swarm, as one run sees them."""
 
-    own: list[Listed]  #: those to which its rules apply
-    other: list[Listed]
+    own: list[ListedPoint]  #: those to which its rules apply
+    other: list[ListedPoint]
 
     @classmethod
-    def of(cls, older: t.Iterable[Listed], new: Listed, rules: t.Mapping[str, int], *, takes_all: bool) -> Series:
+    def of(
+        cls, older: t.Iterable[ListedPoint], new: ListedPoint, rules: t.Mapping[str, int], *, takes_all: bool
+    ) -> Series:
         """Points that are dated after the new one are in neither list: a clock was wrong."""
         older = [each for each in older if each.cluster_id == new.cluster_id and each.id < new.id]
         names = {series_of(rules)}
@@ -65,13 +67,13 @@ class Series:
 
 @dataclasses.dataclass(frozen=True)
 class Verdict:
-    superseded: list[Listed]  #: newest first
+    superseded: list[ListedPoint]  #: newest first
     #: The points that the rules alone would remove, each with the retired lineages for which it stays.
     last_copies: dict[str, list[str]]
-    not_covered: list[Listed]  #: the others of those: newer points lack some of their data
+    not_covered: list[ListedPoint]  #: the others of those: newer points lack some of their data
 
 
-def judge(points: t.Mapping[Listed, Contents], new: Point, rules: t.Mapping[str, int]) -> Verdict:
+def judge(points: t.Mapping[ListedPoint, Contents], new: Point, rules: t.Mapping[str, int]) -> Verdict:
     """Apply the rules to the points of one series, including the new one.
 
     Of data that no longer exists, and of the images of existing services, only the newest copies stay.
@@ -95,7 +97,7 @@ def judge(points: t.Mapping[Listed, Contents], new: Point, rules: t.Mapping[str,
     return Verdict(superseded, dict(last_copies), [point for point in holders[_POINT] if point.id in beyond_rules])
 
 
-def _kept(newest_first: t.Sequence[Listed], rules: t.Mapping[str, int]) -> set[str]:
+def _kept(newest_first: t.Sequence[ListedPoint], rules: t.Mapping[str, int]) -> set[str]:
     """Incomplete points are counted on their own, and go once a complete one is newer."""
     complete = {point.id: point.created for point in newest_first if point.is_complete}
     newest = next(iter(complete), "")
@@ -103,6 +105,6 @@ def _kept(newest_first: t.Sequence[Listed], rules: t.Mapping[str, int]) -> set[s
     return kept_by(rules, complete) | kept_by(rules, recent)
 
 
-def is_overdue(identifier: str, new: Listed) -> bool:
+def is_overdue(identifier: str, new: ListedPoint) -> bool:
     """Whether a backup with this ID has ended by now, with or without a point."""
     return bool(created_of(identifier)) and moment(created_of(identifier)) < moment(new.created) - _ABANDONED

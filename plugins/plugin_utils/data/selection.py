@@ -10,7 +10,7 @@ import dataclasses
 import functools
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Json
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import (
     BACKUP,
     LocalData,
@@ -97,7 +97,7 @@ class Selection:
         return ""
 
     def selects_mount(self, service: Service, mount: Json, data: LocalData | None = None) -> bool:
-        """Whether the data of a mount would be backed up if a node had it. C(data) is its name there, if that is known."""
+        """Whether the data of a mount would be backed up if a node had it. `data` is its name there, if that is known."""
         node = self.swarm.any_node
         assumed = self.swarm.assumed_holding(node, service.data_of(mount, node, 1), mount)
         is_system = mount["Type"] == "bind" and is_system_path(mount["Source"])

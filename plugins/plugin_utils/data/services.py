@@ -12,8 +12,9 @@ import posixpath
 import re
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import storage
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Json, Node
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.object_names import ObjectName, names_of
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import ServiceDataInfo

@@ -27,7 +27,7 @@ class Selector:
     """One entry of a variable such as swarm_data_select."""
 
     text: str
-    name: ObjectName | None = None  #: None for a path, and for C(all)
+    name: ObjectName | None = None  #: None for a path, and for `all`
 
     @classmethod
     def parse(cls, values: t.Iterable[t.Any], variable: str) -> list[Selector]:

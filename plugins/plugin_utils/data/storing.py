@@ -34,9 +34,9 @@ def open_repository(catalog: Catalog, cluster_ids: t.Sequence[str], *, check_mod
 def store(
     catalog: Catalog, point: Point, archive: Path | None, staging: Path, *, takes_all: bool = False
 ) -> StoredPoint:
-    """Write a point, last of all that belongs to it, and apply retention. C(staging) is an empty, temporary directory.
+    """Write a point, last of all that belongs to it, and apply retention. `staging` is an empty, temporary directory.
 
-    The stored point has full snapshot IDs, and a failure for each snapshot that is missing. With C(takes_all), retention
+    The stored point has full snapshot IDs, and a failure for each snapshot that is missing. With `takes_all`, retention
     applies to the points of all series. Raises SwarmError.
     """
     inventory = catalog.inventory(point.cluster_id)

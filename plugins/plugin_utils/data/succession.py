@@ -94,7 +94,7 @@ class Succession:
     def targets(self, point: Point, copies: t.Sequence[Copy], node_ids: t.Mapping[str, str]) -> list[Target]:
         """Send copies to the hosts that replace their nodes. Raises Refused if one has none.
 
-        C(node_ids) has the ID that each host has or will have in the swarm, where that is known.
+        `node_ids` has the ID that each host has or will have in the swarm, where that is known.
         """
         self._require_hosts(point, copies)
         found = []

@@ -11,7 +11,8 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json, Plan, Play
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm
 
 #: All of them are empty or false by default.
@@ -32,8 +33,8 @@ class HostSettings(Plan):
 
     @classmethod
     def of(cls, play: Play) -> HostSettings:
-        values = {name: getattr(play.site, name) for name in _OF_SWARM}
-        return cls(variables=values, backup_directory=play.site.swarm_backup_directory)
+        values = {name: getattr(play.shared, name) for name in _OF_SWARM}
+        return cls(variables=values, backup_directory=play.shared.swarm_backup_directory)
 
 
 def reported_settings(play: Play, hosts: t.Iterable[str]) -> dict[str, HostSettings]:

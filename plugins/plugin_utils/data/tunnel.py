@@ -13,6 +13,7 @@ import secrets
 import typing as t
 from pathlib import Path
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, Refused, SwarmError, TimedOut
 from ansible_collections.quorate.swarm.plugins.module_utils.wait import wait_for
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import directory
@@ -26,7 +27,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository impo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.server import ATTEMPTED, USER, serving
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
 
-Json = t.Dict[str, t.Any]
 #: Runs the task's module with this address of the repository, and returns its result.
 Transfer = t.Callable[[str], Json]
 #: Seconds that an interrupted restic gets to remove its lock.

@@ -9,7 +9,8 @@ import collections
 import dataclasses
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Json, Node
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import (
     LocalData,
     driver_of,

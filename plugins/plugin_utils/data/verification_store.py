@@ -45,7 +45,7 @@ class VerificationStore:
         )
 
     def add(self, new: VerificationRecord, directory: Path) -> None:
-        """Add results to the record of their swarm. C(directory) is empty and temporary."""
+        """Add results to the record of their swarm. `directory` is empty and temporary."""
         try:
             record = self.read(new.cluster_id).updated(new.volumes)
         except BadArchive:

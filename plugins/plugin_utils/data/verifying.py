@@ -37,7 +37,7 @@ _VERDICTS = {
 
 @dataclasses.dataclass(frozen=True)
 class CopyVerdict:
-    """An entry of C(data) in the variable verify_backup_result, and in the statistic."""
+    """An entry of `data` in the variable verify_backup_result, and in the statistic."""
 
     host: str  #: the verifying host
     cluster_id: str

@@ -127,7 +127,7 @@ def _run_checks(context: Context) -> list[Finding]:
 
 def _reported(play: Play, cluster_id: str, found: t.Iterable[Finding]) -> list[Finding]:
     """Return the findings that the site has not accepted, most severe first."""
-    accepted = set(play.site.swarm_accepted_findings).difference(UNCERTAIN_STATE)
+    accepted = set(play.shared.swarm_accepted_findings).difference(UNCERTAIN_STATE)
     findings = [
         dataclasses.replace(finding, object=finding.object or cluster_id)
         for finding in found
@@ -163,7 +163,7 @@ def _member(context: Context, node_id: str) -> Member:
         reachable=bool(node and node.is_reachable),
         leader=bool(node and node.manager and node.manager.leader),
         availability=node.availability if node else None,
-        zone=node.labels.get(context.play.site.swarm_zone_label) if node else None,
+        zone=node.labels.get(context.play.shared.swarm_zone_label) if node else None,
         engine_version=node.engine_version if node else None,
         state_size=directory.size,
         certificate_expires=directory.certificate_expires,

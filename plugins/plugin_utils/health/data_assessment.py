@@ -34,7 +34,7 @@ def assess_data(play: Play, health: SwarmHealth, swarm: Swarm | None) -> SwarmHe
             raise Refused("list the volumes", "no manager with a leader has answered")
         own = play_for(play, swarm)[0]
         held = SwarmData(own, swarm)
-        selection = Selection(held, own.site)
+        selection = Selection(held, own.shared)
         findings += data_backups.check_lost(Comparison(selection, ledger_of(backups.points), [], "").lost)
         data = dataclasses.replace(data, volumes=volumes_of(selection, backups))
     except Refused as error:

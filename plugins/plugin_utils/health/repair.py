@@ -78,7 +78,7 @@ def _step(
 ) -> RepairStep:
     options = play.options_for(HealthOptions)
     command = str(play.inventory(member.host).health_reboot_command or options.reboot_command)
-    timeout = play.site.swarm_wait_timeout or _DEFAULT_TIMEOUT
+    timeout = play.shared.swarm_wait_timeout or _DEFAULT_TIMEOUT
     return RepairStep(
         name=member.name,
         node_id=member.node_id,

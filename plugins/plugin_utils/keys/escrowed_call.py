@@ -10,13 +10,11 @@ import dataclasses
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.argspec import register_secret
-from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, WrongKey, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import Entry, Escrow, without_keys
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import KEY_OPTIONS, SHARED_OPTIONS
-
-Json = t.Dict[str, t.Any]
 
 #: As a cluster ID: the swarm is not known yet, so the keys of all swarms are tried.
 ANY_SWARM = "any"

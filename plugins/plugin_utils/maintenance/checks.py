@@ -11,7 +11,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.releases import defects_of_upgrade
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import writes_to_storage
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, Fate, impact_of
-from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import SHORT_JOB, Absence
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import SHORT_JOB, MaintenanceRecord
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import SwarmHealth
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.upgrades import Upgrade
@@ -28,7 +28,7 @@ def health_problem(swarm: SwarmHealth, *, has_escrow: bool, allow_outage: bool) 
             "autolock is on, and there is no escrow with the key that its managers need after a restart. Set swarm_escrow_file, "
             "and run quorate.swarm.rotate_unlock_key with rotate_unlock_key_policy=never"
         )
-    if swarm.host and any(Absence.of(node.labels) for node in swarm.nodes):
+    if swarm.host and any(MaintenanceRecord.of(node.labels) for node in swarm.nodes):
         return ""  # the node that an earlier run left in maintenance may be the cause of the findings
     accepted = (*_FIXED_BY_THE_RUN, "fault_tolerance_too_low") if allow_outage else _FIXED_BY_THE_RUN
     return " ".join(

@@ -10,10 +10,10 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan
 
-#: The groups of nodes in the order of their maintenance. C(begun) are those that an earlier run left unfinished.
+#: The groups of nodes in the order of their maintenance. `begun` are those that an earlier run left unfinished.
 TURNS = ("begun", "followers", "leader", "workers")
 NEW_TURNS = TURNS[1:]
-#: Whether a host is rebooted. With C(ask), it is checked after the upgrade and the custom tasks.
+#: Whether a host is rebooted. With `ask`, it is checked after the upgrade and the custom tasks.
 Reboot = t.Literal["yes", "no", "ask"]
 
 
@@ -69,7 +69,7 @@ class RehearsalPlan(Plan):
 
 @dataclasses.dataclass(kw_only=True)
 class StartPlan(Plan):
-    engine_state: t.Literal["ready", "restarted"]  #: the option C(state) of swarm_engine
+    engine_state: t.Literal["ready", "restarted"]  #: the option `state` of swarm_engine
 
 
 @dataclasses.dataclass(kw_only=True)

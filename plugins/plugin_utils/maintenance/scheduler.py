@@ -7,7 +7,11 @@ from __future__ import annotations
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, impact_of
-from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import Absence, Visit, as_in_service
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import (
+    LastMaintenance,
+    MaintenanceRecord,
+    as_in_service,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import SwarmHealth
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance import checks
@@ -48,7 +52,7 @@ class SwarmScheduler:
             member.host for member in swarm.members if member.host and member.state == "manager" and member.reachable
         ]
         self._nodes = sorted(swarm.nodes, key=self._inventory_position)
-        self._in_maintenance = [node for node in self._nodes if Absence.of(node.labels)]
+        self._in_maintenance = [node for node in self._nodes if MaintenanceRecord.of(node.labels)]
         self._upgrades = {node.id: upgrade_of(node, self._package_info(node), self._options) for node in self._nodes}
 
     def schedule(self) -> None:
@@ -81,7 +85,7 @@ class SwarmScheduler:
     def _swarm_problem(self) -> str:
         play, swarm = self._play, self._swarm
         unhealthy = checks.health_problem(swarm, has_escrow=play.has_escrow, allow_outage=self._options.allow_outage)
-        return unhealthy or checks.upgrade_problem(swarm, self._upgrades.values(), play.site.swarm_accepted_findings)
+        return unhealthy or checks.upgrade_problem(swarm, self._upgrades.values(), play.shared.swarm_accepted_findings)
 
     def _skip_swarm(self, problem: str) -> None:
         self._plan.left_out.append(f"swarm {self._swarm.cluster_id} is skipped: {problem}")
@@ -132,7 +136,7 @@ class SwarmScheduler:
             id=node.id,
             cluster_id=self._swarm.cluster_id,
             is_manager=node.manager is not None,
-            stays_drained=(Absence.of(node.labels) or node).availability == "drain",
+            stays_drained=(MaintenanceRecord.of(node.labels) or node).availability == "drain",
             locks=bool(self._swarm.autolock and node.manager),
             round=round_number,
             together=[other.id for other in together],
@@ -149,7 +153,7 @@ class SwarmScheduler:
         )
 
     def _describe_node(self, node: Node) -> list[str]:
-        upgrade, last = self._upgrades[node.id], Visit.of(node.labels)
+        upgrade, last = self._upgrades[node.id], LastMaintenance.of(node.labels)
         details = [upgrade.summary] if upgrade.summary else []
         if last:
             details.append(f"its last maintenance took {last.seconds} s")

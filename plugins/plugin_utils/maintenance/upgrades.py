@@ -33,7 +33,7 @@ class Upgrade:
 
 
 def upgrade_of(node: Node, info: HostInfo | None, options: MaintainOptions) -> Upgrade:
-    """Plan the upgrade of a host. C(info) is None if its packages were not queried."""
+    """Plan the upgrade of a host. `info` is None if its packages were not queried."""
     try:
         return _plan_upgrade(node, info, options) if info is not None else Upgrade()
     except Refused as error:

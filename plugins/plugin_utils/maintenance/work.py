@@ -10,7 +10,7 @@ from pathlib import Path
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
-from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import Visit
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import LastMaintenance
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.model import Reboot
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.upgrades import NEWEST
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
@@ -50,12 +50,12 @@ def needs_tasks_or_reboot(node: Node, options: MaintainOptions, now: float) -> b
     """Custom tasks and forced reboots leave no trace on the host, so the node's label decides whether they are due."""
     if not options.tasks and options.reboot != "always":
         return False
-    last = Visit.of(node.labels)
+    last = LastMaintenance.of(node.labels)
     return last is None or last.work != describe_work(options) or now - moment(last.ended) >= _DUE_AGAIN
 
 
 def plan_reboot(packages: HostInfo | None, options: MaintainOptions) -> Reboot:
-    """Decide on the reboot of a host. C(packages) is None if the run upgrades nothing."""
+    """Decide on the reboot of a host. `packages` is None if the run upgrades nothing."""
     if options.reboot == "always":
         return "yes"
     if options.reboot == "never" or packages is None:

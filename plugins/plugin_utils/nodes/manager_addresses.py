@@ -15,7 +15,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info i
 
 
 def parse_interface(setting: str) -> tuple[str, int]:
-    """Split swarm_interface, such as C(eth0) or C(eth0/32), into the interface and the prefix length (0 if omitted)."""
+    """Split swarm_interface, such as `eth0` or `eth0/32`, into the interface and the prefix length (0 if omitted)."""
     interface, dummy, prefix = setting.partition("/")
     if prefix and not prefix.isdecimal():
         raise Refused(
@@ -25,7 +25,7 @@ def parse_interface(setting: str) -> tuple[str, int]:
 
 
 def addresses_of(info: HostInfo, declared: str = "") -> OwnAddresses:
-    """The addresses that lead to a host. C(declared) is its swarm_advertise_address."""
+    """The addresses that lead to a host. `declared` is its swarm_advertise_address."""
     assigned = [
         HostAddress(each.address, each.prefix, each.interface, each.kind) for each in info.facts.addresses or ()
     ]
@@ -33,7 +33,7 @@ def addresses_of(info: HostInfo, declared: str = "") -> OwnAddresses:
 
 
 def kind_of(info: HostInfo, address: str, declared: str = "") -> str:
-    """How a host has an address: C(permanent), C(leased), C(temporary), C(nat) or C(none); empty for no address."""
+    """How a host has an address: `permanent`, `leased`, `temporary`, `nat` or `none`; empty for no address."""
     return addresses_of(info, declared).kind_of(address) if address else ""
 
 

@@ -23,7 +23,7 @@ class ManagerSelection:
 
 
 def select_managers(play: Play, hosts: t.Sequence[str], count: int) -> ManagerSelection:
-    """Choose C(count) managers among the hosts; with 0, those in the managers group."""
+    """Choose `count` managers among the hosts; with 0, those in the managers group."""
     addresses, obstacles = {}, {}
     for host in hosts:
         addresses[host], obstacles[host] = _manager_address(play, host)
@@ -43,7 +43,7 @@ def _manager_address(play: Play, host: str) -> tuple[str, str]:
         return "", ""  # the bootstrap planner reports these for all hosts
     if not given:
         return "", "its manager address is unknown; set swarm_advertise_address"
-    if kind not in ("permanent", "nat") and "address_dynamic" not in play.site.swarm_accepted_findings:
+    if kind not in ("permanent", "nat") and "address_dynamic" not in play.shared.swarm_accepted_findings:
         return "", (
             f"its address {address} is {kind}, but a manager's address must never change; make it static, or "
             "add address_dynamic to swarm_accepted_findings if the lease is reserved"

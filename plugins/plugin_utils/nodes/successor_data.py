@@ -76,7 +76,7 @@ def _waiting_for(workloads: Workloads, former: Place) -> list[tuple[str, LocalDa
 
 
 def _named_after(workloads: Workloads, former: Place, volumes: t.Container[str] | None) -> list[tuple[str, LocalData]]:
-    """Service and data whose name has the ID of a node. C(volumes) are those of its host; None when its engine is down."""
+    """Service and data whose name has the ID of a node. `volumes` are those of its host; None when its engine is down."""
     found = {
         (service["Spec"]["Name"], data)
         for service in workloads.services
@@ -86,7 +86,7 @@ def _named_after(workloads: Workloads, former: Place, volumes: t.Container[str] 
     return sorted(found)
 
 
-def _data_on(workloads: Workloads, service: t.Mapping[str, t.Any], place: Place) -> list[LocalData]:
+def _data_on(workloads: Workloads, service: dict[str, t.Any], place: Place) -> list[LocalData]:
     """The local data of the tasks of a service that are on a node, or that would start there if it came back."""
     node_id, tasks = place.node.id, workloads.active_tasks[service["ID"]]
     here = [task for task in tasks if task.node_id == node_id]
@@ -97,5 +97,5 @@ def _data_on(workloads: Workloads, service: t.Mapping[str, t.Any], place: Place)
     return [data for task in here for data in workloads.data_of(service, task)]
 
 
-def is_parked(service: t.Mapping[str, t.Any]) -> bool:
+def is_parked(service: dict[str, t.Any]) -> bool:
     return PARKED in (service["Spec"].get("Labels") or {})

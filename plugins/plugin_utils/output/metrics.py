@@ -90,7 +90,7 @@ def backup_metrics(
     downtime: float | None,
     copied: t.Sequence[tuple[str, bool]],
 ) -> MetricsFile:
-    """Return the metrics of a successful backup. C(copied) lists each destination, and whether its copy was verified."""
+    """Return the metrics of a successful backup. `copied` lists each destination, and whether its copy was verified."""
     samples: list[Sample] = [
         ("last_backup_timestamp_seconds", {}, moment(created)),
         ("last_backup_size_bytes", {}, size),

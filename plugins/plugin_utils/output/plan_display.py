@@ -8,8 +8,8 @@ from __future__ import annotations
 import dataclasses
 import re
 
-from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json, Plan, Play
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 
 CHECKS_PASSED = "All checks passed."
 #: Key in the result of a task that fails only because the operation is not confirmed.

@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import BadResult, decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
@@ -16,7 +16,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.swa
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 
 T = t.TypeVar("T")
-Json = t.Dict[str, t.Any]
 #: The registered result of a task on one host, before it is parsed.
 RawResult = t.Mapping[str, t.Any]
 
@@ -67,7 +66,7 @@ class Play:
     #: The role's variables without its prefix (backup_hosts is hosts), and the site's variables with their full names.
     options: t.Mapping[str, t.Any]
     #: Registered results by short name (__backup_info is info) and host, without the hosts that skipped the task.
-    said: t.Mapping[str, t.Mapping[str, RawResult]]
+    task_results: t.Mapping[str, t.Mapping[str, RawResult]]
     variables: t.Mapping[str, t.Mapping[str, t.Any]]  #: for each host, the HostVariables that the inventory sets
     check: bool = False  #: check mode
     now: float = 0.0  #: seconds since 1970
@@ -82,12 +81,12 @@ class Play:
 
     def register(self, name: str, results: t.Mapping[str, RawResult]) -> None:
         """Add or replace the results of a task, by host."""
-        self.said = {**self.said, name: results}
+        self.task_results = {**self.task_results, name: results}
         self._outcomes.clear()
         self._host_infos.pop(name, None)
 
     @property
-    def site(self) -> SwarmOptions:
+    def shared(self) -> SwarmOptions:
         """The variables that all operations share."""
         return self.options_for(SwarmOptions)
 
@@ -103,12 +102,12 @@ class Play:
 
     def has_result(self, name: str) -> bool:
         """Whether this phase was given a registered result, even if every host skipped its task."""
-        return name in self.said
+        return name in self.task_results
 
     def _results(self, name: str) -> t.Mapping[str, RawResult]:
-        if name not in self.said and self.ignored is not None and name not in self.ignored:
+        if name not in self.task_results and self.ignored is not None and name not in self.ignored:
             raise UndeclaredInput(name)
-        return self.said.get(name, {})
+        return self.task_results.get(name, {})
 
     def outcomes(self, name: str, kind: type[T]) -> t.Mapping[str, Outcome[T]]:
         """Return a registered result for each host that did not skip the task."""
@@ -134,7 +133,9 @@ class Play:
 
     def with_infos(self, raw: t.Mapping[str, t.Any]) -> Play:
         """Return a copy of the play in which these hosts have another first result of swarm_info."""
-        return dataclasses.replace(self, said={**self.said, "info": {**self.said["info"], **raw}})
+        return dataclasses.replace(
+            self, task_results={**self.task_results, "info": {**self.task_results["info"], **raw}}
+        )
 
     def host_infos(self, name: str) -> HostInfos:
         """Return a registered result of swarm_info for each host that did not skip the task."""
@@ -164,7 +165,7 @@ class Play:
     @property
     def has_escrow(self) -> bool:
         """Whether the site has an escrow for its unlock keys."""
-        return bool(self.site.swarm_escrow_file or self.site.swarm_escrow_program)
+        return bool(self.shared.swarm_escrow_file or self.shared.swarm_escrow_program)
 
     def address_of(self, host: str) -> str:
         """Return a host's advertise address from the inventory, or an empty string."""

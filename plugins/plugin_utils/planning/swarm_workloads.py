@@ -24,7 +24,7 @@ def workloads_of(play: Play, view: HostInfo, infos: t.Iterable[HostInfo]) -> Wor
         services=swarm.services if swarm else (),
         tasks=swarm.tasks if swarm else (),
         places=swarm.nodes if swarm else (),
-        policy=Policy.from_options(vars(play.site), SITE_PREFIX),
+        policy=Policy.from_options(vars(play.shared), SITE_PREFIX),
         containers={node_id: facts.containers for node_id, facts in local.items()},
         shared={node_id: facts.shared for node_id, facts in local.items()},
     )

@@ -73,7 +73,7 @@ def _swarm(cluster_id: str, infos: HostInfos) -> Swarm:
 
 
 def quorate_swarms(attempted: str, infos: HostInfos, *, but: str = "") -> dict[str, Swarm]:
-    """Return the swarms that have a quorum, by cluster ID, without relying on the host C(but).
+    """Return the swarms that have a quorum, by cluster ID, without relying on the host `but`.
 
     Raises Refused if there is none, or if node or cluster IDs are duplicated.
     """

@@ -59,7 +59,7 @@ class Handover:
 @dataclasses.dataclass(kw_only=True)
 class BackupPlan(Plan):
     steps: dict[str, str] = dataclasses.field(default_factory=dict)  #: the cluster ID of each selected manager
-    methods: dict[str, str] = dataclasses.field(default_factory=dict)  #: C(cold) or C(hot), for each of them
+    methods: dict[str, str] = dataclasses.field(default_factory=dict)  #: `cold` or `hot`, for each of them
     handovers: list[Handover] = dataclasses.field(default_factory=list)
     leader: t.Literal["refuse", "stop"]  #: what to do with a leader that has not stepped down; in check mode, none has
     copies: list[Destination]
@@ -138,7 +138,7 @@ def report(play: Play) -> BackupReport:
             continue
         entry = swarm_backup(swarm, backup, copies[backup.archive])
         result.swarms.append(entry)
-        result.metrics += _metrics(play.site.swarm_metrics_directory, backup, copies[backup.archive])
+        result.metrics += _metrics(play.shared.swarm_metrics_directory, backup, copies[backup.archive])
         if not entry.good:
             result.failures.append(line)
     result.lines += retention_notes(_other_series(play, backups))

@@ -9,6 +9,7 @@ import collections
 import dataclasses
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import BACKUP
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
@@ -38,7 +39,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics impor
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Scope
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import (
     Swarm,
@@ -161,7 +162,7 @@ def plan(play: Play) -> BackupDataPlan:
         skipped = [f"skipped {line}" for point in points for line in point.selection.skipped]
         reasons = "; ".join([*_unmatched(points), *skipped])
         raise Refused("back up data", f"no data is selected{f' ({reasons})' if reasons else ''}", remedy)
-    decided = BackupDataPlan(managers={}, directory=point_directory(play.site.swarm_backup_directory), run=run)
+    decided = BackupDataPlan(managers={}, directory=point_directory(play.shared.swarm_backup_directory), run=run)
     for point in (each for each in points if not each.is_empty):
         swarm = point.selection.swarm
         decided.managers[point.manager] = point.cluster_id
@@ -274,7 +275,7 @@ def report(play: Play) -> BackupDataReport:
     checked = play.outcome("applications", ApplicationsPlan).value
     summary.failures += checked.failures if checked else []
     summary.stats = BackupDataStats(not summary.failures, stats)
-    if play.site.swarm_metrics_directory and not play.check:
+    if play.shared.swarm_metrics_directory and not play.check:
         summary.metrics = list(_metrics(play.outcomes("stored", StoredPoint), play.now, stats))
     return summary
 

@@ -95,7 +95,7 @@ def plan(play: Play) -> BootstrapPlan:
         joining.require_configuration(f"create a swarm on {first}", infos[first])
         lines.append(f"{first} will create a swarm at {selection.addresses[first]}")
     joins, join_details = _plan_joins(play, hosts, selection.managers, first)
-    zone_label = play.site.swarm_zone_label
+    zone_label = play.shared.swarm_zone_label
     wanted = {
         host: _desired_node(host, play.inventory(host), zone_label, is_manager=host in selection.managers)
         for host in hosts
@@ -144,7 +144,7 @@ def report(play: Play) -> Plan:
     if cause:
         failures.append(cause)
     join_lines, join_failures = joining.outcome(play)
-    return Plan(lines=_layout_lines(end, play.site.swarm_zone_label) + join_lines, failures=failures + join_failures)
+    return Plan(lines=_layout_lines(end, play.shared.swarm_zone_label) + join_lines, failures=failures + join_failures)
 
 
 def _layout_lines(view: HostInfo, zone_label: str) -> list[str]:
@@ -182,7 +182,7 @@ def _problems(play: Play, hosts: t.Sequence[str]) -> t.Iterator[str]:
 
 def _limit_problems(play: Play) -> t.Iterator[str]:
     """A manager outside the run may already have a swarm, so none may be created without it."""
-    missing = [host for host in play.groups.get(play.site.swarm_managers_group, ()) if host not in play.hosts]
+    missing = [host for host in play.groups.get(play.shared.swarm_managers_group, ()) if host not in play.hosts]
     if missing:
         yield (
             f"no host of this run is in a swarm, but the run leaves out {', '.join(missing)}, which may be "

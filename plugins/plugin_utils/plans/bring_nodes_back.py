@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Rejoin the managers and workers of an inventory: the phases of roles/swarm/tasks/bring_nodes_back.yml.
 
-C(restore) and C(recover_quorum) end with them as well.
+`restore` and `recover_quorum` end with them as well.
 """
 
 from __future__ import annotations
@@ -223,10 +223,10 @@ def _add_reconnect(plan: WaitPlan, play: Play, host: str, view: HostInfo) -> boo
 def _reconnect_timeout(play: Play, *, has_workers: bool) -> int:
     """Return the seconds to wait. swarm_wait_timeout replaces only the defaults."""
     if not has_workers:
-        return play.site.swarm_wait_timeout or _REGISTRATION_TIMEOUT
+        return play.shared.swarm_wait_timeout or _REGISTRATION_TIMEOUT
     seconds = play.options_for(BringNodesBackOptions).worker_timeout
     if seconds == BringNodesBackOptions.worker_timeout:
-        return play.site.swarm_wait_timeout or seconds
+        return play.shared.swarm_wait_timeout or seconds
     return seconds
 
 

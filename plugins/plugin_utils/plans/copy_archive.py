@@ -35,8 +35,8 @@ class CopyPlan(Plan):
 
 @dataclasses.dataclass(kw_only=True)
 class CopyReport(Plan):
-    steps: dict[str, list[CopyResult]] = dataclasses.field(default_factory=dict)  #: each host's C(copy_archive_result)
-    problems: list[str]  #: not in C(failures), because the role sets its result before it fails
+    steps: dict[str, list[CopyResult]] = dataclasses.field(default_factory=dict)  #: each host's `copy_archive_result`
+    problems: list[str]  #: not in `failures`, because the role sets its result before it fails
 
 
 @PLANNER.phase(required=["__copy_archive_info"])
@@ -45,7 +45,7 @@ def plan(play: Play) -> CopyPlan:
     copies = copy_plan(play)
     if not copies:
         raise Refused(_ATTEMPTED, "no destination is configured", "Set swarm_copies")
-    archives = _archives(play.outcomes("info", BackupInfo), play.site.swarm_backup_directory)
+    archives = _archives(play.outcomes("info", BackupInfo), play.shared.swarm_backup_directory)
     targets = " and ".join(copy.target for copy in copies)
     lines = [f"Will copy {archive} from {host} to {targets}" for host, archive in archives.items()]
     return CopyPlan(lines=lines, steps=archives, copies=copies)
@@ -54,12 +54,12 @@ def plan(play: Play) -> CopyPlan:
 @PLANNER.phase(required=["__copy_archive_info", "swarm_copies_taken", "swarm_copies_made"])
 def report(play: Play) -> CopyReport:
     """Report the outcome of each copy."""
-    return _report(play, _archives(play.outcomes("info", BackupInfo), play.site.swarm_backup_directory))
+    return _report(play, _archives(play.outcomes("info", BackupInfo), play.shared.swarm_backup_directory))
 
 
 @PLANNER.phase(scope=Scope.DELEGATING_HOST)
 def delegated_plan(play: Play) -> CopyPlan:
-    """Plan for the entry point C(copies), which each host runs by itself."""
+    """Plan for the entry point `copies`, which each host runs by itself."""
     if not play.options_for(CopyArchiveOptions).archive:
         raise Refused(_ATTEMPTED, "no archive is named", "Set copy_archive_archive")
     return CopyPlan(copies=copy_plan(play))
@@ -67,7 +67,7 @@ def delegated_plan(play: Play) -> CopyPlan:
 
 @PLANNER.phase(required=["swarm_copies_taken", "swarm_copies_made"], scope=Scope.DELEGATING_HOST)
 def delegated_report(play: Play) -> CopyReport:
-    """Report for the entry point C(copies)."""
+    """Report for the entry point `copies`."""
     result = _report(play, dict.fromkeys(play.hosts, play.options_for(CopyArchiveOptions).archive))
     result.lines += result.problems
     return result

@@ -66,7 +66,7 @@ class QueryPlan(Plan):
     escrow: dict[str, str] = dataclasses.field(default_factory=dict)  #: by host, the cluster ID whose key it checks
     #: The hosts whose swarm state is diagnosed, each with the swarm whose unlock keys it gets, or an empty string.
     diagnose: dict[str, str] = dataclasses.field(default_factory=dict)
-    more: bool = False  #: whether C(again), C(escrow) or C(diagnose) names a host
+    more: bool = False  #: whether `again`, `escrow` or `diagnose` names a host
     pause: int = 0  #: seconds before the second query
     settle_timeout: int = 0  #: of the second query
 
@@ -86,7 +86,7 @@ class RecheckPlan(Plan):
 def plan(play: Play) -> QueryPlan:
     """Decide which hosts are queried next."""
     options = play.options_for(HealthOptions)
-    unmet_expectations({}, play.site.swarm_expect)  # rejects invalid expectations before anything is changed
+    unmet_expectations({}, play.shared.swarm_expect)  # rejects invalid expectations before anything is changed
     queries = QueryPlan(archives=list(play.hosts[:1]) if options.archives_on else _possible_managers(play.infos))
     for swarm in swarms_of(play.infos):
         reasons = [*unsettled_reasons(swarm), *_port_doubts(play, swarm)] if options.settle_timeout > 0 else []
@@ -110,7 +110,7 @@ def plan(play: Play) -> QueryPlan:
 def _port_doubts(play: Play, swarm: Swarm) -> list[str]:
     """A port is also closed while its engine restarts, so a second test must confirm a failure."""
     found = {finding.id for finding in check_ports(Context(play, swarm, [], None, Troubles(play, play.infos)))}
-    return ["a port test failed"] if found.difference(play.site.swarm_accepted_findings) else []
+    return ["a port test failed"] if found.difference(play.shared.swarm_accepted_findings) else []
 
 
 def _possible_managers(infos: HostInfos) -> list[str]:
@@ -140,7 +140,7 @@ def judge(play: Play) -> HealthResult:
     if not swarms or any(other.problem for other in others):
         severities.append("error")
     metrics = []
-    if play.site.swarm_metrics_directory:
+    if play.shared.swarm_metrics_directory:
         metrics = [health_metrics(SwarmStats.of(result), play.now) for result in results]
     return HealthResult(
         swarms=results,

@@ -40,7 +40,7 @@ _TIME_TOLERANCE = 60
 class HistoryPlan(Plan):
     #: For each host that reads a log, the swarm whose unlock keys it needs.
     steps: dict[str, str] = dataclasses.field(default_factory=dict)
-    swarms: dict[str, list[str]]  #: for each of these hosts, the swarms that C(latest) may refer to
+    swarms: dict[str, list[str]]  #: for each of these hosts, the swarms that `latest` may refer to
     unread: list[str]  #: an error for each swarm whose log no host can read
 
 
@@ -53,8 +53,8 @@ class HistoryReport(Plan):
 def plan(play: Play) -> HistoryPlan:
     """Choose one manager per swarm, or one host for the archive."""
     responding = [host for host in play.hosts if not play.infos[host].is_silent]
-    if play.site.swarm_archive:
-        return _choose_archive_reader(play.infos, play.site.swarm_archive_on, responding)
+    if play.shared.swarm_archive:
+        return _choose_archive_reader(play.infos, play.shared.swarm_archive_on, responding)
     return _choose_log_readers(play.infos, responding)
 
 
@@ -93,7 +93,9 @@ def report(play: Play) -> HistoryReport:
     for host, cluster_id in decided.steps.items():
         log = play.outcomes("log", HistoryResult).get(host, Outcome(HistoryResult, NO_ANSWER))
         fetched = play.outcome("archive_taken", FetchedArchive, host)
-        source = _archive_name(play.site.swarm_archive, fetched) if cluster_id == _ANY_SWARM else f"swarm {cluster_id}"
+        source = (
+            _archive_name(play.shared.swarm_archive, fetched) if cluster_id == _ANY_SWARM else f"swarm {cluster_id}"
+        )
         if fetched.failed:
             result.failures.append(f"{source} on {host}: FAILED: the archive could not be fetched, see above")
         elif log.value is None:
@@ -119,7 +121,7 @@ def _section(play: Play, host: str, source: str, log: HistoryResult) -> list[str
 
 
 def _archive_name(given: str, fetched: Outcome[FetchedArchive]) -> str:
-    """The archive as the operator named it, with C(latest) resolved."""
+    """The archive as the operator named it, with `latest` resolved."""
     if given.strip().lower() == "latest" and fetched.value:
         return f"{fetched.value.name} of swarm {fetched.value.cluster_id}"
     return given
@@ -197,7 +199,7 @@ def _notes(log: HistoryResult) -> t.Iterator[str]:
 
 
 def _last_removed(removals: t.Sequence[HistoryEvent]) -> str:
-    """The C(KIND/NAME) of the last removed object, or of its stack if the previous removal belongs to it too."""
+    """The `KIND/NAME` of the last removed object, or of its stack if the previous removal belongs to it too."""
     last = removals[-1]
     if last.stack and len(removals) > 1 and removals[-2].stack == last.stack:
         return f"stack/{last.stack}"

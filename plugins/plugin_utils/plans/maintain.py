@@ -11,7 +11,10 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
-from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import Absence, Visit
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import (
+    LastMaintenance,
+    MaintenanceRecord,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import expectations
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
@@ -150,7 +153,7 @@ def clean_up(play: Play) -> CleanupPlan:
     decided, steps = CleanupPlan(), play.required("plan", MaintainPlan).nodes
     unhandled = {step.id for host, step in steps.items() if play.outcome("given_up", object, host).skipped}
     for manager, info in play.host_infos("now").items():
-        abandoned = [node for node in info.nodes if node.id in unhandled and Absence.of(node.labels)]
+        abandoned = [node for node in info.nodes if node.id in unhandled and MaintenanceRecord.of(node.labels)]
         if abandoned:
             decided.steps[manager] = [AbandonedNode(node.id, node.name) for node in abandoned]
             unhandled -= {node.id for node in abandoned}
@@ -166,7 +169,7 @@ def report(play: Play) -> MaintainReport:
     decided, options = play.required("plan", MaintainPlan), play.options_for(MaintainOptions)
     nodes = {node.id: node for info in play.host_infos("now").values() for node in info.nodes}
     cleaned_up = _cleaned_up(play.outcomes("rest", object))
-    out_of_service = {node.id for node in nodes.values() if Absence.of(node.labels)} - cleaned_up
+    out_of_service = {node.id for node in nodes.values() if MaintenanceRecord.of(node.labels)} - cleaned_up
     result, waiting = MaintainReport(), []
     for host, step in decided.nodes.items():
         progress = NodeProgress(play, host)
@@ -210,7 +213,7 @@ def _cleaned_up(outcomes: t.Mapping[str, Outcome[object]]) -> set[str]:
 
 
 def _success_line(host: str, step: NodeStep, node: Node | None, progress: NodeProgress) -> str:
-    visit = Visit.of(node.labels) if node else None
+    visit = LastMaintenance.of(node.labels) if node else None
     parts = [f"{host} was maintained in {visit.seconds} s" if visit else f"{host} was maintained"]
     if node and node.engine_version != step.before:
         parts.append(f"Docker Engine {step.before} -> {node.engine_version}")

@@ -170,7 +170,7 @@ def verify_alone(play: Play) -> Plan:
 def prepare(play: Play) -> PreparationPlan:
     """Restore the quorum with the old addresses, if several managers have lost theirs."""
     step = next_step(play, play.required("moving", CurrentMove).host)
-    interface, prefix = parse_interface(play.site.swarm_interface)
+    interface, prefix = parse_interface(play.shared.swarm_interface)
     return PreparationPlan(
         lines=[f"Will add the old raft address to {', '.join(step.lend)} temporarily"] if step.lend else [],
         old=step.old,
@@ -240,7 +240,7 @@ def _named_hosts(play: Play) -> list[str]:
         named = [play.hosts[0]]
     unknown = [host for host in named if host not in infos]
     if unknown:
-        cause = f"no such host is in the group {play.site.swarm_managers_group}"
+        cause = f"no such host is in the group {play.shared.swarm_managers_group}"
         raise Refused(f"move {', '.join(unknown)}", cause, remedy)
     return named
 
@@ -273,7 +273,7 @@ def _moves_alone(infos: HostInfos, host: str) -> bool:
 
 
 def _plan_rejoin(play: Play, host: str, step: Step) -> joining.Join:
-    """How the manager that moves joins again. Without a quorum its workloads are unknown until the phase C(move)."""
+    """How the manager that moves joins again. Without a quorum its workloads are unknown until the phase `move`."""
     view = play.latest("swarm_managers_group")[step.through or host]
     return joining.plan_join(
         play,

@@ -39,7 +39,7 @@ def plan(play: Play) -> PreparePlan:
     """Give each host the optional programs that the configured copies and data backups need there."""
     decided = PreparePlan(steps={host: [] for host in play.hosts})
     managers, workers = play.members("swarm_managers_group"), play.members("swarm_workers_group")
-    programs = {*_programs_of_copies(play.site, managers), *_programs_of_data(play.site, [*managers, *workers])}
+    programs = {*_programs_of_copies(play.shared, managers), *_programs_of_data(play.shared, [*managers, *workers])}
     for host, program in sorted(programs):
         if program == "rclone":
             decided.lines.append(

@@ -16,7 +16,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import report_swarms
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import swarms_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import as_typed
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import with_variable_names
 
 PLANNER = Planner()
 add_application_check(PLANNER, required=["__rebalance_info"])
@@ -70,7 +70,7 @@ def _describe_services(result: RebalanceResult) -> str:
             counts = (f"{host} {count} to {after.get(host, 0)}" for host, count in service.before.items())
             parts.append(f"{status} ({', '.join(counts)})")
         elif service.outcome == "local_data":
-            parts.append(f"{service.name} left uneven ({as_typed(service.reason, 'rebalance')})")
+            parts.append(f"{service.name} left uneven ({with_variable_names(service.reason, 'rebalance')})")
         elif service.outcome != "failed":
             untouched.append(status)
     if untouched:

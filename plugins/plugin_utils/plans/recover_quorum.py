@@ -225,7 +225,7 @@ def plan(play: Play) -> RecoveryPlan:
     _add_survivor(recovery, infos)
     recovery.network = joining.inventory_network(play, recovery.survivor, play.address_of(recovery.survivor))
     lost = play.options_for(RecoverQuorumOptions).lost_managers
-    _add_fencing(recovery, infos, lost, play.site.swarm_dead_man_timeout)
+    _add_fencing(recovery, infos, lost, play.shared.swarm_dead_man_timeout)
     if not play.check:
         recovery.through = recovery.force_on = recovery.survivor
         recovery.finish = sorted({*recovery.finish, *recovery.stop})

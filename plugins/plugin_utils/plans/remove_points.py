@@ -8,13 +8,14 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import created_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import Listed
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import ListedPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import RemovedPoints
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.remove_points import RemovePointsOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
 
 PLANNER = Planner()
@@ -27,7 +28,7 @@ class Request(Plan):
 
 @PLANNER.phase()
 def begin(play: Play) -> Request:
-    """Accept only IDs: a time or C(latest) could mean another point in the confirmed run than in its plan."""
+    """Accept only IDs: a time or `latest` could mean another point in the confirmed run than in its plan."""
     given = parse_list(play.options_for(RemovePointsOptions).ids, names=True)
     ids = list(dict.fromkeys(str(each).upper() for each in given))
     malformed = [each for each in given if not created_of(str(each).upper())]
@@ -75,11 +76,11 @@ def _without_manifest(preview: RemovedPoints) -> list[str]:
     return [identifier for identifier in preview.removed if identifier not in listed]
 
 
-def _remaining(result: RemovedPoints) -> list[Listed]:
+def _remaining(result: RemovedPoints) -> list[ListedPoint]:
     return [point for point in result.points if point.id not in result.removed]
 
 
-def _listing(points: t.Sequence[Listed]) -> list[str]:
+def _listing(points: t.Sequence[ListedPoint]) -> list[str]:
     if not points:
         return ["The repository has no recovery points"]
     lines = []
@@ -94,6 +95,6 @@ def _counted(number: int) -> str:
     return f"{number} recovery point{'' if number == 1 else 's'}"
 
 
-def _stats(removed: t.Sequence[str], points: t.Sequence[Listed]) -> Json:
+def _stats(removed: t.Sequence[str], points: t.Sequence[ListedPoint]) -> Json:
     listed = [{"id": point.id, "cluster_id": point.cluster_id, "complete": point.is_complete} for point in points]
     return {"removed": list(removed), "points": listed}

@@ -208,9 +208,11 @@ def _classify_archives(
 ) -> tuple[list[ArchiveInfo], dict[str, list[str]]]:
     """Return a host's archives with the current root CA, and the paths of the swarm's others by key fingerprint."""
     listing = if_returned(listed, BackupInfo)
+    if not listing:
+        return [], {}
     current = []
     outdated: dict[str, list[str]] = {}
-    for archive in listing.archives if listing else ():
+    for archive in listing.archives:
         manifest = archive.manifest
         if manifest is None or manifest.cluster.id != root_ca.cluster_id:
             continue

@@ -185,7 +185,9 @@ def _has_absent_nodes(play: Play, choice: Choice, diagnoses: Diagnoses) -> bool:
 
 def _apply_identity_refusals(result: RepairPlan, answer: WorkerIdentities | None) -> None:
     """A worker that gets no certificate joins again instead."""
-    for host, reason in answer.refused.items() if answer else ():
+    if not answer:
+        return
+    for host, reason in answer.refused.items():
         result.lines.append(f"{host}: cannot get a new certificate, because {reason}")
         result.choice.workers.remove(host)
         result.choice.returning.append(host)
@@ -216,7 +218,7 @@ def _add_fencing(result: RepairPlan, play: Play, diagnoses: Diagnoses) -> None:
     if fence.reasons:
         cause = ". ".join(["a manager that does not answer may have a more complete raft store", *fence.reasons])
         raise Refused(ATTEMPTED, cause, UNCHANGED)
-    seconds = fencing.restart_after(play.site.swarm_dead_man_timeout)
+    seconds = fencing.restart_after(play.shared.swarm_dead_man_timeout)
     result.stop = {host: 0 if diagnoses[host].damage else seconds for host in others}
     result.fenced = [node.id for node in known]
     if fence.lost:

@@ -30,7 +30,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import recreation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.recreation import Preview, RecreationPlan, name_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import as_typed
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import with_variable_names
 
 PLANNER = Planner(settings=["data"])
 _ATTEMPTED = "replay an archive"
@@ -43,7 +43,7 @@ _STUCK = (
 def choose(play: Play) -> RecreationPlan:
     """Choose the manager that gets the archive and creates the objects."""
     chosen = chosen_point(play)
-    if not play.site.swarm_archive and not chosen:
+    if not play.shared.swarm_archive and not chosen:
         raise Refused(_ATTEMPTED, "no archive is named", "Set swarm_archive, or swarm_recovery_point for the data too")
     decided = recreation.choose_manager(play, _ATTEMPTED)
     decided.nodes = play.options_for(ReplayOptions).nodes
@@ -69,7 +69,7 @@ def _environments(decided: RecreationPlan, outcome: Outcome[BackupInfo]) -> dict
     archive = outcome.value.archives[0] if outcome.value else None
     if archive is None or archive.specs is None:
         cause = (archive.problem if archive else outcome.cause) or f"it could not be read on {decided.host}, see above"
-        raise Refused("read the services of the archive", as_typed(cause, "replay"), "Nothing was changed")
+        raise Refused("read the services of the archive", with_variable_names(cause, "replay"), "Nothing was changed")
     return archive.specs.data_environments
 
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 import os
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import (
     ArchivedSpecs,
@@ -40,7 +41,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.restore import RestoreOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import swarms_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.timeline import Phase, timeline
@@ -70,7 +71,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore.mod
     RestoreStats,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import Baseline, object_names
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import as_typed
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import with_variable_names
 
 PLANNER = Planner(settings=["data"])
 
@@ -90,7 +91,7 @@ def lost(play: Play) -> LostSwarms:
 @PLANNER.phase(required=["__restore_info", "__restore_point"])
 def begin(play: Play) -> RestoreRequest:
     """Validate the options before the archive is fetched."""
-    options, site, chosen = play.options_for(RestoreOptions), play.site, chosen_point(play)
+    options, site, chosen = play.options_for(RestoreOptions), play.shared, chosen_point(play)
     host = _select_host(play, chosen)
     if problem := _host_problem(host, play.infos, play.delegates):
         remedy = "Set restore_host to the inventory host that will be the first manager"
@@ -147,7 +148,7 @@ def _restoration(play: Play) -> Restoration:
     host, found = play.required("begin", RestoreRequest).host, play.outcome("archive", BackupInfo).value
     if found is None or not found.archives:
         raise Refused("read the archive", f"{host} has not answered", "Run again")
-    archive, given = found.archives[0], play.site.swarm_archive
+    archive, given = found.archives[0], play.shared.swarm_archive
     name = os.path.basename(archive.path) if given in ("", "latest") else given
     return Restoration(host, archive, name, play.options_for(RestoreOptions))
 
@@ -158,7 +159,7 @@ def compare(play: Play) -> Comparison:
     restoration, infos = _restoration(play), play.everybody()
     host, archive, manifest = restoration.host, restoration.archive, restoration.archive.manifest
     if archive.error == "wrong_key" or (play.required("begin", RestoreRequest).read_specs and not archive.good):
-        return Comparison(failures=[as_typed(archive.problem or "", "restore")])
+        return Comparison(failures=[with_variable_names(archive.problem or "", "restore")])
     if manifest is None:
         return Comparison()
     cluster = manifest.cluster.id
@@ -315,7 +316,7 @@ def report(play: Play) -> RestoreReport:
     baseline = _baseline(restoration, result, final_view(play))
     rejoins = report_rejoins(play, baseline, restoration.options.lost_managers)
     lines, failures = rejoins.lines, rejoins.failures
-    failures += _expectation_failures(play.host_infos("expected"), play.site.swarm_expect)
+    failures += _expectation_failures(play.host_infos("expected"), play.shared.swarm_expect)
     if restore.restore_data:
         failures += data_problems(play)
     if result:

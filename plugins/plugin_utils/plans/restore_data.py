@@ -128,7 +128,7 @@ def plan(play: Play) -> RestoreDataPlan:
     succession = Succession.of(
         point.nodes, swarm.swarm.infos, play.options_for(RestoreDataOptions).nodes, "restore_data_nodes"
     )
-    choice, omitted_nodes = CopyChoice(point, play.site.swarm_data_from), succession.given - succession.hosts.keys()
+    choice, omitted_nodes = CopyChoice(point, play.shared.swarm_data_from), succession.given - succession.hosts.keys()
     selected = choice.selected(_selectors(play.options_for(RestoreDataOptions)), omitted_nodes, ATTEMPTED)
     omitted = [copy for copy in selected if copy.node_id in omitted_nodes]
     if omitted == selected:

@@ -92,7 +92,7 @@ def plan(play: Play) -> RotationPlan:
     """Select the managers that take part."""
     if not play.has_escrow:
         raise Refused("rotate the unlock key", "there is no escrow to store it", "Set swarm_escrow_file")
-    result = RotationPlan(timeout=play.site.swarm_wait_timeout or WAIT)
+    result = RotationPlan(timeout=play.shared.swarm_wait_timeout or WAIT)
     for rotation in rotations_of(play):
         swarm = rotation.swarm
         if not rotation.problem:
@@ -106,7 +106,7 @@ def plan(play: Play) -> RotationPlan:
     ignored=["__rotate_unlock_key_made", "__rotate_unlock_key_retired", "__unlock_key_escrow_saved"],
 )
 def change(play: Play, *, resume: bool = True) -> ChangePlan:
-    """Decide whether to change each key. With C(resume), an interrupted rotation is completed instead."""
+    """Decide whether to change each key. With `resume`, an interrupted rotation is completed instead."""
     result = ChangePlan(proofs={})
     for rotation in rotations_of(play):
         if rotation.problem:

@@ -119,7 +119,7 @@ class _ControlHost:
     has_cron: bool
     has_timer: bool
     has_inventory: bool
-    calendar: _CommandResult  #: the result of C(systemd-analyze calendar)
+    calendar: _CommandResult  #: the result of `systemd-analyze calendar`
     locks: str  #: the flock commands of the schedules that are installed
 
 
@@ -309,7 +309,7 @@ def _in_exec_start(words: t.Sequence[str]) -> str:
 
 
 def in_unit(words: t.Sequence[str]) -> str:
-    """Write words as a setting of systemd has them (systemd.exec(5)). In C(ExecStart), dollars have to be doubled as well."""
+    """Write words as a setting of systemd has them (systemd.exec(5)). In `ExecStart`, dollars have to be doubled as well."""
     written = []
     for word in words:
         # %% stands for itself; without quotes an empty word, or one with blanks, would be another one

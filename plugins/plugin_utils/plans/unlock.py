@@ -74,7 +74,7 @@ class HostStatus:
     description: str  #: the state as a phrase
     error: str
     quorum: QuorumNumbers
-    key_matches: bool = False  #: in check mode, the state is still C(locked)
+    key_matches: bool = False  #: in check mode, the state is still `locked`
     stuck: bool = False
     lacks_key: bool = False
 
@@ -143,7 +143,7 @@ def wait(play: Play) -> WaitPlan:
     """
     steps: dict[str, int] = {}
     for swarm in _swarm_statuses(play, _host_statuses(play)):
-        seconds = (play.site.swarm_wait_timeout or WAIT) if swarm.can_have_quorum else 0
+        seconds = (play.shared.swarm_wait_timeout or WAIT) if swarm.can_have_quorum else 0
         if seconds or play.options_for(UnlockOptions).restart_if_stuck:
             steps.update({host: seconds for host, status in swarm.managers.items() if status.state in LEADERLESS})
     return WaitPlan(steps=steps)
@@ -268,7 +268,7 @@ def _status_after_unlock(outcome: Outcome[UnlockResult]) -> HostStatus:
 
 def _swarm_statuses(play: Play, statuses: dict[str, HostStatus]) -> list[SwarmStatus]:
     swarms = []
-    left_out = [host for host in play.groups.get(play.site.swarm_managers_group, ()) if host not in play.hosts]
+    left_out = [host for host in play.groups.get(play.shared.swarm_managers_group, ()) if host not in play.hosts]
     for swarm in swarms_of(play.infos):
         hosts = [host for host, info in swarm.infos.items() if info.state not in ("worker", "unreachable")]
         if hosts:

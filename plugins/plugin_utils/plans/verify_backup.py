@@ -90,12 +90,12 @@ class VerifyPlan(Plan):
 
 @dataclasses.dataclass(kw_only=True)
 class KeysPlan(Plan):
-    escrow_cluster_id: str  #: the swarm whose escrowed keys are tried, or C(any)
+    escrow_cluster_id: str  #: the swarm whose escrowed keys are tried, or `any`
 
 
 @dataclasses.dataclass(kw_only=True)
 class VerifyReport(Plan):
-    """The variable C(verify_backup_result)."""
+    """The variable `verify_backup_result`."""
 
     stats: VerifyStats | None = None
     good: bool
@@ -116,9 +116,9 @@ def plan(play: Play) -> VerifyPlan:
     for host in play.hosts:
         listing = play.outcome("listed", ArchiveListing, host)
         if host not in play.outcomes("listed", ArchiveListing):  # it skipped the listing: an archive is named
-            steps[host] = [play.site.swarm_archive]
+            steps[host] = [play.shared.swarm_archive]
         elif not listing.skipped:  # otherwise the role does not run on this host
-            steps[host] = _select(play.options_for(VerifyBackupOptions), play.site.swarm_archive_on, host, listing)
+            steps[host] = _select(play.options_for(VerifyBackupOptions), play.shared.swarm_archive_on, host, listing)
     return VerifyPlan(steps=steps)
 
 
@@ -128,7 +128,7 @@ def _point_verification(play: Play) -> PointVerification | None:
 
 
 def _plan_points(play: Play, points: PointVerification) -> VerifyPlan:
-    if play.site.swarm_archive:
+    if play.shared.swarm_archive:
         cause = "swarm_archive is set, but a recovery point has its own archive"
         raise Refused("verify data", cause, "Verify that archive in another run")
     if points.unmatched:
@@ -177,7 +177,7 @@ def report(play: Play) -> VerifyReport:
         if not result.good:
             failures.append(line)
     stats = VerifyStats.of([ArchiveStats.of(result, level) for result in results])
-    metrics = _metrics(results, level, play.now) if play.site.swarm_metrics_directory else []
+    metrics = _metrics(results, level, play.now) if play.shared.swarm_metrics_directory else []
     summary = VerifyReport(
         lines=lines, failures=failures, stats=stats, good=stats.good, level=level, archives=results, metrics=metrics
     )

@@ -47,7 +47,7 @@ def plan_engine_starts(infos: HostInfos, swarm: Swarm, *, skip: t.Container[str]
 
 
 def has_damaged_store(info: HostInfo) -> bool:
-    """Whether the raft store is known to be damaged. That needs the subset C(disk)."""
+    """Whether the raft store is known to be damaged. That needs the subset `disk`."""
     stored = info.state_directory
     return stored.role == "manager" and any(f"{stored.path}/{RAFT}" in problem for problem in stored.problems)
 
@@ -64,7 +64,7 @@ def running_managers(infos: HostInfos, cluster_id: str, started: t.Container[str
 
 
 def _is_worker(info: HostInfo) -> bool:
-    """A disconnected worker is C(pending) or in C(error), like a manager. Its certificate tells them apart."""
+    """A disconnected worker is `pending` or in `error`, like a manager. Its certificate tells them apart."""
     return info.state_directory.role == "worker" and info.state not in ("manager", "quorum_lost")
 
 

@@ -77,10 +77,10 @@ def fence_plan(
 
     Args:
         infos: Every host that is, was or should be a manager.
-        target: The host that takes over, as the manager C(node_id).
+        target: The host that takes over, as the manager `node_id`.
         managers: The swarm's earlier managers.
         peers: The state that a probe found at each of their addresses.
-        lost: The names, addresses or node IDs that the operator declared lost in C(variable).
+        lost: The names, addresses or node IDs that the operator declared lost in `variable`.
         may_stop: Whether running members will be stopped, and so do not block the takeover.
     """
     fence = Fence()

@@ -40,7 +40,7 @@ def lost_hosts(play: Play) -> list[str]:
 
 
 def add_joins(plan: JoinsPlan, play: Play, role: Role, view: HostInfo) -> None:
-    """Add the joins of one role's hosts to a plan. C(view) is what a manager reports about the swarm."""
+    """Add the joins of one role's hosts to a plan. `view` is what a manager reports about the swarm."""
     play = _with_known_hosts(play)
     options, lost, cluster_id = play.options_for(BringNodesBackOptions), lost_hosts(play), plan.through.cluster_id
     members = {node.id for node in view.nodes if node.manager or node.state == "ready"}

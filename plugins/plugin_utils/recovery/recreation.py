@@ -39,7 +39,7 @@ _LEFT_OUT = {
 class RecreationPlan(Plan):
     host: str  #: the manager that creates the objects
     cluster_id: str  #: its swarm
-    keys_of: str  #: the swarm whose unlock keys it needs, or C(any)
+    keys_of: str  #: the swarm whose unlock keys it needs, or `any`
     volumes: dict[str, list[str]]  #: the volume names on each node that responded, by node ID
     host_storage: list[HostStorage] = dataclasses.field(default_factory=list)
     has_archive: bool = False  #: whether the objects come from an archive, and not from the manager's log
@@ -74,9 +74,9 @@ def choose_manager(play: Play, attempted: str) -> RecreationPlan:
     }
     plan = RecreationPlan(host=str(swarm.host), cluster_id=swarm.cluster_id, keys_of=swarm.cluster_id, volumes=volumes)
     plan.host_storage = [info.facts.applications.storage for info in swarm.infos.values() if info.facts.applications]
-    if play.site.swarm_archive:
+    if play.shared.swarm_archive:
         plan.keys_of, plan.has_archive = "any", True
-        archive_host = play.site.swarm_archive_on or ""
+        archive_host = play.shared.swarm_archive_on or ""
         if archive_host in swarm.infos and swarm.infos[archive_host].state == "manager":
             plan.host = archive_host
     return plan
@@ -89,7 +89,7 @@ def manager_outcome(play: Play, name: str) -> Outcome[BringBackResult]:
 
 
 def _has_archive(play: Play) -> bool:
-    return bool(play.site.swarm_archive) or play.required("plan", RecreationPlan).has_archive
+    return bool(play.shared.swarm_archive) or play.required("plan", RecreationPlan).has_archive
 
 
 def dry_run(play: Play) -> Outcome[BringBackResult]:
@@ -109,7 +109,7 @@ def source_lines(play: Play, result: BringBackResult) -> list[str]:
         return []
     plan = play.required("plan", RecreationPlan)
     fetched = play.outcome("archive_taken", FetchedArchive, plan.host).value
-    name = fetched.name if fetched else play.site.swarm_archive
+    name = fetched.name if fetched else play.shared.swarm_archive
     if source == plan.cluster_id:
         return [f"Archive {name} of this swarm ({source})"]
     return [f"Archive {name} of another swarm ({source}; this is {plan.cluster_id})"]
@@ -180,7 +180,7 @@ def name_of(entry: SwarmObject) -> str:
 
 
 def selector_of(entry: SwarmObject) -> str:
-    """The C(KIND/NAME) that selects an object in an option."""
+    """The `KIND/NAME` that selects an object in an option."""
     return f"{entry.kind[:-1]}/{entry.name}"
 
 

@@ -41,7 +41,7 @@ def first_manager(play: Play, point: Point) -> str:
 
 
 def succession_of(play: Play, host: str, manifest: Manifest, point: Point | None) -> Succession:
-    """Match all nodes. C(host) gets the identity of the archived manager, and so must get its data."""
+    """Match all nodes. `host` gets the identity of the archived manager, and so must get its data."""
     archived = manifest.node
     nodes = (
         point.nodes if point else [PointNode(each.id, each.hostname or each.id) for each in manifest.inventory.nodes]

@@ -85,7 +85,7 @@ def _cut_off_workers(play: Play, view: HostInfo) -> list[str]:
 
 
 def intent(play: Play, host: str, preview: MoveResult | None) -> str:
-    """What will be done; empty if nothing. C(preview) is what swarm_move found in check mode, unless the host is a delegate."""
+    """What will be done; empty if nothing. `preview` is what swarm_move found in check mode, unless the host is a delegate."""
     if not (preview.relocated if preview else _has_wrong_address(play, host)):
         is_unfinished = _is_unfinished(play, host)
         return (

@@ -14,7 +14,7 @@ import time
 from ansible import constants as C
 
 
-def stage(name: str = "") -> str:
+def temporary_directory(name: str = "") -> str:
     """Create a temporary directory, or reuse the one with this name. Ansible removes it when the run ends."""
     # Remove the directories of killed runs only after a day, because a newer one may belong to a running job.
     for leftover in glob.glob(os.path.join(os.path.dirname(C.DEFAULT_LOCAL_TMP), "ansible-local-*", "quorate-swarm-*")):

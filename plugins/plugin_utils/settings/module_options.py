@@ -11,7 +11,7 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.argspec import register_secret
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.keys import secret_parts, split_unlock_keys
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings, is_set
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import SITE, options_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import SHARED_ROLE, options_of
 
 #: The options that hold unlock keys.
 KEY_OPTIONS = ("unlock_keys", "known_keys")
@@ -78,10 +78,10 @@ def module_options(module: str, arguments: t.Mapping[str, t.Any], settings: Sett
     return options
 
 
-def as_typed(text: str, role: str) -> str:
+def with_variable_names(text: str, role: str) -> str:
     """Replace the options in a module's message by the role's variables, as replace_state by restore_replace_state."""
     names = {option: variable for option, (variable, dummy) in SHARED_OPTIONS.items()}
-    names.update({name[len(role) + 1 :]: name for name in options_of(role)} if role != SITE else {})
+    names.update({name[len(role) + 1 :]: name for name in options_of(role)} if role != SHARED_ROLE else {})
     # A single word, such as archive, is usually not meant as an option.
     words = sorted((name for name in names if "_" in name), key=len, reverse=True)
     return re.sub(rf"(?<![\w.])({'|'.join(words)})s?\b", lambda match: names[match[1]], text)

@@ -13,7 +13,7 @@ from ansible.module_utils.common.yaml import yaml_load
 
 ROLES = Path(__file__).parents[3] / "roles"
 #: The role with the settings that all operations share.
-SITE = "swarm"
+SHARED_ROLE = "swarm"
 #: Variables of a host that say how its swarm knows it, or what it should be there.
 HOST_VARIABLES = frozenset(
     "ansible_host health_reboot_command swarm_advertise_address swarm_availability swarm_labels swarm_zone "

@@ -15,7 +15,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver im
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import (
     HOST_VARIABLES,
     ROLES,
-    SITE,
+    SHARED_ROLE,
     is_documented,
     options_of,
 )
@@ -78,7 +78,7 @@ def suggestion(name: str, known: t.Mapping[str, str]) -> str:
 def accepted_names(settings: Settings) -> dict[str, str]:
     """Return each name that the running roles accept, with the name to recommend for it."""
     roles = settings.roles
-    names = [name for role in (*roles, SITE) for name in options_of(role)]
+    names = [name for role in (*roles, SHARED_ROLE) for name in options_of(role)]
     names += [name for name in sorted(HOST_VARIABLES) if name.startswith("swarm_")]
     names += [f"{role}_host" for role in roles if role in _HOST_OF_PLAYBOOK]
     return {**{name: name for name in names}, **settings.aliases}

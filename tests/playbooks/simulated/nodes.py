@@ -18,8 +18,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.rebalance im
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import (
     IN_MAINTENANCE,
     MAINTAINED,
-    Absence,
-    Visit,
+    LastMaintenance,
+    MaintenanceRecord,
 )
 from simulated.call import Call, Failed
 
@@ -31,7 +31,7 @@ def swarm_maintenance(call: Call) -> Json:
     if entry is None:
         raise Failed(f"Could not maintain {node}: there is no such node.")
     nodes = call.world.swarm(call.name)["nodes"]
-    absence = Absence.of(entry["labels"])
+    absence = MaintenanceRecord.of(entry["labels"])
     version = call.world.hosts[entry["host"]]["version"]
     result = MaintenanceResult(
         changed=True, drained=None, interrupted=[], since=absence and absence.since, engine_version=version
@@ -46,7 +46,7 @@ def swarm_maintenance(call: Call) -> Json:
         entry["availability"] = absence.availability
         del entry["labels"][IN_MAINTENANCE]
         if options["work"]:
-            entry["labels"][MAINTAINED] = str(Visit(moment_text(), 1, options["work"]))
+            entry["labels"][MAINTAINED] = str(LastMaintenance(moment_text(), 1, options["work"]))
         return encode(result)
     others = [other for other in nodes if other != node and IN_MAINTENANCE in nodes[other]["labels"]]
     if set(others) - set(options["together"]):
@@ -54,7 +54,7 @@ def swarm_maintenance(call: Call) -> Json:
     left = [is_up for other, is_up in call.world.members(call.host["cluster"]).items() if other != node]
     if entry["member"] and sum(left) <= (len(left) + 1) // 2 and not options["allow_outage"]:
         raise Failed(f"Could not take {node} out of service: the quorum would be lost. Set allow_outage.")
-    absence = absence or Absence(entry["role"], entry["availability"], moment_text(), "")
+    absence = absence or MaintenanceRecord(entry["role"], entry["availability"], moment_text(), "")
     entry["labels"][IN_MAINTENANCE] = str(dataclasses.replace(absence, run=options["run"]))
     entry["availability"] = "drain"
     swarm = call.world.swarm(call.name)

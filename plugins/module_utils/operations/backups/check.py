@@ -16,8 +16,8 @@ import typing as t
 from pathlib import Path
 
 from ...archive import verification
-from ...archive.listing import Listed
-from ...archive.opened import Opened, naming_the_archive, open_archive
+from ...archive.listing import ListedArchive
+from ...archive.opened import OpenedArchive, naming_the_archive, open_archive
 from ...errors import SwarmError
 from ...host.disk import require_room
 from ...results.backup_info import ArchiveInfo, RaftMember, ReachedPoint, ReissuedCertificate, UncommittedChange
@@ -42,7 +42,7 @@ _UNKNOWN = (
 )
 
 
-def entry_of(listed: Listed, verify: Verify | None, *, allow_foreign: bool) -> ArchiveInfo:
+def entry_of(listed: ListedArchive, verify: Verify | None, *, allow_foreign: bool) -> ArchiveInfo:
     """Describe one archive as swarm_backup_info does, after verifying it if that is requested."""
     problem = listed.problem
     if verify is not None and (problem is None or (listed.is_foreign and allow_foreign)):
@@ -69,9 +69,9 @@ def contents_of(
     at: str | None = None,
     read_specs: bool = False,
 ) -> ArchiveInfo:
-    """Verify an archive at the level C(files) or C(raft), and return the findings.
+    """Verify an archive at the level `files` or `raft`, and return the findings.
 
-    For C(raft), the folder is a private one on a file system with room for its state, and C(at) is as for open_archive().
+    For `raft`, the folder is a private one on a file system with room for its state, and `at` is as for open_archive().
     """
     if level == "files":
         return _files_info(verification.verify(path, allow_missing_manifest=True))
@@ -89,7 +89,7 @@ def boot(
     read_specs: bool = False,
     unpack: t.Callable[[Path], None] | None = None,
 ) -> ArchiveInfo:
-    """Verify an archive at the level C(boot): the level C(raft), followed by a test restore.
+    """Verify an archive at the level `boot`: the level `raft`, followed by a test restore.
 
     That is done in a private folder beside a state directory, which need not exist. Another engine than that of this host is
     unpacked there first.
@@ -115,7 +115,7 @@ def boot(
 
 
 def _files_info(archive: verification.ArchiveFacts) -> ArchiveInfo:
-    """Describe an archive that passed the level C(files)."""
+    """Describe an archive that passed the level `files`."""
     return ArchiveInfo(
         path=str(archive.path),
         size=archive.size,
@@ -128,8 +128,8 @@ def _files_info(archive: verification.ArchiveFacts) -> ArchiveInfo:
     )
 
 
-def _raft_info(found: Opened, *, read_specs: bool) -> ArchiveInfo:
-    """Describe an archive that passed the level C(raft)."""
+def _raft_info(found: OpenedArchive, *, read_specs: bool) -> ArchiveInfo:
+    """Describe an archive that passed the level `raft`."""
     facts, contents, warnings = found.facts, found.contents, list(found.facts.warnings)
     if found.reissued:
         warnings.append(f"its node certificate expired at {found.reissued['expired']}: a restore will reissue it")
@@ -154,7 +154,9 @@ def _raft_info(found: Opened, *, read_specs: bool) -> ArchiveInfo:
 
 
 @contextlib.contextmanager
-def opened(path: Path, *, unlock_keys: t.Collection[bytes], folder: Path, at: str | None = None) -> t.Iterator[Opened]:
+def opened(
+    path: Path, *, unlock_keys: t.Collection[bytes], folder: Path, at: str | None = None
+) -> t.Iterator[OpenedArchive]:
     """Open an archive in a folder of its own, which is removed at the end. See open_archive()."""
     with tempfile.TemporaryDirectory(prefix="quorate-swarm-", dir=folder) as work:
         archive = verification.verify(path, allow_missing_manifest=True, room=shutil.disk_usage(work).free)

@@ -46,7 +46,7 @@ def require_private_directory(directory: Path) -> None:
 
 
 def require_stoppable_leader(node: Node, *, managers: int, leader: str) -> None:
-    """Refuse to stop the leader of other managers, unless the option C(leader) wants it.
+    """Refuse to stop the leader of other managers, unless the option `leader` wants it.
 
     It blocks them for 10 to 20 s, while handing the leadership over costs them nothing (docs/how_swarm_behaves.md, Change of
     leader). The only manager of a swarm always leads it, and blocks nobody else.

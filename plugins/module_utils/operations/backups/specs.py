@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ...archive.opened import Opened
+from ...archive.opened import OpenedArchive
 from ...engine.data_environment import data_environment
 from ...file_names import NODE_KEY
 from ...raft.protobuf import Region
@@ -14,7 +14,7 @@ from ...results.backup_info import ArchivedNodeSpec, ArchivedSpecs
 from ...state.node_keys import parse_node_key, raft_keys
 
 
-def archived_specs(archive: Opened) -> ArchivedSpecs:
+def archived_specs(archive: OpenedArchive) -> ArchivedSpecs:
     """Of the variables of a service, which may be secret, only those that say where its data is are returned."""
     keys = raft_keys(parse_node_key((archive.copy / NODE_KEY).read_bytes()), archive.unlock_key)
     stored = stored_workloads(archive.copy, keys)

@@ -10,9 +10,9 @@ from ...module import Host
 
 
 def step_down_through(peer_docker_host: str, host: Host, node: Node, *, check: bool) -> None:
-    """Do what swarm_node with C(step_down) does on the peer: a demoted manager cannot promote itself again.
+    """Do what swarm_node with `step_down` does on the peer: a demoted manager cannot promote itself again.
 
-    With C(check), only the guards run. Raises SwarmError.
+    With `check`, only the guards run. Raises SwarmError.
     """
     from ..nodes.change import CHANGES, NodeChange  # large, and most backups do not need it
 

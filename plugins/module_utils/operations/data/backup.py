@@ -24,7 +24,7 @@ from ...data.repository import STREAM, DataRepository, Snapshot
 from ...data.scripts import ENDING_TIME
 from ...data.streams import store_chunks
 from ...data.workspace import Workspace, remove_leftovers
-from ...engine.model import Json
+from ...encoding import Json
 from ...errors import CopyFailed, DaemonFailed, Refused, SwarmError, TimedOut
 from ...host.critical import ended_with_controller
 from ...host.disk import require_room

@@ -10,8 +10,8 @@ import contextlib
 from ...data.image_store import image_store
 from ...data.locations import Volumes
 from ...data.workspace import Workspace
+from ...encoding import Json
 from ...engine.client import Engine
-from ...engine.model import Json
 from ...errors import CopyFailed, Refused
 from ...host.disk import replace_file, require_room
 from .download import Downloader, image_name

@@ -15,8 +15,8 @@ from ...data.locations import DATA_OPTIONS
 from ...data.repository import DataRepository
 from ...data.staging import CONTENT
 from ...data.streams import deliver
+from ...encoding import Json
 from ...engine.client import Engine
-from ...engine.model import Json
 from ...errors import CopyFailed, SwarmError, Unsettled
 
 _IMAGE_ID = re.compile(r"(sha256:)?[0-9a-f]{12,64}")
@@ -108,7 +108,7 @@ class Downloader:
         return image_id
 
     def load_untagged(self, image: Json, on_id: t.Callable[[str], None] | None = None) -> str:
-        """Load an image, and return its ID here. C(on_id) learns the likely IDs before the engine has the image."""
+        """Load an image, and return its ID here. `on_id` learns the likely IDs before the engine has the image."""
         self._loaded[image["id"]] = self.docker.load(
             lambda write: deliver(self.repository, image["snapshot"], write, size=image["size"]),
             attempted=f"load image {image_name(image)}",

@@ -18,7 +18,7 @@ from ...data.docker_command import DockerCommand
 from ...data.freezer import Freezer
 from ...data.locations import Location, containers_using, name_of
 from ...data.trees import copy_tree
-from ...engine.model import Json
+from ...encoding import Json
 from ...errors import CopyFailed, DaemonFailed, EngineError, SwarmError, Unsettled
 from ...host.critical import uninterrupted
 from ...module import Host
@@ -49,9 +49,9 @@ class Pause:
         self.longest = 0.0
 
     def copy(self, targets: t.Sequence[tuple[Location, Path]], *, clear: t.Callable[[], None], timeout: float) -> None:
-        """Copy each location to its path, all at one moment. C(clear) removes the result of a failed attempt.
+        """Copy each location to its path, all at one moment. `clear` removes the result of a failed attempt.
 
-        C(timeout) has the seconds for a copy during which nothing is paused.
+        `timeout` has the seconds for a copy during which nothing is paused.
 
         Raises:
             CopyFailed: The copy failed, took too long or was disturbed repeatedly. Nothing is paused any more.

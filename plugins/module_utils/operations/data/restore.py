@@ -18,7 +18,7 @@ from ...data.lock import exclusive
 from ...data.restore_records import RestoreRecords
 from ...data.staging import Staging
 from ...data.workspace import Workspace
-from ...engine.model import Json
+from ...encoding import Json
 from ...errors import CopyFailed, Refused, SwarmError
 from ...host.critical import ended_with_controller, uninterrupted
 from ...host.disk import require_room
@@ -245,8 +245,10 @@ class _DataRestore:
 
     def _unregistered(self) -> list[Destination]:
         """The volumes that the engine lacks although their data is there, such as one that is bound to a surviving disk."""
+        if not self._volumes.is_engine_up:
+            return []
         found = []
-        for each in self._layout.destinations if self._volumes.is_engine_up else ():
+        for each in self._layout.destinations:
             is_there = each.download not in self._problems and (each.staging.is_in_place or each.staging.has_content)
             if is_there and each.location.data.kind == "volume" and not self._volumes.exists(each.location.data.source):
                 found.append(each)
@@ -287,7 +289,9 @@ class _DataRestore:
     def _image_problems(self) -> dict[str, str]:
         """By name: the images that have failed, and those that are here under an ID by which no service finds them."""
         problems = {item: str(error) for item, error in self._problems.items() if isinstance(item, str)}
-        for image in self._params["images"] if self._volumes.is_engine_up else ():
+        if not self._volumes.is_engine_up:
+            return problems
+        for image in self._params["images"]:
             if problem := self._downloader.renamed_problem(image):
                 problems.setdefault(image_name(image), problem)
         return problems

@@ -15,7 +15,7 @@ from ...data.image_store import image_store
 from ...data.layout import Download, Layout
 from ...data.locations import Volumes, name_of, service_of
 from ...data.staging import Staging
-from ...engine.model import Json
+from ...encoding import Json
 from ...errors import Refused, SwarmError
 from ...host.disk import require_room
 from ...module import Host

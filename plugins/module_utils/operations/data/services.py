@@ -11,7 +11,8 @@ from __future__ import annotations
 import functools
 import typing as t
 
-from ...engine.model import Json, Node, replicas_of
+from ...encoding import Json
+from ...engine.model import Node, replicas_of
 from ...engine.placement import constraints_of
 from ...engine.running_tasks import has_all_tasks
 from ...errors import ELECTION_ERRORS, Refused, TimedOut, UpdateFailed

@@ -14,9 +14,10 @@ from pathlib import Path
 from ...data.lineage import read_lineages
 from ...data.locations import OWN_VOLUME, is_started, name_of, obstacle_of, service_of
 from ...data.lock import holder
+from ...encoding import Json
 from ...engine.client import Engine
 from ...engine.data_environment import data_environment
-from ...engine.model import Json, Task
+from ...engine.model import Task
 from ...engine.placement import REPLACED
 from ...engine.storage import BACKUP, bound_path, is_system_path
 from ...results.data_info import DataInfo, ImageInfo, Replica, ServiceDataInfo, StandaloneWriter, VolumeInfo
@@ -26,7 +27,7 @@ from ..recovery.read_storage import storage_of
 
 
 def data_facts(engine: Engine, is_manager: bool, root: Path) -> DataInfo:
-    """C(root) is the engine's data root."""
+    """`root` is the engine's data root."""
     containers = engine.containers()
     status = dict(engine.info().get("DriverStatus") or ())
     volumes = _volumes(engine, containers)

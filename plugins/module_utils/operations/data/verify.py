@@ -15,7 +15,7 @@ from ...data.locations import Volumes
 from ...data.lock import exclusive
 from ...data.staging import CONTENT
 from ...data.workspace import Workspace, remove_leftovers
-from ...engine.model import Json
+from ...encoding import Json
 from ...engine.storage import LocalData
 from ...errors import CopyFailed, Refused
 from ...host.critical import ended_with_controller

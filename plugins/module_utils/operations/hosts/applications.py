@@ -12,8 +12,9 @@ import functools
 import time
 import typing as t
 
+from ...encoding import Json
 from ...engine.client import Engine
-from ...engine.model import Json, Node, Task, subnets_of
+from ...engine.model import Node, Task, subnets_of
 from ...engine.placement import REPLACED
 from ...engine.running_tasks import (
     PROBATION,

@@ -23,11 +23,11 @@ _TIMEOUT = 2.0
 def own_addresses(
     host: Host, doubtful: t.Iterable[str] = (), *, declared: str = "", listen: bool = False
 ) -> OwnAddresses:
-    """The addresses of this host, and those among C(doubtful) that lead to it.
+    """The addresses of this host, and those among `doubtful` that lead to it.
 
     Args:
         host: This host.
-        doubtful: Raft addresses, C(IP:port). Only those that the host is not known to have are probed.
+        doubtful: Raft addresses, `IP:port`. Only those that the host is not known to have are probed.
         declared: The advertise address that the operator gave this host.
         listen: Whether the port may be opened for a moment where no manager runs. Only for a caller that has claimed the
             host, because an engine that starts meanwhile could not listen.
@@ -39,7 +39,7 @@ def own_addresses(
 
 
 def arrives_here(host: Host, address: str, *, listen: bool) -> bool:
-    """Whether a connection to C(IP:port) reaches a listener of this process, or else this host's manager."""
+    """Whether a connection to `IP:port` reaches a listener of this process, or else this host's manager."""
     ip, port = split_address(address)
     if listen:
         family = socket.AF_INET6 if ":" in ip else socket.AF_INET

@@ -15,9 +15,10 @@ import re
 import time
 import typing as t
 
+from ...encoding import Json
 from ...engine.client import Engine
 from ...engine.host_storage import HostStorage
-from ...engine.model import Cluster, Json, LocalState, Task, item_of, subnets_of
+from ...engine.model import Cluster, LocalState, Task, item_of, subnets_of
 from ...engine.storage import Policy
 from ...engine.survey import Survey, survey
 from ...errors import MissingLibrary, SwarmError
@@ -273,7 +274,7 @@ def node_facts(found: Survey) -> OwnNode:
 
 
 def swarm_networks(engine: Engine) -> list[NetworkInfo]:
-    """List the networks of scope swarm. The option C(encrypted) takes effect without a value."""
+    """List the networks of scope swarm. The option `encrypted` takes effect without a value."""
     return [
         NetworkInfo(
             **item_of(network),

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Gather the subset C(overlay) of swarm_info: gossip peers, names and full-size packets, as this node sees them.
+"""Gather the subset `overlay` of swarm_info: gossip peers, names and full-size packets, as this node sees them.
 
 It needs no image and changes nothing. The controller compares the views of the nodes, and decides what is wrong.
 """
@@ -18,8 +18,9 @@ import typing as t
 from pathlib import Path
 
 from ...address import host_of
+from ...encoding import Json
 from ...engine.client import QUICK, Engine
-from ...engine.model import Json, LocalState
+from ...engine.model import LocalState
 from ...engine.survey import Survey, survey
 from ...errors import EngineError, SwarmError
 from ...host import firewall, journal
@@ -42,7 +43,7 @@ _IPVS = Path("/proc/net/ip_vs")
 
 
 def overlay_facts(host: Host, found: Survey, *, timeout: float = 0) -> OverlayInfo | None:
-    """Probe this node's overlay networks, and again for at most C(timeout) seconds while they may still converge.
+    """Probe this node's overlay networks, and again for at most `timeout` seconds while they may still converge.
 
     Returns None unless the engine is a manager with a leader, or a worker.
     """

@@ -11,7 +11,8 @@ import re
 import typing as t
 
 from ...address import host_of
-from ...engine.model import Json, LocalState, seconds_since
+from ...encoding import Json
+from ...engine.model import LocalState, seconds_since
 from ...engine.survey import Survey
 from ...errors import SwarmError
 from ...host import journal
@@ -51,7 +52,7 @@ def port_facts(host: Host, found: Survey) -> PortsInfo | None:
 
 
 def _other_managers(host: Host, local: LocalState) -> list[str]:
-    """The C(IP:port) of the other managers. An engine that has not reached any has them only on disk."""
+    """The `IP:port` of the other managers. An engine that has not reached any has them only on disk."""
     managers, node_id = local.remote_managers, local.node_id
     if not managers or not node_id:
         stored = read_state(host.state.path, with_raft=False)

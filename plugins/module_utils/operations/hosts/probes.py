@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The probes from this host to other nodes that the subsets C(ports) and C(overlay) of swarm_info share."""
+"""The probes from this host to other nodes that the subsets `ports` and `overlay` of swarm_info share."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import ipaddress
 import socket
 import typing as t
 
-from ...engine.model import Json
+from ...encoding import Json
 from ...host import overlay
 from ...results.overlay import PathProbe
 

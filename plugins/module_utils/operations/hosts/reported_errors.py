@@ -10,7 +10,8 @@ import dataclasses
 import re
 import typing as t
 
-from ...engine.model import Json, Task
+from ...encoding import Json
+from ...engine.model import Task
 from ...engine.survey import Survey
 from ...engine.task_problems import TaskProblem, is_suspect, task_problems
 from ...host import journal

@@ -30,7 +30,7 @@ from .startable import require_startable
 #: Seconds after which a connected node that is down will stay so. An agent notices a lost session at its next heartbeat
 #: (5 s), and opens another within 8 s (moby/swarmkit agent/agent.go, maxSessionFailureBackoff).
 STUCK_AFTER = 15
-#: Seconds for which C(ready) must last. The leader writes the wrong status in its next batch, 0.1 s later.
+#: Seconds for which `ready` must last. The leader writes the wrong status in its next batch, 0.1 s later.
 _READY_FOR = 1.0
 #: The second restart can lose the same race.
 _RESTARTS = 2
@@ -61,7 +61,7 @@ def heal_down_node(host: Host, *, timeout: float = DECISIVE) -> bool:
     """Restart and unlock this manager if it stays down after a start. Returns whether that was necessary.
 
     Call it after the unlock and Daemon.release(), and before start_containers(). It does nothing on a node that cannot
-    read its own status: a worker, or a manager that is locked or has no quorum after C(timeout) seconds.
+    read its own status: a worker, or a manager that is locked or has no quorum after `timeout` seconds.
 
     Raises:
         Refused: The node is down, and a restart is not safe.

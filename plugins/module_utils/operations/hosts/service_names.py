@@ -10,8 +10,8 @@ import dataclasses
 import typing as t
 from pathlib import Path
 
+from ...encoding import Json
 from ...engine.client import QUICK, Engine
-from ...engine.model import Json
 from ...errors import EngineError
 from ...host import embedded_dns
 from ...results.overlay import LocalTask, NameProbe, UnannouncedTask
@@ -35,7 +35,7 @@ def probe_names(engine: Engine, network_id: str, name: str, running: t.Iterable[
     """Ask for every service that the gossip has told this engine of.
 
     Only a verbose inspection lists them on a worker. Call it sparingly: the engine logs a harmless error for each node on
-    the network, C(Inconsistent driver and libnetwork state) (moby libnetwork/agent.go, Services()).
+    the network, `Inconsistent driver and libnetwork state` (moby libnetwork/agent.go, Services()).
     """
     try:
         path, params = f"/networks/{network_id}", {"verbose": "true"}

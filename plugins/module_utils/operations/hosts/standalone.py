@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Start the standalone containers again that an engine stop has ended.
 
-Swarm replaces its tasks, but not a container of C(docker run). A restart policy does not help either if the container is
+Swarm replaces its tasks, but not a container of `docker run`. A restart policy does not help either if the container is
 on an overlay network and the node is locked or drained when the engine starts. So the running containers are recorded in
 the engine's data root before a stop. The record survives a reboot and a killed run, and any later run can finish it.
 """
@@ -17,7 +17,8 @@ import shlex
 import typing as t
 from pathlib import Path
 
-from ...engine.client import Engine, Json
+from ...encoding import Json
+from ...engine.client import Engine
 from ...engine.survey import survey
 from ...errors import EngineError, Refused, SwarmError, Unreachable, Unsettled
 from ...host.disk import replace_file
@@ -43,7 +44,7 @@ class Container:
     Attributes:
         started_at: When that run began. If it differs later, the container has run again since the stop.
         needs_swarm: Whether it is attached to a network of the swarm.
-        auto_remove: Whether it was created with C(--rm), so that the stop deletes it.
+        auto_remove: Whether it was created with `--rm`, so that the stop deletes it.
         engine_instance: The Daemon.instance() that ran it. While that still runs, no engine stop has ended the container.
     """
 

@@ -43,7 +43,7 @@ def start_problems(host: Host, *, kinds: t.Collection[str] = KINDS) -> list[Star
 
     Args:
         host: This host.
-        kinds: What to check. A caller that replaces the state directory asks for C([CONFIGURATION]).
+        kinds: What to check. A caller that replaces the state directory asks for `[CONFIGURATION]`.
     """
     problems = list(_configuration_problems(host)) if CONFIGURATION in kinds else []
     if set(kinds) - {CONFIGURATION}:
@@ -52,7 +52,7 @@ def start_problems(host: Host, *, kinds: t.Collection[str] = KINDS) -> list[Star
 
 
 def require_startable(host: Host, *, kinds: t.Collection[str] = KINDS, attempted: str = "stop the engine") -> None:
-    """Raise Refused if start_problems() finds any. They are in its details as C(start_problems)."""
+    """Raise Refused if start_problems() finds any. They are in its details as `start_problems`."""
     problems = start_problems(host, kinds=kinds)
     if problems:
         raise Refused(
@@ -185,7 +185,7 @@ def _as_problem(error: SwarmError, directory: Path, remedy: str) -> StartProblem
 
 
 def _is_gone(host: Host, address: str) -> bool:
-    """Whether binding to C(IP:port) would fail because this host does not have that IP address."""
+    """Whether binding to `IP:port` would fail because this host does not have that IP address."""
     try:
         ip = ipaddress.ip_address(host_of(address))
     except ValueError:  # a name, or only a port
@@ -198,7 +198,7 @@ def _is_gone(host: Host, address: str) -> bool:
     return all(ipaddress.ip_address(own.address) != ip for own in host.addresses)
 
 
-def _info(host: Host) -> t.Mapping[str, t.Any]:
+def _info(host: Host) -> dict[str, t.Any]:
     """GET /info; empty if the engine is down or hangs."""
     try:
         return host.engine.info()

@@ -31,7 +31,7 @@ _ATTEMPTED = {
 
 
 def rotation_policy(rotate: object) -> str:
-    """Return C(never), C(always) or C(older_than) for one of these words or a boolean. Raises Refused."""
+    """Return `never`, `always` or `older_than` for one of these words or a boolean. Raises Refused."""
     word = str(rotate).strip().lower()
     if word in ("never", "always", "older_than"):
         return word
@@ -52,7 +52,7 @@ def is_due(policy: str, *, older_than: float | None, created: str | None) -> boo
 
 
 def decide(*, autolock: bool, wanted: bool | None, rotate: bool) -> str:
-    """Return the required change: C(none), C(enable), C(disable) or C(rotate).
+    """Return the required change: `none`, `enable`, `disable` or `rotate`.
 
     Autolock that is switched on comes with a new key, so there is nothing to rotate then.
     """

@@ -28,7 +28,7 @@ from ...workloads import node_rules
 from ...workloads.impact import Event, Impact, evicted_services, impact_of
 from ...workloads.node_rules import SHORT_JOB
 from ...workloads.workload import Workloads, read_workloads
-from ..workloads.hold import Held, hold, release
+from ..workloads.hold import NodeHolds, hold, release
 from ..workloads.move_first import move_first
 from . import drain
 from .abandoned_joins import remove_abandoned_joins
@@ -140,7 +140,7 @@ class NodeChange:
             if load is not None:
                 undo_to = before["Availability"] if begins else None
                 wait_until_drained(self.engine, load, undo_to=undo_to, timeout=self.timeout)
-                Held(self.engine, node.id).forget_note()
+                NodeHolds(self.engine, node.id).forget_note()
                 self._record_drain(load)
         return self._result(changed, _summary(node, before), _summary(node, after))
 
@@ -228,7 +228,7 @@ class NodeChange:
         impact.require_data_stays(f"make {node.name} hand over its leadership")
         if self.host.check:
             return
-        is_held_already = bool(Held(self.engine, node.id).records)  # by an operation that releases it later
+        is_held_already = bool(NodeHolds(self.engine, node.id).records)  # by an operation that releases it later
         hold(self.engine, impact, timeout=self.timeout)
         try:
             hand_over(self.engine, node, timeout=self.timeout)
@@ -338,7 +338,7 @@ def wait_until_drained(engine: Engine, load: drain.DrainPlan, *, undo_to: str | 
         tasks = engine.tasks()
         load.gaps.look(tasks, time.monotonic())
         reasons = drain.undrained(load, tasks)
-        if not reasons and Held(engine, node.id).revive(with_global=False):
+        if not reasons and NodeHolds(engine, node.id).revive(with_global=False):
             return ["tasks that their restart policy left stopped have not restarted yet"]
         return reasons
 

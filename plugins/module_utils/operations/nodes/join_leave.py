@@ -10,6 +10,7 @@ import dataclasses
 import typing as t
 from pathlib import Path
 
+from ...encoding import Json
 from ...engine.client import QUICK
 from ...engine.survey import DECISIVE, Survey, survey
 from ...errors import (
@@ -36,8 +37,6 @@ from ...workloads.node_rules import membership
 from ..hosts.startable import require_startable
 from ..recovery import fence
 from . import rejoin
-
-Json = t.Dict[str, t.Any]
 
 _NOT_A_MEMBER = Membership("absent", node_id=None, cluster_id=None, address=None)
 #: Seconds for which a service must be up to rule out a crash loop on its swarm state (docs/how_swarm_behaves.md,
@@ -214,7 +213,7 @@ def member_step(
     can_join: bool,
     force: bool,
 ) -> str:
-    """Decide what makes this host C(manager), C(worker) or C(absent), as it is wanted. Pure.
+    """Decide what makes this host `manager`, `worker` or `absent`, as it is wanted. Pure.
 
     Args:
         cluster_id: The swarm that this host is in, or None when that is not known.
@@ -222,7 +221,7 @@ def member_step(
         has_state: Whether the state directory holds a swarm's state.
         can_join: Whether there is a token and an address to join with.
 
-    Returns: C(none), C(init), C(join) or C(leave).
+    Returns: `none`, `init`, `join` or `leave`.
     """
     attempted = "leave the swarm" if wanted == "absent" else f"make this host a {wanted}"
     if found.state == "inactive":
@@ -382,7 +381,7 @@ def leave(host: Host, found: Survey, *, force: bool, start: bool = True) -> Path
     """Leave the swarm, and wait until the engine is inactive.
 
     Where the engine does not answer, its service is stopped first, because one that fails over its state is started again
-    and again, and the state is put aside. Without C(start), that engine stays stopped.
+    and again, and the state is put aside. Without `start`, that engine stays stopped.
 
     Returns: where that state is now.
 

@@ -27,8 +27,8 @@ from ...workloads.impact import Event
 from ...workloads.node_rules import (
     IN_MAINTENANCE,
     MAINTAINED,
-    Absence,
-    Visit,
+    LastMaintenance,
+    MaintenanceRecord,
     as_in_service,
     changed_spec,
     find_node,
@@ -36,7 +36,7 @@ from ...workloads.node_rules import (
 )
 from ...workloads.other_runs import restore_in_progress
 from ...workloads.workload import read_workloads
-from ..workloads.hold import Held, hold, release
+from ..workloads.hold import NodeHolds, hold, release
 from ..workloads.move_first import move_first
 from ..workloads.outage import drained_from, wait_until_running
 from .change import hand_over, wait_for_jobs, wait_for_role, wait_until_drained
@@ -94,7 +94,7 @@ class Maintenance:
                 f"maintain node {self.params['node']}", "the swarm has no such node", "Correct the name or the ID"
             )
         self.nodes, self.node, self.here = found.nodes, node, found.this_node
-        self.absence = Absence.of(node.labels)
+        self.absence = MaintenanceRecord.of(node.labels)
         self.interrupted: list[Interruption] = []
 
     @property
@@ -124,7 +124,7 @@ class Maintenance:
         hands_over = has_others and leads(self.nodes, node, this_node_id=self.here.id if self.here else "")
         if self.host.check:
             return load
-        before = self.absence or Absence(node.role, node.availability, moment_text(), "")
+        before = self.absence or MaintenanceRecord(node.role, node.availability, moment_text(), "")
         self.absence = dataclasses.replace(before, run=self.params["run"])
         with uninterrupted():
             try:
@@ -201,7 +201,7 @@ class Maintenance:
         labels: dict[str, t.Any] = {IN_MAINTENANCE: None}
         if self.params["work"]:
             seconds = moment(moment_text()) - moment(absence.since)
-            labels[MAINTAINED] = str(Visit(moment_text(), max(0, int(seconds)), self.params["work"]))
+            labels[MAINTAINED] = str(LastMaintenance(moment_text(), max(0, int(seconds)), self.params["work"]))
         self._change(labels=labels)
         if absence.role != node.role:
             wait_for_role(self.engine, node, absence.role, timeout=timeout)
@@ -209,10 +209,10 @@ class Maintenance:
             self._wait_for_log()
         return True
 
-    def _resume_tasks(self, absence: Absence) -> None:
+    def _resume_tasks(self, absence: MaintenanceRecord) -> None:
         """Wait until the tasks that have waited for the node run again, and release their holds."""
         if absence.availability != "active":
-            Held(self.engine, self.node.id).forget_note()
+            NodeHolds(self.engine, self.node.id).forget_note()
             return
         release(self.engine, self.node.id, timeout=self.timeout, grace=0)
         stopped = drained_from(self.engine.tasks(), self.node.id, absence.since)
@@ -229,7 +229,7 @@ class Maintenance:
         attempted = f"catch up with the raft log on {self.node.name}"
         wal.wait_for_entry(self.host.state.path, newest, attempted=attempted, timeout=self.timeout)
 
-    def _undone(self, error: SwarmError, absence: Absence) -> SwarmError:
+    def _undone(self, error: SwarmError, absence: MaintenanceRecord) -> SwarmError:
         """Put the node back into service, and add to the error whether that succeeded."""
 
         def change(spec: dict[str, t.Any]) -> dict[str, t.Any]:

@@ -28,7 +28,7 @@ from ...wait import wait_for
 from ..recovery.fence import probe
 
 #: Seconds for which the address stays in any case, because the manager with it is only being started.
-HOLD = 900
+DEFAULT_LIFETIME = 900
 _ARP = 0x0806
 
 
@@ -121,7 +121,7 @@ def announce(place: HostAddress) -> None:
         link.sendto(request, (place.interface, _ARP, 0, 0, b"\xff" * 6))
 
 
-class Loan:
+class TemporaryAddress:
     """An address to add to this host temporarily, unless the host already has it.
 
     Args:

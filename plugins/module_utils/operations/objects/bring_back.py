@@ -12,6 +12,7 @@ import dataclasses
 import functools
 import typing as t
 
+from ...encoding import Json
 from ...engine.creation import (
     VXLAN_IDS,
     body_of,
@@ -35,7 +36,7 @@ from ...parsing.object_names import parse_object_names
 from ...raft.lookup import Lookup
 from ...raft.past import KINDS, PastObject
 from ...results.bring_back import Entry, LeftOut, SelectionPart, SourcePart, SuccessPart, SwarmObject
-from ...workloads.node_constraints import carried_over
+from ...workloads.node_constraints import with_current_nodes
 from ...workloads.node_map import NodeMap
 from ...workloads.overrides.placing_label import recorded_slots
 from ...workloads.overrides.record_label import UNREADABLE
@@ -45,7 +46,7 @@ from ...workloads.overrides.unstarted_label import UNSTARTED, is_unstarted
 from ...workloads.task_placement import SlotHistory, TargetSwarm, TaskPlacement, plan_placement
 from ...workloads.workload import volumes_of
 from ..workloads.placer import is_paused_for_placing, occupied_slots, resume_nodes, resumed
-from .former_swarm import Json, Objects, former_swarm, look_up_here, read_objects
+from .former_swarm import Objects, former_swarm, look_up_here, read_objects
 from .recreate import Change, Recreation
 from .selection import PREDEFINED, Selection, choose, key_of, named, needed_by, resolved_words
 
@@ -202,7 +203,7 @@ class BringBack:
                 "Nothing was changed. Use the release that wrote it or another archive, or leave the service out",
                 label=unreadable[0],
             )
-        body, substitutions = carried_over(original_spec(spec), self.successors)
+        body, substitutions = with_current_nodes(original_spec(spec), self.successors)
         if is_unstarted(body):
             substitutions.append("0 replicas, because an earlier replay had not started it")
         return body, substitutions

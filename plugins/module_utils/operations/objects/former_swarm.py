@@ -14,6 +14,7 @@ import shutil
 import typing as t
 from pathlib import Path
 
+from ...encoding import Json
 from ...engine.client import Engine
 from ...engine.private import require_programs
 from ...errors import BadArchive
@@ -28,7 +29,6 @@ from ...wait import wait_for
 from ..backups.check import opened
 from ..backups.drill import Drill, folder_beside
 
-Json = t.Dict[str, t.Any]
 Objects = t.Dict[str, t.List[Json]]
 Result = t.TypeVar("Result")
 

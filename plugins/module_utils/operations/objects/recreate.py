@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ...encoding import Json
 from ...engine.client import Engine
 from ...engine.creation import VXLAN_IDS, body_of, differences, id_of, name_of, with_ids
 from ...engine.model import Task
@@ -19,7 +20,7 @@ from ...wait import wait_for, watch
 from ...workloads.overrides.placing_label import confined
 from ...workloads.task_placement import TaskPlacement
 from ..workloads.placer import Placer, write_spec
-from .former_swarm import Json, read_objects
+from .former_swarm import read_objects
 
 #: Seconds for the leader to allocate a network, which takes it one raft write.
 _ALLOCATION = 30

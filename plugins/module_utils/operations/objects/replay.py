@@ -11,6 +11,7 @@ from __future__ import annotations
 import functools
 import typing as t
 
+from ...encoding import Json
 from ...engine.creation import differences, name_of, with_ids
 from ...engine.model import Node
 from ...module import Host
@@ -25,7 +26,6 @@ from ...workloads.overrides.unstarted_label import UNSTARTED, is_unstarted, with
 from ...workloads.task_placement import TaskPlacement
 from ..workloads.placer import resumed
 from .bring_back import BringBack
-from .former_swarm import Json
 from .recreate import Change, differences_from
 from .selection import Selection, choose_all, is_meant, key_of, resolved_words
 

@@ -12,15 +12,14 @@ import contextlib
 import json
 import typing as t
 
+from ...encoding import Json
 from ...engine.client import Engine
 from ...engine.model import SETTINGS_NOTE
-
-Json = t.Dict[str, t.Any]
 
 
 @contextlib.contextmanager
 def changed_settings(engine: Engine, section: str, change: t.Mapping[str, t.Any]) -> t.Iterator[int]:
-    """Change a section of the swarm's spec, such as C(Raft), for as long as the block takes.
+    """Change a section of the swarm's spec, such as `Raft`, for as long as the block takes.
 
     Where the block fails, they stay, for put_back().
 

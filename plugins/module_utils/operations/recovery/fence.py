@@ -21,7 +21,7 @@ from ...state import certificates
 
 
 def probe(address: str, *, cluster_id: str, timeout: float = 3.0) -> Peer:
-    """Ask at a manager's raft address. C(timeout) is for the connection and for the TLS handshake each, in seconds.
+    """Ask at a manager's raft address. `timeout` is for the connection and for the TLS handshake each, in seconds.
 
     Raises:
         MissingLibrary: cryptography is not installed, so that no certificate can be read.

@@ -105,7 +105,7 @@ def fence_decision(peers: t.Iterable[Peer]) -> None:
 
 
 def incomplete_services(stored: StoredWorkloads) -> list[str]:
-    """Name the services that were not running in full. A task that waits for its restart has the desired state C(ready)."""
+    """Name the services that were not running in full. A task that waits for its restart has the desired state `ready`."""
     wanted = [task for task in map(api_task, stored.tasks.values()) if task["DesiredState"] in ("ready", "running")]
     running = {task["ServiceID"] for task in wanted if task["Status"]["State"] == "running"}
     waiting = {task["ServiceID"] for task in wanted if task["Status"]["State"] != "running"}
@@ -120,7 +120,7 @@ class ForceNewCluster:
         what: What this is for, as a noun, for folders and messages.
         copies_own_state: Whether the copy is one of the state that it replaces. Then a quorum that is found after the start
             is the swarm that has come back by itself, and this manager belongs to it; else it is one that nobody saw.
-        aside: Where the old state is kept, unless the copy has all that is in it (C(keeps_old)).
+        aside: Where the old state is kept, unless the copy has all that is in it (`keeps_old`).
         old_key: Unlock key of the old state, with which a roll-back unlocks it again; else empty.
         came_back: Whether the swarm came back by itself, so that no new cluster was forced.
         parking: What is done to the services of the copy; None if it has no tasks.
@@ -371,8 +371,9 @@ class ForceNewCluster:
                 # Nothing of it may fail any more: a manager that has served in a quorum must never be put back to what it
                 # was before.
                 self.came_back = True
-                for problem in self.lone.key_problems() if facts.autolock else ():
-                    self.host.warn(problem)
+                if facts.autolock:
+                    for problem in self.lone.key_problems():
+                        self.host.warn(problem)
                 return None
             fence_decision(peers)
         if has_peers:

@@ -18,8 +18,9 @@ import string
 import time
 import typing as t
 
+from ...encoding import Json
 from ...engine.host_storage import HostStorage
-from ...engine.model import Json, Task
+from ...engine.model import Task
 from ...engine.placement import ENDED, REPLACED, Place, qualifies
 from ...engine.storage import Policy
 from ...moment import moment

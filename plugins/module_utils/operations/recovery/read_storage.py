@@ -14,9 +14,9 @@ from pathlib import Path
 from ...data.copy_ages import read_copies
 from ...data.locations import content_path, obstacle_of, service_of
 from ...data.restore_records import RestoreRecords
+from ...encoding import Json
 from ...engine.client import PATIENT, Engine
 from ...engine.host_storage import HostStorage, TaskContainer
-from ...engine.model import Json
 from ...errors import Unreachable, Unsettled
 from ...module import Host
 from ...moment import moment

@@ -112,7 +112,7 @@ class Recover(ForceNewCluster):
     def prepare(self, *, fence: bool = True) -> bool:
         """Decide whether there is something to recover, and whether it may be. Changes nothing.
 
-        Without C(fence), other managers may still run, and run() must not follow.
+        Without `fence`, other managers may still run, and run() must not follow.
 
         Returns: whether run() should follow; False when the swarm has a quorum.
 

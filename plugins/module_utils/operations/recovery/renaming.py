@@ -12,7 +12,7 @@ from ...engine.placement import constraints_of
 from ...raft import edits
 from ...raft.protobuf import Region
 from ...raft.workloads import StoredWorkloads, api_node, api_service
-from ...workloads.node_constraints import carried_over, constraint_changes
+from ...workloads.node_constraints import constraint_changes, with_current_nodes
 from ...workloads.node_map import NodeMap
 
 
@@ -26,16 +26,17 @@ class Renaming:
 
     @classmethod
     def of(cls, stored: StoredWorkloads, hostnames: t.Mapping[str, str]) -> Renaming:
-        """C(hostnames) has the new names by node ID."""
+        """`hostnames` has the new names by node ID."""
         known = {key: name for key, name in hostnames.items() if key in stored.nodes}
         nodes = {key: edits.renamed_node(stored.nodes[key], name) for key, name in known.items()}
         successors = NodeMap(
             {}, [], {api_node(stored.nodes[key])["Description"]["Hostname"]: known[key] for key in known}
         )
         services, lines = {}, []
-        for key, service in stored.services.items() if known else ():
+        affected = stored.services if known else {}
+        for key, service in affected.items():
             before = api_service(service)["Spec"]
-            after = carried_over(before, successors)[0]
+            after = with_current_nodes(before, successors)[0]
             changes = constraint_changes(before["Name"], zip(constraints_of(before), constraints_of(after)))
             if changes:
                 spec = edits.changed_spec(service, labels=after["Labels"], placement=after["TaskTemplate"]["Placement"])

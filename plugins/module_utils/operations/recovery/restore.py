@@ -14,7 +14,7 @@ from pathlib import Path
 
 from ...address import host_of
 from ...archive import verification
-from ...archive.opened import Opened, open_archive
+from ...archive.opened import OpenedArchive, open_archive
 from ...engine.model import version_tuple
 from ...engine.survey import Survey, survey
 from ...errors import BadArchive, Refused, SwarmError, WrongKey
@@ -34,7 +34,7 @@ _ATTEMPTED = "restore on this host"
 
 
 @dataclasses.dataclass(frozen=True)
-class Before:
+class InitialState:
     """This host before the restore.
 
     Attributes:
@@ -51,7 +51,7 @@ class Before:
 
 
 def host_obstacles(
-    host: Before, *, cluster_id: str | None, engine_version: str, allowed: t.Mapping[str, bool]
+    host: InitialState, *, cluster_id: str | None, engine_version: str, allowed: t.Mapping[str, bool]
 ) -> t.Iterator[Refused]:
     """Why a host may not become the manager of an archive, which is of this swarm and engine.
 
@@ -174,7 +174,7 @@ class Restore(ForceNewCluster):
         self.plan_workloads(self.copy, facts)
         likeness = self._likeness()
         self.keeps_old = likeness is not Likeness.SAME
-        before = Before(
+        before = InitialState(
             found=found,
             engine_version=found.local.engine_version if found.local else self.daemon.engine_version(),
             has_state=self.state.exists,
@@ -203,7 +203,7 @@ class Restore(ForceNewCluster):
             ],
         )
 
-    def _revoked_join_tokens(self, opened: Opened, found: Survey) -> list[str]:
+    def _revoked_join_tokens(self, opened: OpenedArchive, found: Survey) -> list[str]:
         """The roles whose restored token was replaced later in the archive's log, or in the swarm that still runs here."""
         restored = opened.contents.cluster.join_tokens
         newer = list(opened.newest_join_tokens.items())

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Undo a temporary change of the swarm's settings that an interrupted run of release 0.1.0 noted in the file swarm.settings.
 
-The file is beside the state directory. It is JSON with C(cluster_id), a C(section) of the swarm's spec, and the C(usual) content
+The file is beside the state directory. It is JSON with `cluster_id`, a `section` of the swarm's spec, and the `usual` content
 of that section. New notes are labels of the swarm, see changed_settings.py.
 """
 

@@ -13,8 +13,9 @@ import functools
 import time
 import typing as t
 
+from ...encoding import Json
 from ...engine.host_storage import HostStorage
-from ...engine.model import Json, Node
+from ...engine.model import Node
 from ...engine.placement import REPLACED
 from ...engine.previous_spec import forget_previous_spec
 from ...engine.storage import Policy, bind_paths

@@ -24,7 +24,7 @@ class Rollback:
 
 
 def logged_rollback(host: Host, last_index: int) -> Rollback | None:
-    """The rollback that an engine has found in the log that is still on this disk, which ends at C(last_index).
+    """The rollback that an engine has found in the log that is still on this disk, which ends at `last_index`.
 
     It need not be in the last run: systemd starts the engine again, and with autolock that one waits for its key.
     """

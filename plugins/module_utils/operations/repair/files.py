@@ -156,7 +156,7 @@ def replacements(
 
 
 def docker_state(source: Source, given: NetworkSettings, addresses: t.Sequence[HostAddress]) -> dict[str, str]:
-    """A new docker-state.json. It always has C(LocalAddr), because the engine would otherwise need a default route."""
+    """A new docker-state.json. It always has `LocalAddr`, because the engine would otherwise need a default route."""
 
     def resolved(setting: str, port: int) -> str:
         """The engine stores IP:port, where the inventory may name an interface or omit the port."""

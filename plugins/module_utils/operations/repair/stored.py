@@ -28,7 +28,7 @@ _LARGEST = 1 << 20
 
 @dataclasses.dataclass(frozen=True)
 class File(t.Generic[T]):
-    """A small file: its parsed C(value), or else its C(problem)."""
+    """A small file: its parsed `value`, or else its `problem`."""
 
     path: Path
     content: bytes = dataclasses.field(default=b"", repr=False)
@@ -88,7 +88,7 @@ class StoredState:
 
     @functools.cached_property
     def role(self) -> str:
-        """C(manager) or C(worker); empty if there is no state, or only that of a join that never succeeded."""
+        """`manager` or `worker`; empty if there is no state, or only that of a join that never succeeded."""
         if self.certificate.value is not None:
             return self.certificate.value.role
         has_store = wal.names(self.directory / WAL) or wal.names(self.directory / SNAPSHOTS)

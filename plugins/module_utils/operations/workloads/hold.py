@@ -15,8 +15,9 @@ import functools
 import time
 import typing as t
 
+from ...encoding import Json
 from ...engine.client import Engine
-from ...engine.model import Json, Task
+from ...engine.model import Task
 from ...engine.placement import REPLACED, is_active
 from ...engine.previous_spec import forget_previous_spec
 from ...engine.storage import Policy, local_data
@@ -124,7 +125,7 @@ def _write(engine: Engine, service_id: str, name: str, wanted: Hold | None) -> N
     forget_previous_spec(engine, service_id, attempted=attempted)
 
 
-class Held:
+class NodeHolds:
     """A snapshot of the holds on one node, and of the tasks that they concern."""
 
     def __init__(self, engine: Engine, node_id: str) -> None:
@@ -179,7 +180,7 @@ class Held:
         during = dataclasses.replace(before or Hold(self.node_id, moment_text()), node=self.node_id, reviving=True)
         _write(self.engine, service_id, spec["Name"], during)
         watch(
-            lambda: any(task.service_id == service_id for task in Held(self.engine, self.node_id).dead),
+            lambda: any(task.service_id == service_id for task in NodeHolds(self.engine, self.node_id).dead),
             lambda is_dead: not is_dead,
             first=True,
             timeout=_REPLACED_IN,
@@ -262,14 +263,14 @@ def release(engine: Engine, node_id: str, *, timeout: float, grace: float = REPO
     Raises:
         TimedOut: Tasks do not run. Their services stay held, because Swarm would try them on other nodes.
     """
-    first = held = Held(engine, node_id)
+    first = held = NodeHolds(engine, node_id)
     if not held.records:
         return []
 
-    def wait(done: t.Callable[[Held], bool], seconds: float) -> Held:
-        return watch(lambda: Held(engine, node_id), done, first=held, timeout=seconds, tolerate=ELECTION_ERRORS)
+    def wait(done: t.Callable[[NodeHolds], bool], seconds: float) -> NodeHolds:
+        return watch(lambda: NodeHolds(engine, node_id), done, first=held, timeout=seconds, tolerate=ELECTION_ERRORS)
 
-    def late(seen: Held) -> list[Task]:
+    def late(seen: NodeHolds) -> list[Task]:
         stale = seen.unstopped if seen.node is None or seen.node.state != "ready" else []
         return [*seen.dead, *stale, *(task for service_id in seen.holds for task in seen.starting(service_id))]
 
@@ -309,7 +310,7 @@ def release_leftovers(engine: Engine, *, timeout: float, here: str = "") -> list
     wanted = {each.node for each in on_services if each} | {node.id for node in nodes.values() if Hold.of(node.labels)}
     messages = []
     for node_id in sorted(wanted.intersection(nodes)):
-        node, held = nodes[node_id], Held(engine, node_id)
+        node, held = nodes[node_id], NodeHolds(engine, node_id)
         if (node.state, node.availability) != ("ready", "active") or IN_MAINTENANCE in node.labels:
             continue
         is_recent = any(time.time() - moment(record.since) < _ABANDONED for record in held.records)

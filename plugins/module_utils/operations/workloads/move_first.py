@@ -11,9 +11,10 @@ from __future__ import annotations
 
 import typing as t
 
+from ...encoding import Json
 from ...engine.client import Engine
 from ...engine.model import Task
-from ...engine.placement import Json, is_active
+from ...engine.placement import is_active
 from ...engine.previous_spec import forget_previous_spec
 from ...errors import ELECTION_ERRORS, TimedOut
 from ...wait import watch

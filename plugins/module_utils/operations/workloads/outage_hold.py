@@ -15,8 +15,9 @@ import functools
 import time
 import typing as t
 
+from ...encoding import Json
 from ...engine.client import Engine
-from ...engine.model import Json, Task
+from ...engine.model import Task
 from ...engine.placement import ENDED, REPLACED, qualifies
 from ...engine.storage import Policy
 from ...errors import ELECTION_ERRORS, TimedOut
@@ -29,7 +30,7 @@ from ...workloads.overrides.hold_label import HOLD, Hold, with_hold
 from ...workloads.overrides.parking_label import PARKED
 from ...workloads.overrides.placing_label import PLACING
 from ...workloads.workload import Workloads, read_workloads, shared_storage
-from .hold import REPORTED, Held, release
+from .hold import REPORTED, NodeHolds, release
 
 #: Seconds after which a new leader lists every node as ready or down, with a margin.
 _NODES_KNOWN_IN = 45
@@ -130,7 +131,7 @@ def release_after_outage(engine: Engine, policy: Policy, *, timeout: float, chec
     released: list[str] = []
     waiting = []
     for node_id in _held_nodes(engine):
-        held = Held(engine, node_id)
+        held = NodeHolds(engine, node_id)
         if held.node is None or (held.node.state, held.node.availability) != ("ready", "active"):
             waiting.append(_describe_wait(held))
             continue
@@ -139,7 +140,7 @@ def release_after_outage(engine: Engine, policy: Policy, *, timeout: float, chec
                 release(engine, node_id, timeout=timeout, grace=max(0.0, reported_at - time.monotonic()))
             released += held.names
         except TimedOut as error:
-            released += set(held.names).difference(Held(engine, node_id).names)
+            released += set(held.names).difference(NodeHolds(engine, node_id).names)
             waiting.append(str(error).rstrip("."))
     return HoldResult(changed=bool(released), services=sorted(released), impact=[], waiting=waiting)
 
@@ -156,7 +157,7 @@ def _has_unknown_nodes(engine: Engine, policy: Policy) -> bool:
     return not unknown.isdisjoint([*_held_nodes(engine), *(each.node_id for each in _read_endangered(engine, policy))])
 
 
-def _describe_wait(held: Held) -> str:
+def _describe_wait(held: NodeHolds) -> str:
     if held.node is None:
         node, state = held.node_id, "has been removed"
     elif held.node.state == "ready":

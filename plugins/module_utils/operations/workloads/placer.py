@@ -16,8 +16,9 @@ from __future__ import annotations
 import collections
 import typing as t
 
+from ...encoding import Json
 from ...engine.client import Engine
-from ...engine.model import Json, Task
+from ...engine.model import Task
 from ...engine.running_tasks import is_restarted
 from ...errors import Unsettled, UpdateFailed
 from ...wait import wait_for

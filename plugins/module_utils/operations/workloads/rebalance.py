@@ -13,7 +13,8 @@ import dataclasses
 import fnmatch
 import typing as t
 
-from ...engine.model import Json, Task, replicas_of
+from ...encoding import Json
+from ...engine.model import Task, replicas_of
 from ...engine.placement import is_active
 from ...engine.storage import Policy
 from ...engine.survey import survey

@@ -12,8 +12,8 @@ import dataclasses
 import functools
 import typing as t
 
+from ...encoding import Json
 from ...engine.client import Engine
-from ...engine.model import Json
 from ...errors import ELECTION_ERRORS, Refused, SwarmError, UpdateFailed
 from ...module import Host
 from ...moment import moment_text

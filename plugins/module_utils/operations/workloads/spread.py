@@ -9,8 +9,9 @@ import collections
 import dataclasses
 import typing as t
 
+from ...encoding import Json
 from ...engine.model import Task, is_job
-from ...engine.placement import Json, Place, is_active, rooms
+from ...engine.placement import Place, is_active, rooms
 from ...workloads.overrides.placing_label import PLACING
 from ...workloads.overrides.registry import overrides_of
 

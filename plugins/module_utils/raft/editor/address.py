@@ -25,7 +25,7 @@ from .segments import Content, metadata_of, segment_name, write_segment
 
 
 def change_address(state_dir: Path, keys: RaftKeys, address: str) -> None:
-    """Give the manager another address, C(IP:port), throughout its history. Memory does not grow with the store.
+    """Give the manager another address, `IP:port`, throughout its history. Memory does not grow with the store.
 
     Only for a copy on which no engine runs, and whose other managers are gone: they would keep the old address. After an
     error the copy is unusable. Damaged segments and snapshots from before the newest snapshot are removed.

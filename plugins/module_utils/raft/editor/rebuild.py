@@ -24,7 +24,7 @@ _OVERHEAD = 32
 
 
 def rebuild(saved: Salvage, owner: RaftMember, target: Path) -> None:
-    """Write the snapshot and the log into the state directory C(target), which has no raft store yet."""
+    """Write the snapshot and the log into the state directory `target`, which has no raft store yet."""
     for name in (RAFT, WAL, SNAPSHOTS):
         (target / name).mkdir(mode=0o700)
     snapshot = saved.snapshot

@@ -26,7 +26,7 @@ def segment_name(sequence: int, index: int) -> str:
 
 
 def write_segment(path: Path, content: t.Iterable[Content], crc: int = 0, *, is_last: bool = True) -> int:
-    """Write a segment that follows records with the checksum C(crc), and return the checksum at its end.
+    """Write a segment that follows records with the checksum `crc`, and return the checksum at its end.
 
     Only the last segment of a log is preallocated; the others end with their last record.
     """

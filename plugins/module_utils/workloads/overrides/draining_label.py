@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ...engine.model import Json
+from ...encoding import Json
 from .placing_label import require_not_placing
 from .record_label import read_label
 from .spec_edits import exclusions, with_added_constraints, with_label, without_added_constraints, without_label

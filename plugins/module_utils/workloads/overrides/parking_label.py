@@ -9,7 +9,7 @@ import dataclasses
 import json
 import typing as t
 
-from ...engine.model import Json
+from ...encoding import Json
 from ...engine.storage import LocalData, Policy, local_data
 from .record_label import PARSE_ERRORS, json_record, labels_of, read_label
 from .spec_edits import placement_of, with_placement, without_label

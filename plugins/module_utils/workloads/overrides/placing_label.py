@@ -14,7 +14,7 @@ import dataclasses
 import json
 import typing as t
 
-from ...engine.model import Json
+from ...encoding import Json
 from ...engine.placement import constraints_of
 from ...errors import Refused
 from .hold_label import without_hold

@@ -12,7 +12,7 @@ import json
 import shlex
 import typing as t
 
-from ...engine.model import Json
+from ...encoding import Json
 from ...errors import Refused
 
 Record = t.TypeVar("Record")

@@ -12,7 +12,7 @@ from __future__ import annotations
 import copy
 import typing as t
 
-from ...engine.model import Json
+from ...encoding import Json
 from ...errors import Refused
 from .draining_label import DRAINING, without_draining
 from .hold_label import HOLD, without_hold

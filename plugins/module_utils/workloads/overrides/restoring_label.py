@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 import typing as t
 
-from ...engine.model import Json
+from ...encoding import Json
 from .record_label import json_record, labels_of, read_label
 from .spec_edits import (
     exclusions,

@@ -7,7 +7,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ...engine.model import Json, replicas_of
+from ...encoding import Json
+from ...engine.model import replicas_of
 from .placing_label import require_not_placing
 from .record_label import read_label
 from .spec_edits import with_label, with_replicas, without_label

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ...engine.model import Json
+from ...encoding import Json
 from ...engine.placement import constraints_of
 from .record_label import labels_of
 

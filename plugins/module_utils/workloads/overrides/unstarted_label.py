@@ -7,7 +7,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ...engine.model import Json, replicas_of
+from ...encoding import Json
+from ...engine.model import replicas_of
 from .record_label import labels_of, read_label
 from .spec_edits import with_added_constraints, with_label, with_replicas, without_added_constraints, without_label
 

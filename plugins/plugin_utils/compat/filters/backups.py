@@ -8,6 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive import retention
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups import copies, manager_choice
@@ -18,7 +19,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.filters.plays
     play_of,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_results import PartialHostInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm, api_host, strays, swarms_of
 
 

@@ -9,7 +9,7 @@ import dataclasses
 import time
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup import BackupResult
@@ -39,7 +39,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics impor
     backup_metrics,
     verification_metrics,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import swarms_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import health
 

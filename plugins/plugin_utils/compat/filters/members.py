@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
@@ -24,7 +24,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_resul
     decode_partial,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.node_changes import node_refs
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import quorate_swarms
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import (
     bootstrap,
@@ -49,7 +48,7 @@ def bootstrap_plan(
     infos = {**{host: {"state": "absent"} for host in (*managers, *workers)}, **infos}
     accepted = ["address_dynamic"] if allow_leased else []
     play = play_of("bootstrap", infos, addresses, manager_count=count, swarm_accepted_findings=accepted)
-    play.groups = {play.site.swarm_managers_group: managers, play.site.swarm_workers_group: workers}
+    play.groups = {play.shared.swarm_managers_group: managers, play.shared.swarm_workers_group: workers}
     set_variable(play, "swarm_advertise_address", advertise)
     set_variable(play, "swarm_zone", zones)
     try:

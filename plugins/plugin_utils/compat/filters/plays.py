@@ -7,10 +7,11 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_results import PartialHostInfo, PartialPlay
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json, Play, RawResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import SITE, options_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play, RawResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import SHARED_ROLE, options_of
 
 #: A result for each inventory host.
 Infos = t.Mapping[str, RawResult]
@@ -25,21 +26,21 @@ def answers_of(infos: Infos, addresses: Addresses | None = None) -> dict[str, Ho
 
 def play_of(operation: str, infos: Infos, addresses: Addresses | None = None, **options: t.Any) -> Play:
     """A play in which all hosts are in the managers' group, and options that are not given have their defaults."""
-    documented = {**options_of(SITE), **options_of(operation)}
+    documented = {**options_of(SHARED_ROLE), **options_of(operation)}
     defaults = {name.removeprefix(f"{operation}_"): option.get("default") for name, option in documented.items()}
     hosts = list(infos)
     return PartialPlay(
         hosts=hosts,
         groups={"all": hosts, defaults["swarm_managers_group"]: hosts},
         options={**defaults, **options},
-        said={"info": infos},
+        task_results={"info": infos},
         aliases=addresses or {},
         variables={host: {} for host in hosts},
     )
 
 
 def register(play: Play, name: str, result: RawResult) -> None:
-    """Add the result of an earlier task with C(run_once)."""
+    """Add the result of an earlier task with `run_once`."""
     play.register(name, {"localhost": result})
 
 
@@ -49,5 +50,5 @@ def set_variable(play: Play, name: str, values: t.Mapping[str, str]) -> None:
 
 
 def other_host(host: str, info: HostInfo, problem: str | None) -> Json:
-    """An entry of C(others), the hosts that are in no swarm of a plan."""
+    """An entry of `others`, the hosts that are in no swarm of a plan."""
     return {"host": host, "state": info.state, "problem": problem or None}

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.filters.plays import (
@@ -21,7 +21,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.filters.plays
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_results import decode_partial
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import manager_addresses, node_changes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import move_manager, recover_quorum
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import fencing
 

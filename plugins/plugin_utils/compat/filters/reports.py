@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup import BackupResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchiveInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.rebalance import RebalanceResult
@@ -21,7 +21,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_resul
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import report_swarms
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import (

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow import EscrowEntry
 from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock_key import UnlockKeyResult
@@ -25,7 +26,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.rotation import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.rotate_unlock_key import (
     RotateUnlockKeyOptions,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm, strays
 
 _NO_SWARM = Swarm("", {}, None, "")

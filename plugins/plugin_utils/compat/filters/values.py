@@ -9,9 +9,9 @@ import typing as t
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import schedule
 
 

@@ -80,6 +80,6 @@ def check_fault_tolerance(context: Context) -> Findings:
 
 
 def check_zones(context: Context) -> Findings:
-    label = context.play.site.swarm_zone_label
+    label = context.play.shared.swarm_zone_label
     if any(node.labels.get(label) for node in quorum.managers_of(context.nodes)):
         yield from from_reasons(quorum.zone_reasons(context.nodes, label), "warning")

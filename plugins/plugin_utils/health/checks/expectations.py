@@ -11,7 +11,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.queries impor
 
 
 def check_expectations(context: Context) -> Findings:
-    expectations = context.play.site.swarm_expect
+    expectations = context.play.shared.swarm_expect
     if context.swarm.host and expectations:
         for unmet in unmet_expectations(context.swarm.view.raw, expectations):
             yield Finding("not_as_expected", "error", unmet["message"], remedy="Fix this, or correct swarm_expect")

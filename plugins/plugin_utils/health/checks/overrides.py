@@ -9,7 +9,8 @@ import collections
 import shlex
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Json, replicas_of
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import replicas_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import constraints_of
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.draining_label import (
     DRAINING,

@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.encoding import OMIT_NONE
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import OMIT_NONE, Json
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import (
     ArchiveInfo,
@@ -20,7 +20,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.lost_swarm impo
     DataPlan,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.restore import RestoreOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json, Plan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan
 
 #: Stands for the ID of a swarm where all keys of the escrow are tried.
 ANY = "any"

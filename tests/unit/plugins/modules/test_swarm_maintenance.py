@@ -10,7 +10,10 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes import change as node
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes import maintenance
-from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import Absence, Visit
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import (
+    LastMaintenance,
+    MaintenanceRecord,
+)
 from ansible_collections.quorate.swarm.plugins.modules import swarm_maintenance
 from ansible_collections.quorate.swarm.tests.unit.conftest import RunModule
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import (
@@ -70,7 +73,7 @@ def test_out_of_service_and_back(api: FakeApi, run_module: RunModule, swarm: Fak
     assert run_module(swarm_maintenance.main, node="w1", state="begun")["changed"] is False
     ended = run_module(swarm_maintenance.main, node="w1", state="ended", work="new disk")
     assert (ended["changed"], ended["since"], ended["engine_version"]) == (True, begun["since"], "20.10.24")
-    last = Visit.of(spec(swarm, "w1")["Labels"])
+    last = LastMaintenance.of(spec(swarm, "w1")["Labels"])
     assert last and last.work == "new disk"
     del spec(swarm, "w1")["Labels"][maintenance.MAINTAINED]
     assert spec(swarm, "w1") == before
@@ -118,7 +121,7 @@ def test_another_run_goes_on_and_the_first_one_ends_nothing(run_module: RunModul
 def test_a_manager_that_was_cut_off_as_a_worker_is_a_manager_again(run_module: RunModule, swarm: FakeSwarm) -> None:
     """Its leadership was being handed over when the run was killed."""
     swarm.nodes["id-w2"]["Spec"]["Labels"] = {
-        maintenance.IN_MAINTENANCE: str(Absence("manager", "active", "2026-01-01T00:00:00Z", "manual"))
+        maintenance.IN_MAINTENANCE: str(MaintenanceRecord("manager", "active", "2026-01-01T00:00:00Z", "manual"))
     }
     assert run_module(swarm_maintenance.main, node="w2", state="ended")["changed"]
     assert swarm.nodes["id-w2"]["ManagerStatus"]["Reachability"] == "reachable"

@@ -7,7 +7,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
-from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_constraints import carried_over
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_constraints import with_current_nodes
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import NodeMap
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_node
 
@@ -36,5 +36,5 @@ FORMER = {"id-m1": "m1", "id-stale": "w1", "id-old": "old", "id-twin": "twin", "
 )
 def test_constraints_follow_their_nodes(before, after, is_named):
     successors = NodeMap(FORMER, [Node.from_api(node) for node in NODES], {"old": "new"})
-    spec, lines = carried_over({"TaskTemplate": {"Placement": {"Constraints": [before]}}}, successors)
+    spec, lines = with_current_nodes({"TaskTemplate": {"Placement": {"Constraints": [before]}}}, successors)
     assert (spec["TaskTemplate"]["Placement"]["Constraints"], bool(lines)) == ([after], is_named)

@@ -88,7 +88,7 @@ def test_the_run_that_brings_the_quorum_back_answers_for_a_move(is_inspected, ki
     scene = Scene("w1", "m1")
     scene.uninspected = set() if is_inspected else {"w1"}
     assert [problem.kind for problem in data.problems(scene.seen())] == [kind]
-    assert moved_in_outage(play({"m1": info("m1", state)}, said={"now_running": scene.infos()})) == moved
+    assert moved_in_outage(play({"m1": info("m1", state)}, task_results={"now_running": scene.infos()})) == moved
 
 
 def test_the_advice_to_pin_names_the_node_id_and_never_the_empty_volume():

@@ -21,7 +21,9 @@ def complete(result):
 
 
 def strict_play(found, **options):
-    lenient = play({"m1": complete(info("m1"))}, said={"found": {"m1": found}}, host="m4", cluster_id="blue", **options)
+    lenient = play(
+        {"m1": complete(info("m1"))}, task_results={"found": {"m1": found}}, host="m4", cluster_id="blue", **options
+    )
     options = {name: value for name, value in lenient.options.items() if value is not None}
     return strict(dataclasses.replace(lenient, options=options))
 

@@ -18,7 +18,7 @@ COMMANDS = {"dump": "out", "restore": "in"}
 
 def select(*apps, **more):
     play = data_play(*apps, **more)
-    return Selection(swarm_of(play), play.site)
+    return Selection(swarm_of(play), play.shared)
 
 
 def groups(selection, node="w1"):

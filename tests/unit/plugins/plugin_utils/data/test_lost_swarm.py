@@ -18,8 +18,8 @@ from ansible_collections.quorate.swarm.tests.unit.data_swarms import copy_of, fr
 DB = copy_of("db", "w1", use("db", "db", 1), method="dump")
 
 
-def planned(point, nodes=None, **said):
-    play = hosts.play({name: fresh(name) for name in ("m1", "w1", "w3")}, said=said)
+def planned(point, nodes=None, **task_results):
+    play = hosts.play({name: fresh(name) for name in ("m1", "w1", "w3")}, task_results=task_results)
     succession = Succession.of(point.nodes, play.infos, nodes or {"w2": "w3"}, "restore_nodes")
     return DataPlan.of(play, ChosenPoint(point, []), succession, {}), play
 

@@ -17,7 +17,7 @@ SAVED = {"w1": {"stored": [stored("q1")], "images": [IMAGE]}, "w2": {"stored": [
 
 
 def manifest(archived=None, fetched="abc", settings=None, **saved):
-    said = {
+    task_results = {
         "archived": {"m1": archived or ARCHIVE},
         "fetched": {"m1": {"checksum": fetched}},
         "saved": {**SAVED, **saved},
@@ -27,7 +27,7 @@ def manifest(archived=None, fetched="abc", settings=None, **saved):
         volumes={"w1": ["q1", "private"], "w2": ["q2"]},
         images={"w1": [ImageInfo("sha256:1", [], ["id-queue"])]},
         swarm_data_images=["all"],
-        said=said,
+        task_results=task_results,
     )
     return NewPoint(play, swarm_of(play).swarm, CREATED).manifest()
 

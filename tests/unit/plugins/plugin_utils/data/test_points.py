@@ -10,14 +10,16 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import points
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import Listed
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import ListedPoint
 
 START = datetime.datetime(2026, 1, 1, tzinfo=datetime.timezone.utc)
 NOW = (START + datetime.timedelta(days=4)).timestamp()
 
 
 def point(hours, cluster="blue", *, complete=True):
-    return Listed(f"{START + datetime.timedelta(hours=hours):%Y%m%dT%H%M%SZ}", cluster, complete, f"{cluster}{hours}")
+    return ListedPoint(
+        f"{START + datetime.timedelta(hours=hours):%Y%m%dT%H%M%SZ}", cluster, complete, f"{cluster}{hours}"
+    )
 
 
 def choose(wanted, *more, clusters=()):

@@ -164,8 +164,8 @@ def test_an_archive_that_fails_fails_the_dump(container):
 )
 def test_of_the_errors_of_busybox_tar_only_a_vanished_file_is_accepted(dash, messages, is_good):
     """The messages are those of archival/tar.c and libbb/recursive_action.c."""
-    said = "".join(f'echo "tar: {message}" >&2; ' for message in messages)
-    tar = f"tar() {{ case $1 in --*) echo BusyBox -X ;; *) {said} return 1 ;; esac; }}\n"
+    task_results = "".join(f'echo "tar: {message}" >&2; ' for message in messages)
+    tar = f"tar() {{ case $1 in --*) echo BusyBox -X ;; *) {task_results} return 1 ;; esac; }}\n"
     assert (dash.run(tar + assemble("sending") + "send_files $targets").returncode == 0) is is_good
 
 

@@ -54,6 +54,6 @@ def test_a_dump_is_restored_by_the_service_that_made_it(method, overrides, expec
 
 @pytest.mark.parametrize("result", [UNREACHABLE, {"skipped": True}, {"failed": True, "msg": "full"}, None])
 def test_a_host_with_work_and_no_result_is_a_failure(result):
-    play = data_play(said={"restored": {"w1": result} if result else {}})
+    play = data_play(task_results={"restored": {"w1": result} if result else {}})
     (failure,) = restoring.describe(play, "restored", {"w1": HostSteps()}, is_done=True).failures
     assert failure.startswith("w1: ")

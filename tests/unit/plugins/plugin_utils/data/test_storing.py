@@ -20,7 +20,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.data_snapshots 
     DataSnapshots,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Ledger, created_of, tags_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import Listed
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import ListedPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.pruning import SoundPoints
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import VOLUMES, Repository
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import copy_of, point_of
@@ -66,7 +66,7 @@ def test_retention_waits_until_a_skipped_point_can_be_read_again(tmp_path, monke
 @pytest.mark.parametrize("newest_lacks", ["data", "completeness"])
 def test_a_point_with_a_damaged_manifest_never_counts_as_the_last_copy(tmp_path, monkeypatch, newest_lacks):
     ids = [f"2026010{day}T000000Z" for day in (4, 3, 2, 1)]
-    listed = [Listed(each, "blue", True, f"manifest-{each}", "last1", "same", 1) for each in ids]
+    listed = [ListedPoint(each, "blue", True, f"manifest-{each}", "last1", "same", 1) for each in ids]
     newest, damaged, whole, oldest = listed
     if newest_lacks == "completeness":
         listed[0] = dataclasses.replace(newest, is_complete=False)

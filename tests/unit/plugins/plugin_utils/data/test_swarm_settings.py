@@ -13,10 +13,12 @@ from ansible_collections.quorate.swarm.tests.unit.data_swarms import data_play
 
 def selection(first, **by_host):
     """What the swarm selects, if the first host of the play selects C(first)."""
-    said = {host: encode(HostSettings.of(hosts.play({}, swarm_data_select=own))) for host, own in by_host.items()}
-    play = data_play(said={"settings": said}, swarm_data_select=first)
+    task_results = {
+        host: encode(HostSettings.of(hosts.play({}, swarm_data_select=own))) for host, own in by_host.items()
+    }
+    play = data_play(task_results={"settings": task_results}, swarm_data_select=first)
     own, conflicts = play_for(play, swarms_of(play.infos)[0])
-    return own.site.swarm_data_select, conflicts
+    return own.shared.swarm_data_select, conflicts
 
 
 def test_a_swarm_has_the_selection_of_its_own_hosts():

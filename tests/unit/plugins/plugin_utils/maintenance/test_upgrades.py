@@ -36,8 +36,8 @@ def upgrade(running: str = "28.1.0", *, reboot_required: bool = False, **changes
         "upgrades": ["docker.io", "libc6"],
         **changes,
     }
-    said = PartialHostInfo({"state": "manager", "packages": facts, "reboot_required": reboot_required})
-    return upgrade_of(decode(Node, {**node("m1"), "engine_version": running}), said, MaintainOptions(**options))
+    task_results = PartialHostInfo({"state": "manager", "packages": facts, "reboot_required": reboot_required})
+    return upgrade_of(decode(Node, {**node("m1"), "engine_version": running}), task_results, MaintainOptions(**options))
 
 
 @pytest.mark.parametrize(

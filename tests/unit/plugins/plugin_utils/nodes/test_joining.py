@@ -100,11 +100,13 @@ def test_a_fresh_worker_is_kept_out_unless_the_service_is_parked():
     def decide(**more):
         nodes = [*NODES[:3], node("w1", role="worker", state="down")]
         infos = swarm(database("node.hostname==w1", **more), WAITING, nodes, w1=info("w1", "inactive", volumes=[]))
-        said = {
+        task_results = {
             "managers": {"m1": bring_nodes_back.managers(play(infos, **defaults("bring_nodes_back"))).result_fields()},
             "back": {},
         }
-        return bring_nodes_back.workers(play(infos, said=said, **defaults("bring_nodes_back"))).result_fields()
+        return bring_nodes_back.workers(
+            play(infos, task_results=task_results, **defaults("bring_nodes_back"))
+        ).result_fields()
 
     assert "without the volume data" in decide()["kept_out"]["w1"]
     assert list(decide(labels={"quorate.swarm.parked": "{}"})["joining"]) == ["w1"]

@@ -14,7 +14,7 @@ PLAN = Plan(lines=["m1\nis down"], intent="Will restore m2.")
 
 
 def play(check=False, **options):
-    return Play(hosts=[], groups={}, options=options, said={}, variables={}, check=check)
+    return Play(hosts=[], groups={}, options=options, task_results={}, variables={}, check=check)
 
 
 @pytest.mark.parametrize(

@@ -53,8 +53,13 @@ def told(
 ) -> BackupReport:
     """The report, when the managers have said this about their backup, and the tasks of the copies that."""
     of_copies = {name: {"m2": {"results": copies}} if copies else {} for name in ("copies_taken", "copies_made")}
-    said = {"info": infos, "made": made, "handed_over": {"m1": {"results": handed}} if handed else {}, **of_copies}
-    return backup.report(dataclasses.replace(play_of(infos, **options), said=said))
+    task_results = {
+        "info": infos,
+        "made": made,
+        "handed_over": {"m1": {"results": handed}} if handed else {},
+        **of_copies,
+    }
+    return backup.report(dataclasses.replace(play_of(infos, **options), task_results=task_results))
 
 
 def drained(*names: str) -> list[dict[str, Any]]:
@@ -241,9 +246,9 @@ def test_the_manager_whose_stop_disturbs_least_is_stopped():
 
 
 def test_it_is_hot_where_every_stop_would_interrupt_an_application():
-    methods, said = auto(with_workloads(fleet(), [database()], running("db", "m1", "m2"), m3=["vpn"]))
+    methods, task_results = auto(with_workloads(fleet(), [database()], running("db", "m1", "m2"), m3=["vpn"]))
     assert methods == {"m2": "hot"}
-    assert "stopping m2 would interrupt db; stopping m3 would interrupt container vpn" in said
+    assert "stopping m2 would interrupt db; stopping m3 would interrupt container vpn" in task_results
 
 
 def test_the_only_manager_is_stopped_only_when_that_is_allowed_and_interrupts_nothing():

@@ -83,7 +83,7 @@ def test_nodes_get_what_they_lack() -> None:
         "m2: will be promoted, will get labels zone=b",
         "w1: will get labels disks=2",
     ]
-    done = play(infos, said={"plan": {"m1": answer.result_fields()}, "now": infos})
+    done = play(infos, task_results={"plan": {"m1": answer.result_fields()}, "now": infos})
     assert bootstrap.finish(done).result_fields() == {
         "host": "m1",
         "nodes": [
@@ -178,7 +178,7 @@ def test_it_refuses(infos: Infos, options: dict[str, Any], words: str) -> None:
 
 def test_no_swarm_is_created_beside_one_that_was_not_looked_for() -> None:
     everyone = play(fresh("m1", "m2"), **OPTIONS)
-    some = dataclasses.replace(everyone, hosts=["m2"], said={"info": fresh("m2")})
+    some = dataclasses.replace(everyone, hosts=["m2"], task_results={"info": fresh("m2")})
     with pytest.raises(Refused, match="the run leaves out m1, which may be in one"):
         bootstrap.plan(some)
 
@@ -186,9 +186,15 @@ def test_no_swarm_is_created_beside_one_that_was_not_looked_for() -> None:
 # -- what comes after --------------------------------------------------------------------------------------------
 
 
-def report(end: dict[str, Any], now: Infos, **said: dict[str, Any]) -> Plan:
-    results = {"plan": {"m1": {"wanted": dict.fromkeys(now)}}, "end": {"m1": end}, "now": now, "joined": {}, **said}
-    return bootstrap.report(play(now, said=results, **OPTIONS))
+def report(end: dict[str, Any], now: Infos, **task_results: dict[str, Any]) -> Plan:
+    results = {
+        "plan": {"m1": {"wanted": dict.fromkeys(now)}},
+        "end": {"m1": end},
+        "now": now,
+        "joined": {},
+        **task_results,
+    }
+    return bootstrap.report(play(now, task_results=results, **OPTIONS))
 
 
 def test_the_layout_is_judged() -> None:

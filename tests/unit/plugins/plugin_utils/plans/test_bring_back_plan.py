@@ -30,8 +30,10 @@ def entry(word: str, **changes: Any) -> dict[str, Any]:
     return {**asdict(Entry(f"{kind}s", name)), **facts, **changes}
 
 
-def said(name: str, answer: dict[str, Any]) -> Any:
-    return play(fleet(), said={"plan": {"m1": {"host": "m2"}}, name: {"m2": {"resumed_nodes": [], **answer}}}, **WORDS)
+def task_results(name: str, answer: dict[str, Any]) -> Any:
+    return play(
+        fleet(), task_results={"plan": {"m1": {"host": "m2"}}, name: {"m2": {"resumed_nodes": [], **answer}}}, **WORDS
+    )
 
 
 def test_one_manager_of_one_swarm_does_it() -> None:
@@ -60,7 +62,7 @@ def test_one_manager_of_one_swarm_does_it() -> None:
 
 def test_what_would_be_created_is_told_with_its_time() -> None:
     objects = [entry("secret/password", asked_for=False), entry("service/shop_web", was_removed=False)]
-    found = bring_back.ask(said("found", {"objects": objects}))
+    found = bring_back.ask(task_results("found", {"objects": objects}))
     assert found.lines == [
         "secret password: removed at 2026-01-31 02:03:04 UTC or later; a service needs it",
         "service shop_web: last changed at 2026-01-31 02:03:04 UTC",
@@ -71,20 +73,22 @@ def test_what_would_be_created_is_told_with_its_time() -> None:
 
 def test_what_a_service_was_is_given_back_to_it() -> None:
     changed = entry("service/web", exists=True, was_removed=False, differences=["TaskTemplate.ContainerSpec.Env"])
-    found = bring_back.ask(said("found", {"objects": [changed]}))
+    found = bring_back.ask(task_results("found", {"objects": [changed]}))
     assert found.lines == [
         "service web: differs from its version of 2026-01-31 02:03:04 UTC in TaskTemplate.ContainerSpec.Env"
     ]
     assert found.intent == "Will revert to the version in the archive: service web."
     done = {**changed, "created": True, "differences": []}
-    told = bring_back.report(said("made", {"objects": [done, changed], "failed": True, "msg": "It broke."})).lines
+    told = bring_back.report(
+        task_results("made", {"objects": [done, changed], "failed": True, "msg": "It broke."})
+    ).lines
     assert told == ["service web: reverted to the archived version", "service web: NOT REVERTED"]
 
 
 def test_nothing_is_done_where_nothing_is_missing_or_it_cannot_be_found() -> None:
-    nothing = bring_back.ask(said("found", {"objects": []}))
+    nothing = bring_back.ask(task_results("found", {"objects": []}))
     assert (nothing.result_fields(), nothing.intent) == ({"missing": False, "restore_data": False}, "")
-    failed = bring_back.ask(said("found", {"failed": True, "msg": "No such name."}))
+    failed = bring_back.ask(task_results("found", {"failed": True, "msg": "No such name."}))
     assert (failed.failures, failed.intent) == (["No such name."], "")
 
 
@@ -94,7 +98,7 @@ def test_what_was_created_is_told_also_after_a_failure() -> None:
         entry("service/b", created=True, differences=["Mode"]),
         entry("service/c"),
     ]
-    found = bring_back.report(said("made", {"objects": objects, "failed": True, "msg": "It broke."}))
+    found = bring_back.report(task_results("made", {"objects": objects, "failed": True, "msg": "It broke."}))
     assert found.lines == [
         "secret a: created as it was",
         "service b: created but differs in Mode",
@@ -105,10 +109,10 @@ def test_what_was_created_is_told_also_after_a_failure() -> None:
 
 def test_an_archive_that_could_not_be_fetched_is_the_reason_of_the_failure():
     results = {"plan": {"m1": {"host": "m2"}}, "archive_taken": {"m2": {"failed": True, "msg": "No archive."}}}
-    assert bring_back.ask(play(fleet(), said=results, swarm_archive="latest")).failures == ["No archive."]
+    assert bring_back.ask(play(fleet(), task_results=results, swarm_archive="latest")).failures == ["No archive."]
 
 
 @pytest.mark.parametrize(("reason", "failures"), [("restoring", 1), ("removed_separately", 0)])
 def test_a_service_that_stays_stopped_fails_a_run_with_nothing_to_do(reason: str, failures: int) -> None:
     left_out = [{"kind": "services", "name": "shop_db", "reason": reason}]
-    assert len(bring_back.ask(said("found", {"objects": [], "left_out": left_out})).failures) == failures
+    assert len(bring_back.ask(task_results("found", {"objects": [], "left_out": left_out})).failures) == failures

@@ -30,8 +30,8 @@ def leader(nodes: list[Json], **changes: Any) -> Json:
     return info("m1", nodes=nodes, managers=members, **changes)
 
 
-def play(infos: Json, said: Json | None = None, **options: Any) -> Play:
-    return hosts.play(infos, said=said, **{**hosts.defaults("bring_nodes_back"), **options})
+def play(infos: Json, task_results: Json | None = None, **options: Any) -> Play:
+    return hosts.play(infos, task_results=task_results, **{**hosts.defaults("bring_nodes_back"), **options})
 
 
 def joining(infos: Json, **options: Any) -> Json:
@@ -105,8 +105,8 @@ def test_workers_that_come_back_are_waited_for_and_the_others_join() -> None:
     managers = module.managers(play(infos))
     assert module.wait(play(infos)).awaited == ["id-w1", "id-w2"]
     back = [{**entry, "state": "ready"} if entry["id"] == "id-w1" else entry for entry in away]
-    said = {"managers": {"m1": {"steps": {}, **managers.result_fields()}}, "back": {"m1": {"nodes": back}}}
-    found = module.workers(play(infos, said)).joining
+    task_results = {"managers": {"m1": {"steps": {}, **managers.result_fields()}}, "back": {"m1": {"nodes": back}}}
+    found = module.workers(play(infos, task_results)).joining
     assert {host: step.rejoin for host, step in found.items()} == {"w2": True, "w4": True, "w5": False}
 
 
@@ -131,11 +131,11 @@ def test_a_leader_that_takes_a_reachable_manager_for_down_steps_down() -> None:
     managers = module.managers(play(infos))
     waiting = module.wait(play(infos)).result_fields()
     assert (waiting["awaited"], waiting["seconds"]) == (["id-m2"], 20)
-    said = {"managers": {"m1": {"steps": {}, **managers.result_fields()}}, "back": {"m1": {"nodes": nodes}}}
-    found = module.workers(play(infos, said)).result_fields()
+    task_results = {"managers": {"m1": {"steps": {}, **managers.result_fields()}}, "back": {"m1": {"nodes": nodes}}}
+    found = module.workers(play(infos, task_results)).result_fields()
     assert (found["leader"], found["steps_down_on"]) == ("id-m1", "m2")
-    said["back"] = {"m1": {"nodes": [{**entry, "state": "ready"} for entry in nodes]}}
-    assert module.workers(play(infos, said)).steps_down_on == ""
+    task_results["back"] = {"m1": {"nodes": [{**entry, "state": "ready"} for entry in nodes]}}
+    assert module.workers(play(infos, task_results)).steps_down_on == ""
 
 
 # -- what only sleeps ----------------------------------------------------------------------------------------------
@@ -194,10 +194,12 @@ def test_nobody_waits_for_dead_managers_or_for_nodes_that_trust_another_root_ca(
 
 
 def test_the_timeline_has_the_wait_as_a_phase_of_its_own() -> None:
-    infos, said = {"m1": leader([node("m1")])}, {"back": {}}
+    infos, task_results = {"m1": leader([node("m1")])}, {"back": {}}
     for now, phase in ((100, "wake"), (102, "managers"), (110, "wait"), (135, "workers")):
-        said[phase] = {"m1": {**getattr(module, phase)(play(infos, said)).result_fields(), "decided_at": now}}
-    assert [(phase.title, phase.began) for phase in rejoin_phases(play(infos, said))] == [
+        task_results[phase] = {
+            "m1": {**getattr(module, phase)(play(infos, task_results)).result_fields(), "decided_at": now}
+        }
+    assert [(phase.title, phase.began) for phase in rejoin_phases(play(infos, task_results))] == [
         ("start and unlock nodes", 100),
         ("join managers", 102),
         ("wait for nodes to reconnect", 110),
@@ -265,9 +267,9 @@ def outcome(infos: Json, nodes: list[Json], joined: Json | None = None, before=N
         "joining": {host: {} for host in joined or ()},
         "kept_out": {"m8": "it is kept out"},
     }
-    said = {"managers": {"m1": decided}, "joined": {"m1": UNREACHABLE, **(joined or {})}}
+    task_results = {"managers": {"m1": decided}, "joined": {"m1": UNREACHABLE, **(joined or {})}}
     return report_rejoins(
-        play(infos, {**said, "after": {"m1": swarm}}), Baseline.from_variable(before or {}), lost
+        play(infos, {**task_results, "after": {"m1": swarm}}), Baseline.from_variable(before or {}), lost
     ).failures
 
 
@@ -283,8 +285,8 @@ def test_managers_that_are_not_back_are_named_with_the_reason() -> None:
     }
     joined = {"m2": {"node_id": "id-new"}, "m4": {"failed": True, "msg": "Could not join: no answer."}}
     nodes = [node("m1"), node("new", host="m2"), node("m5", role="worker")]
-    (said,) = outcome(infos, nodes, joined)
-    assert said.startswith(
+    (task_results,) = outcome(infos, nodes, joined)
+    assert task_results.startswith(
         "The swarm works, but not all of its managers are back: m3: the host cannot be reached; "
         "m4: Could not join: no answer; m5: its node is not in the quorum (worker, ready); m6: it is in another "
         "swarm; m8: it is kept out. "
@@ -386,7 +388,9 @@ def test_a_join_announces_stopping_tasks_only_on_a_host_that_is_in_a_swarm(state
 
 
 def test_only_phases_with_work_are_named_in_the_timeline() -> None:
-    infos, said = {"m1": leader(ALONE[:2]), "m2": info("m2", "inactive")}, {"back": {}}
+    infos, task_results = {"m1": leader(ALONE[:2]), "m2": info("m2", "inactive")}, {"back": {}}
     for phase in ("wake", "managers", "wait", "workers"):
-        said[phase] = {"m1": {**getattr(module, phase)(play(infos, said)).result_fields(), "decided_at": 100}}
-    assert [phase.title for phase in rejoin_phases(play(infos, said)) if not phase.is_idle] == ["join managers"]
+        task_results[phase] = {
+            "m1": {**getattr(module, phase)(play(infos, task_results)).result_fields(), "decided_at": 100}
+        }
+    assert [phase.title for phase in rejoin_phases(play(infos, task_results)) if not phase.is_idle] == ["join managers"]

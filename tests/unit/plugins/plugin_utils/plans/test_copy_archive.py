@@ -22,8 +22,12 @@ def test_the_newest_archive_is_copied_to_all_places() -> None:
     assert answer.steps == {"m1": "/srv/a"}
     assert answer.lines == ["Will copy /srv/a from m1 to /copies on the controller and /more on m1"]
     made = {"m1": {"results": [{}, {"unreachable": True, "msg": "timed out"}]}}
-    said: dict[str, Any] = {**asked.said, "copies_taken": {"m1": {"results": [{}, {}]}}, "copies_made": made}
-    report = copy_archive.report(dataclasses.replace(asked, said=said))
+    task_results: dict[str, Any] = {
+        **asked.task_results,
+        "copies_taken": {"m1": {"results": [{}, {}]}},
+        "copies_made": made,
+    }
+    report = copy_archive.report(dataclasses.replace(asked, task_results=task_results))
     assert report.lines == ["copied to /copies on the controller"]
     assert [(copy.to, copy.path) for copy in report.steps["m1"]] == [
         ("controller", "/copies/a"),
@@ -34,8 +38,10 @@ def test_the_newest_archive_is_copied_to_all_places() -> None:
 
 def test_the_report_names_the_series_that_were_left_alone() -> None:
     made = {"m1": {"results": [{"other_series": {}}, {"other_series": {"daily30": 30, "unrecorded": 2}}]}}
-    said = {"copies_taken": {"m1": {"results": [{}, {}]}}, "copies_made": made}
-    *dummy, note, remedy = copy_archive.report(play({"m1": GOOD}, said=said, swarm_copies=["/a", "/b"])).lines
+    task_results = {"copies_taken": {"m1": {"results": [{}, {}]}}, "copies_made": made}
+    *dummy, note, remedy = copy_archive.report(
+        play({"m1": GOOD}, task_results=task_results, swarm_copies=["/a", "/b"])
+    ).lines
     assert note.startswith("/b on the controller: ") and "daily30: 30, unrecorded: 2" in note
     assert "-e swarm_prune_all_series=true" in remedy
 

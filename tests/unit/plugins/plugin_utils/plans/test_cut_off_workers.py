@@ -15,9 +15,9 @@ THROUGH = {"host": "m1", "cluster_id": "blue", "address": "10.0.0.11:2377"}
 
 def failures(restart, nodes=tuple(NODES)):
     infos = fleet(w1=info("w1", "worker"))
-    said = {"managers": {"m1": {"through": THROUGH}}, "after": {"m1": info("m1", nodes=list(nodes))}}
-    said["reconnected"] = {"m1": {"results": [{"item": "w1", **restart}]}}
-    played = play(infos, said=said, **defaults("bring_nodes_back"))
+    task_results = {"managers": {"m1": {"through": THROUGH}}, "after": {"m1": info("m1", nodes=list(nodes))}}
+    task_results["reconnected"] = {"m1": {"results": [{"item": "w1", **restart}]}}
+    played = play(infos, task_results=task_results, **defaults("bring_nodes_back"))
     played.register("workers", {"m1": bring_nodes_back.workers(played).result_fields()})
     return bring_nodes_back.report(played).failures
 

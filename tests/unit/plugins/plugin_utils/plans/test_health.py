@@ -114,7 +114,9 @@ def healthy() -> Infos:
     return {name: info(name, [*map(node, HOSTS), node("w1", manager=False)]) for name in HOSTS}
 
 
-def played(infos: Infos, *, expected: dict[str, str] | None = None, said: Infos | None = None, **options: Any) -> Play:
+def played(
+    infos: Infos, *, expected: dict[str, str] | None = None, task_results: Infos | None = None, **options: Any
+) -> Play:
     """A play in which the hosts have said this, with these options, and addresses of the inventory."""
     for seen in infos.values():
         if seen.get("state") == "manager":
@@ -123,8 +125,8 @@ def played(infos: Infos, *, expected: dict[str, str] | None = None, said: Infos 
         host: {"ansible_host": f"192.0.2.{host[1:]}", "swarm_advertise_address": (expected or {}).get(host, "")}
         for host in infos
     }
-    said = {"plan": {"m1": {"again": []}}, **(said or {})}
-    made = play(infos, variables=variables, said=said, **{**defaults("health"), **options})
+    task_results = {"plan": {"m1": {"again": []}}, **(task_results or {})}
+    made = play(infos, variables=variables, task_results=task_results, **{**defaults("health"), **options})
     return dataclasses.replace(made, now=NOW)
 
 
@@ -132,7 +134,7 @@ def judge(infos: Infos, **options: Any) -> dict[str, Any]:
     """The verdict, what the report says of it, and why the managers would be asked again."""
     played_out = played(infos, **options)
     result: Any = health.judge(played_out).result_fields()
-    told = health.report(played(infos, **{**options, "said": {"result": {"m1": result}}}))
+    told = health.report(played(infos, **{**options, "task_results": {"result": {"m1": result}}}))
     doubts = [doubt for line in health.plan(played_out).lines for doubt in line.partition(": ")[2].split("; ")]
     return {**result, "lines": told.lines, "failures": told.failures, "unsettled": doubts}
 
@@ -213,7 +215,7 @@ def kept(*known: str, current: str) -> dict[str, Any]:
         "unlock_key_fingerprint": current,
         "escrow": [{"fingerprint": name, "created": "2026-01-01T00:00:00Z"} for name in known],
     }
-    return {"swarm_escrow_file": "/e", "said": {"key": {"m1": answer}}}
+    return {"swarm_escrow_file": "/e", "task_results": {"key": {"m1": answer}}}
 
 
 def test_a_healthy_swarm_has_no_finding() -> None:
@@ -368,19 +370,19 @@ FINDINGS: dict[str, tuple[Infos, dict[str, Any], list[tuple[str, str, str]]]] = 
     ),
     "key unchecked": (
         cluster(**AUTOLOCK),
-        {"swarm_escrow_file": "/e", "said": {"key": {"m1": {"msg": "no vault secret", "escrow": []}}}},
+        {"swarm_escrow_file": "/e", "task_results": {"key": {"m1": {"msg": "no vault secret", "escrow": []}}}},
         [("unlock_key_unchecked", "warning", "blue")],
     ),
     "no backup": (
         healthy(),
-        {"backup_hours": 24, "said": found(archive("2026-01-30T23:00:00Z", good=False))},
+        {"backup_hours": 24, "task_results": found(archive("2026-01-30T23:00:00Z", good=False))},
         [("backup_missing", "error", "blue")],
     ),
     "old backup": (
         healthy(),
         {
             "backup_hours": 24,
-            "said": found(archive("2026-01-29T23:59:59Z"), archive("2026-01-30T23:00:00Z", good=False)),
+            "task_results": found(archive("2026-01-29T23:59:59Z"), archive("2026-01-30T23:00:00Z", good=False)),
         },
         [("backup_old", "warning", "blue")],
     ),
@@ -388,13 +390,13 @@ FINDINGS: dict[str, tuple[Infos, dict[str, Any], list[tuple[str, str, str]]]] = 
         healthy(),
         {
             "backup_hours": 24,
-            "said": found(archive("2031-01-01T00:00:00Z"), archive("2026-01-29T23:59:59Z")),
+            "task_results": found(archive("2031-01-01T00:00:00Z"), archive("2026-01-29T23:59:59Z")),
         },
         [("backup_from_future", "warning", "blue"), ("backup_old", "warning", "blue")],
     ),
     "nothing but backups of a clock that was ahead": (
         healthy(),
-        {"backup_hours": 24, "said": found(archive("2031-01-01T00:00:00Z"))},
+        {"backup_hours": 24, "task_results": found(archive("2031-01-01T00:00:00Z"))},
         [("backup_from_future", "warning", "blue")],
     ),
     "service below replicas": (services(service(1)), {}, [("service_below_replicas", "warning", "web")]),
@@ -529,8 +531,8 @@ RIGHT: dict[str, tuple[Infos, dict[str, Any]]] = {
     "disk": (changed("m2", "state_directory", free=1 << 30), {}),
     "snapshot": (changed("m2", "state_directory", snapshot_size=256 << 20), {}),
     "key in escrow": (cluster(**AUTOLOCK), kept("uk1:b", "uk1:a", current="uk1:a")),
-    "backup": (healthy(), {"backup_hours": 24, "said": found(archive("2026-01-30T00:00:00Z"))}),
-    "backups do not matter": (healthy(), {"said": found()}),
+    "backup": (healthy(), {"backup_hours": 24, "task_results": found(archive("2026-01-30T00:00:00Z"))}),
+    "backups do not matter": (healthy(), {"task_results": found()}),
     "jobs": (services(service(0, mode="replicated_job")), {}),
     "scaled to nothing": (services(service(0, desired=0)), {}),
     "expectation": (healthy(), {"swarm_expect": [{"query": "length(services)", "is": 1}]}),
@@ -596,7 +598,7 @@ def test_what_counts_is_the_last_answer_of_those_that_are_asked_again() -> None:
     assert (asked["again"], asked["more"], set(asked["escrow"])) == (["m1", "m2", "m3"], True, {"m1", "m2", "m3"})
     assert asked["awaited"] == ["id-m1", "id-m2", "id-m3"]
     later = {"plan": {"m1": asked}, "again": {host: seen.raw for host, seen in played(healthy()).infos.items()}}
-    assert named(judge(infos, said=later)) == []
+    assert named(judge(infos, task_results=later)) == []
     assert health.plan(played(healthy())).result_fields() == {
         "pause": 0,
         "settle_timeout": 0,
@@ -675,7 +677,7 @@ def test_it_fails_by_severity(fail_on: str, errors: bool, warnings: bool) -> Non
 
 def test_the_numbers_are_those_of_the_facts() -> None:
     infos = unreachable("m3", m3=away("m3", "daemon_down"))
-    (swarm,) = judge(infos, said=found(archive("2026-01-30T00:00:00Z")))["swarms"]
+    (swarm,) = judge(infos, task_results=found(archive("2026-01-30T00:00:00Z")))["swarms"]
     assert (swarm["host"], swarm["services"]) == ("m1", [service(2)])
     assert [entry["state"] for entry in swarm["nodes"]] == ["ready", "ready", "down", "ready"]
     assert swarm["newest_archive"] == {"path": "/b/2026-01-30T00:00:00Z", "size": 9, "created": "2026-01-30T00:00:00Z"}
@@ -739,7 +741,7 @@ def remedied(
         "members": [member("m1"), *members],
         "nodes": nodes,
     }
-    given = played(healthy(), remedy=how, said={"result": {"m1": {"swarms": [swarm]}}}, **options)
+    given = played(healthy(), remedy=how, task_results={"result": {"m1": {"swarms": [swarm]}}}, **options)
     return health.remedy(given)
 
 
@@ -805,7 +807,7 @@ def test_a_ready_worker_of_the_same_zone_takes_the_place_and_only_one() -> None:
 def test_check_mode_tells_what_would_be_done_and_does_nothing() -> None:
     lost: Any = judge(unreachable("m3", m3=away("m3", "daemon_down")))
     answer = health.remedy(
-        dataclasses.replace(played(healthy(), remedy="restart", said={"result": {"m1": lost}}), check=True)
+        dataclasses.replace(played(healthy(), remedy="restart", task_results={"result": {"m1": lost}}), check=True)
     )
     assert (answer.steps, answer.intent) == ({}, "m3 will be restarted.")
 
@@ -833,12 +835,15 @@ def test_a_step_enables_only_the_tasks_of_its_remedy(how, state, command, action
 def test_a_manager_that_came_back_after_planning_is_left_alone():
     steps = remedied("reboot", member("m2", reachable=False), member("m3", reachable=False)).steps
     managers = [{"id": "id-m2", "reachability": "reachable"}, {"id": "id-m3", "reachability": "unreachable"}]
-    said = {"remedy": {"m1": {"steps": encode(steps)}}, "now": {"m1": {"state": "manager", "managers": managers}}}
-    assert health.delegated_recheck(played(only("m1"), said=said)).pending == ["id-m3"]
+    task_results = {
+        "remedy": {"m1": {"steps": encode(steps)}},
+        "now": {"m1": {"state": "manager", "managers": managers}},
+    }
+    assert health.delegated_recheck(played(only("m1"), task_results=task_results)).pending == ["id-m3"]
 
 
 def test_a_good_archive_without_a_manifest_counts_for_no_swarm():
-    verdict = judge(healthy(), backup_hours=24, said=found(archive("hand-made", manifest=None)))
+    verdict = judge(healthy(), backup_hours=24, task_results=found(archive("hand-made", manifest=None)))
     assert named(verdict) == [("backup_missing", "error", "blue")]
 
 
@@ -848,7 +853,7 @@ def test_tells_how_far_a_restore_can_go_back() -> None:
     archives = [archive(created) for created in made]
     for known, since in zip(archives, made.values()):
         known["manifest"]["raft"] = {"since": f"2026-01-30T{since}:00Z"}
-    verdict = judge(healthy(), said=found(*archives))
+    verdict = judge(healthy(), task_results=found(*archives))
     assert verdict["swarms"][0]["reaches_back_to"] == "2026-01-30T18:00:00Z"
     assert "any point in time from 2026-01-30T18:00:00Z to 2026-01-30T23:00:00Z" in verdict["lines"][1]
 
@@ -859,7 +864,7 @@ LIVE_RESTORE = [{"kind": "configuration", "message": "live-restore is enabled", 
 
 
 def remedy_for(infos: Infos, how: str, **options: Any) -> Plan:
-    return health.remedy(played(infos, remedy=how, said={"result": {"m1": judge(infos)}}, **options))
+    return health.remedy(played(infos, remedy=how, task_results={"result": {"m1": judge(infos)}}, **options))
 
 
 def with_database(infos: Infos, *, constraints: Sequence[str] = (), labels: Any = None) -> Infos:
@@ -971,6 +976,8 @@ def test_the_settle_timeout_limits_the_second_look(seconds, waits):
 
 
 def test_the_statistic_counts_nodes_and_services():
-    (swarm,) = encode(health.report(played(healthy(), said={"result": {"m1": judge(healthy())}})).stats)["swarms"]
+    (swarm,) = encode(health.report(played(healthy(), task_results={"result": {"m1": judge(healthy())}})).stats)[
+        "swarms"
+    ]
     assert (swarm["nodes"], swarm["services"], swarm["services_below"]) == ({"ready": 4}, 1, 0)
     assert swarm["hosts"] == ["m1", "m2", "m3"]

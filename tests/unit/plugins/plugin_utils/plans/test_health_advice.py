@@ -78,9 +78,11 @@ def test_a_host_that_does_not_answer_is_not_sent_to_a_rejoin() -> None:
 def test_a_restore_is_given_the_archive_and_the_host_that_has_it() -> None:
     """On its own, 'latest' looks on the controller."""
     hopeless = diagnosis("m1", "key", refusal="its key is gone", obstacle="state", log_end=None)
-    said = {**diagnosed(m1=hopeless), **found(archive("2026-01-30T00:00:00Z"))}
+    task_results = {**diagnosed(m1=hopeless), **found(archive("2026-01-30T00:00:00Z"))}
     for archives_on, source in (("", "m1"), ("vault", "vault")):
-        remedy = by_id(lone("error"), said=said, archives_on=archives_on)["engine_cannot_start"]["remedy"]
+        remedy = by_id(lone("error"), task_results=task_results, archives_on=archives_on)["engine_cannot_start"][
+            "remedy"
+        ]
         given = commands(remedy)["restore"]
         assert (given["swarm_archive"], given["swarm_archive_on"]) == ("/b/2026-01-30T00:00:00Z", source)
 
@@ -91,7 +93,7 @@ def former(created: str = "2026-01-20T00:00:00Z", *, hostname: str = "m1", **mor
 
 
 def replaced(*archives: dict[str, Any]) -> dict[str, str] | None:
-    return by_id(cluster(created="2026-01-25T00:00:00.5Z"), said=found(*archives)).get("swarm_replaced")
+    return by_id(cluster(created="2026-01-25T00:00:00.5Z"), task_results=found(*archives)).get("swarm_replaced")
 
 
 def test_an_archive_of_the_swarm_that_a_host_was_in_before_is_named() -> None:

@@ -31,13 +31,13 @@ def judged(*points, verified=(), status=None, hours=1, labels=None, volumes=(), 
     for host, info in infos.items():
         info["data"] = {"services": [described], "volumes": [{"name": "data"}, *volumes] if host == "m1" else []}
     status = status or encode(BackupStatus({"blue": SwarmBackups(list(points), list(verified))}))
-    said = {
+    task_results = {
         "result": {"m1": {"swarms": [{**HEALTHY, "findings": list(earlier)}], "metrics": [{"file": "earlier"}]}},
         "holdings": infos,
         "backups": {"m1": status},
     }
     now = moment("2026-01-31T02:00:05Z") + hours * 3600
-    return health.judge_data(dataclasses.replace(play(infos, said=said, **options), now=now))
+    return health.judge_data(dataclasses.replace(play(infos, task_results=task_results, **options), now=now))
 
 
 def findings(result):
@@ -49,7 +49,7 @@ def verification(result, node="id-m1", time="2026-01-31T02:30:00Z"):
 
 
 def page_rows(result):
-    page = report.plan(play({"m1": {}}, said={"health_result": {"m1": encode(result)}})).page
+    page = report.plan(play({"m1": {}}, task_results={"health_result": {"m1": encode(result)}})).page
     (section,) = (each for each in page.cards[0].sections if each.title == "Application data")
     return [[cell.text for cell in row] for row in section.tables[0].rows]
 
@@ -61,7 +61,7 @@ def test_a_recent_backup_is_shown_everywhere():
         f"2026-01-31T02:30:00Z (restored, not checked; point {POINT})",
     )
     assert (findings(result), result.worst) == ([], None)
-    lines = health.report(play({"m1": {}}, said={"result": {"m1": encode(result)}})).lines
+    lines = health.report(play({"m1": {}}, task_results={"result": {"m1": encode(result)}})).lines
     assert lines[1] == f"  volume data on m1: last backup {backup}, last verification {verified}"
     assert page_rows(result) == [["m1", "data", "db", backup, verified, ""]]
     labels = 'cluster_id="blue",node_id="id-m1",hostname="m1",kind="volume",source="data"'

@@ -56,7 +56,9 @@ def lone(state: str, **more: Any) -> Infos:
 
 def findings(infos: Infos, **diagnoses: dict[str, Any]) -> dict[str, dict[str, str]]:
     return {
-        each["id"]: each for swarm in judge(infos, said=diagnosed(**diagnoses))["swarms"] for each in swarm["findings"]
+        each["id"]: each
+        for swarm in judge(infos, task_results=diagnosed(**diagnoses))["swarms"]
+        for each in swarm["findings"]
     }
 
 
@@ -130,7 +132,7 @@ def without_certificate(state: str = "daemon_down") -> Infos:
 
 
 def test_a_manager_without_its_certificate_is_found_with_its_swarm() -> None:
-    verdict = judge(without_certificate(), said=diagnosed(m1=diagnosis("m1", "certificate", start_hazard=WIPE)))
+    verdict = judge(without_certificate(), task_results=diagnosed(m1=diagnosis("m1", "certificate", start_hazard=WIPE)))
     assert verdict["others"] == []
     assert named(verdict) == [
         ("start_would_lose_data", "error", "m1"),
@@ -142,7 +144,7 @@ def test_a_manager_without_its_certificate_is_found_with_its_swarm() -> None:
 
 def test_a_locked_manager_without_its_certificate_is_still_explained() -> None:
     sealed = diagnosis("m1", "certificate", start_hazard=WIPE, cluster_id="", obstacle="unlock_key", refusal="no key")
-    (failure,) = judge(without_certificate(), said=diagnosed(m1=sealed))["failures"]
+    (failure,) = judge(without_certificate(), task_results=diagnosed(m1=sealed))["failures"]
     assert (WIPE in failure, "swarm_unlock_keys" in failure) == (True, True)
 
 
@@ -183,8 +185,8 @@ def test_managers_behind_a_closed_port_need_no_recovery() -> None:
 def test_health_remedy_starts_no_engine_that_would_lose_data(how: str) -> None:
     """Not even if the site has accepted the findings."""
     infos = unreachable("m3", m3=away("m3", "daemon_down"))
-    said = diagnosed(m3=diagnosis("m3", "certificate", start_hazard=WIPE))
+    task_results = diagnosed(m3=diagnosis("m3", "certificate", start_hazard=WIPE))
     options = {"remedy": how, "swarm_accepted_findings": ["start_would_lose_data", "engine_cannot_start"]}
-    said["result"] = {"m1": health.judge(played(infos, said=said, **options)).result_fields()}
-    planned = health.remedy(played(infos, said=said, **options))
+    task_results["result"] = {"m1": health.judge(played(infos, task_results=task_results, **options)).result_fields()}
+    planned = health.remedy(played(infos, task_results=task_results, **options))
     assert (planned.steps, WIPE in planned.lines[0]) == ({}, True)

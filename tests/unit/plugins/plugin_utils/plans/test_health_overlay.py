@@ -213,8 +213,8 @@ def test_health_asks_again_before_it_reports_a_name() -> None:
     app(infos, "m2")["names"] = []
     asked = health.plan(played(infos)).result_fields()
     for second, expected in ((infos, ["service_name_unresolved"]), (converged(), [])):
-        said = {"plan": {"m1": asked}, "again": {host: seen.raw for host, seen in played(second).infos.items()}}
-        assert [finding[0] for finding in named(judge(infos, said=said))] == expected
+        task_results = {"plan": {"m1": asked}, "again": {host: seen.raw for host, seen in played(second).infos.items()}}
+        assert [finding[0] for finding in named(judge(infos, task_results=task_results))] == expected
 
 
 @pytest.mark.parametrize(("fact", "kind"), [("ipvs", "ipvs_missing"), ("firewall_rules", "firewall_rules_missing")])

@@ -101,8 +101,10 @@ def test_a_failure_counts_only_if_the_second_query_confirms_it(error: str, found
     asked = health.plan(played(infos)).result_fields()
     assert asked["again"] == [*HOSTS, "w1"]
     again = {host: seen.raw for host, seen in played(with_worker(m1=[probe("gossip", W1, error)])).infos.items()}
-    assert [finding[0] for finding in named(judge(infos, said={"plan": {"m1": asked}, "again": again}))] == found
-    assert named(judge(with_worker(), said={"plan": {"m1": asked}, "again": again})) == []
+    assert [
+        finding[0] for finding in named(judge(infos, task_results={"plan": {"m1": asked}, "again": again}))
+    ] == found
+    assert named(judge(with_worker(), task_results={"plan": {"m1": asked}, "again": again})) == []
 
 
 def test_an_accepted_port_costs_no_second_query() -> None:

@@ -61,7 +61,7 @@ def told(*events: dict[str, Any], **more: Any) -> dict[str, Any]:
 
 def report(answer: dict[str, Any], steps: dict[str, str] | None = None) -> Any:
     decided = {"steps": steps or {"m1": "blue"}, "unread": []}
-    return history.report(play(fleet(), said={"plan": {"m1": decided}, "log": {"m1": answer}}, **LIVE))
+    return history.report(play(fleet(), task_results={"plan": {"m1": decided}, "log": {"m1": answer}}, **LIVE))
 
 
 def test_each_changed_field_has_a_line() -> None:
@@ -118,7 +118,7 @@ def test_a_comparison_has_no_times() -> None:
     answer = told(changed, event("remove", "secrets", "password", time="", until=""))
     options = {**LIVE, "compared_with": "/srv/old.tar.gz"}
     plan = {"m1": {"steps": {"m1": "blue"}, "unread": []}}
-    lines = history.report(play(fleet(), said={"plan": plan, "log": {"m1": answer}}, **options)).lines
+    lines = history.report(play(fleet(), task_results={"plan": plan, "log": {"m1": answer}}, **options)).lines
     assert lines[0] == "swarm blue, compared with /srv/old.tar.gz, read on m1:"
     assert lines[1:] == [
         "what     kind     name",

@@ -48,14 +48,14 @@ def three(**changes: Any) -> dict[str, Any]:
     return swarm(*names, **changes)
 
 
-def play(*swarms: dict[str, Any], said: dict[str, Any] | None = None, **options: Any) -> Play:
+def play(*swarms: dict[str, Any], task_results: dict[str, Any] | None = None, **options: Any) -> Play:
     hosts = [member["host"] for found in swarms for member in found["members"] if member["host"]]
     result: dict[str, Any] = {host: {"swarms": list(swarms)} for host in hosts}
     return PartialPlay(
         hosts=hosts,
         groups={"all": hosts},
         options={**defaults("swarm"), **defaults("maintain"), "tasks": "/srv/patch.yml", **options},
-        said={"health_result": result, **(said or {})},
+        task_results={"health_result": result, **(task_results or {})},
         variables={host: {} for host in hosts},
         now=NOW,
     )
@@ -104,7 +104,7 @@ def test_what_was_begun_comes_first_and_what_is_done_is_not_done_again() -> None
 
 def plan_with(services, tasks, **options):
     infos = with_workloads({"m1": info("m1")}, services, tasks)
-    return maintain.plan(play(three(), said={"health_info": infos}, **options))
+    return maintain.plan(play(three(), task_results={"health_info": infos}, **options))
 
 
 def test_how_long_it_takes_is_said_beforehand():
@@ -182,7 +182,7 @@ def test_without_a_swarm_it_refuses() -> None:
     with pytest.raises(Refused, match="no swarm was found"):
         options = {**defaults("maintain"), "tasks": "/srv/patch.yml"}
         maintain.plan(
-            PartialPlay(hosts=["m1"], groups={}, options=options, said={"health_result": result}, variables={})
+            PartialPlay(hosts=["m1"], groups={}, options=options, task_results={"health_result": result}, variables={})
         )
 
 
@@ -259,8 +259,10 @@ def test_engines_are_upgraded_where_they_can_be() -> None:
     found = three()
     found["nodes"][0]["labels"] = BEGUN
     hosts = ("m1", "m2", "m3", "w1", "w2")
-    said = {host: packages(version="28.5.2" if host == "w1" else "28.6.0", held=host in ("m1", "m3")) for host in hosts}
-    answer = maintain.plan(play(found, said={"packages": said}, tasks="", engine_version="newest"))
+    task_results = {
+        host: packages(version="28.5.2" if host == "w1" else "28.6.0", held=host in ("m1", "m3")) for host in hosts
+    }
+    answer = maintain.plan(play(found, task_results={"packages": task_results}, tasks="", engine_version="newest"))
     assert order(answer) == [["m1"], ["m2"], ["w2"]]
     assert answer.lines[:2] == ["m2: Docker Engine 28.5.2 -> 28.6.0", "w2: Docker Engine 28.5.2 -> 28.6.0"]
     assert [text.partition(" on hold")[0] for text in answer.left_out] == [
@@ -286,9 +288,13 @@ def test_engines_are_upgraded_where_they_can_be() -> None:
     ],
 )
 def test_which_hosts_are_rebooted(options: dict[str, Any], reboot: str) -> None:
-    said = {"m2": packages(version="28.6.0", reboot=options.pop("wanted_before", False))}
+    task_results = {"m2": packages(version="28.6.0", reboot=options.pop("wanted_before", False))}
     answer = maintain.plan(
-        play(swarm(node("m1"), node("m2"), node("m3")), said={"packages": said}, **{"tasks": "", **options})
+        play(
+            swarm(node("m1"), node("m2"), node("m3")),
+            task_results={"packages": task_results},
+            **{"tasks": "", **options},
+        )
     )
     assert answer.nodes["m2"].reboot == reboot
 
@@ -296,8 +302,8 @@ def test_which_hosts_are_rebooted(options: dict[str, Any], reboot: str) -> None:
 def test_no_swarm_gets_a_defect_by_an_upgrade() -> None:
     found = three()
     found["profile"]["snapshot_size"] = 5 << 20
-    said = {host: packages(version="29.1.0") for host in ("m1", "m2", "m3", "w1", "w2")}
-    options: dict[str, Any] = {"said": {"packages": said}, "tasks": "", "engine_version": "29"}
+    task_results = {host: packages(version="29.1.0") for host in ("m1", "m2", "m3", "w1", "w2")}
+    options: dict[str, Any] = {"task_results": {"packages": task_results}, "tasks": "", "engine_version": "29"}
     answer = maintain.plan(play(found, **options))
     assert not answer.nodes
     assert "with engine 29.1.0, when another manager joins" in answer.left_out[0]
@@ -313,17 +319,21 @@ GOOD = {"changed": True}
 BAD = {"failed": True, "msg": "the disk is full"}
 
 
-def later(found: dict[str, Any], options=None, **said: dict[str, Any]) -> Play:
+def later(found: dict[str, Any], options=None, **task_results: dict[str, Any]) -> Play:
     """The play after its plan was made, in which hosts have said more."""
     begun = play(found)
     plan = {host: maintain.plan(begun).result_fields() for host in begun.hosts}
     names = ("begun", "ended", "given_up", "ansible_failed_result", "now", "rest")
-    more = {name: {host: said.get(name, {}).get(host, NO_ANSWER) for host in begun.hosts} for name in names}
-    return play(found, said={"plan": plan, "backup_result": said.get("backup_result", {}), **more}, **(options or {}))
+    more = {name: {host: task_results.get(name, {}).get(host, NO_ANSWER) for host in begun.hosts} for name in names}
+    return play(
+        found,
+        task_results={"plan": plan, "backup_result": task_results.get("backup_result", {}), **more},
+        **(options or {}),
+    )
 
 
 @pytest.mark.parametrize(
-    ("said", "goes_on"),
+    ("task_results", "goes_on"),
     [
         ({}, True),
         ({"begun": {"m2": GOOD}, "ended": {"m2": GOOD}}, True),
@@ -333,8 +343,8 @@ def later(found: dict[str, Any], options=None, **said: dict[str, Any]) -> Play:
         ({"backup_result": {"m1": {"swarms": [{"cluster_id": "blue", "good": False, "problem": "no space"}]}}}, False),
     ],
 )
-def test_after_a_failure_no_further_node_has_its_turn(said: dict[str, Any], goes_on: bool) -> None:
-    assert bool(maintain.proceed(later(three(), **said)).hosts) is goes_on
+def test_after_a_failure_no_further_node_has_its_turn(task_results: dict[str, Any], goes_on: bool) -> None:
+    assert bool(maintain.proceed(later(three(), **task_results)).hosts) is goes_on
 
 
 def test_no_node_begins_when_the_time_is_over() -> None:
@@ -351,28 +361,30 @@ def test_no_node_begins_when_the_time_is_over() -> None:
 ARCHIVE = {"cluster_id": "blue", "host": "m2", "archive": "/srv/a.tar.gz", "good": True, "problem": ""}
 
 
-def upgrading(**said: Any) -> Play:
+def upgrading(**task_results: Any) -> Play:
     """The play after the backup of a swarm whose engines are upgraded, in which hosts have said more."""
     known = {host: packages(version="28.6.0") for host in ("m1", "m2", "m3", "w1", "w2")}
-    begun = play(three(), said={"packages": known}, tasks="", engine_version="newest")
+    begun = play(three(), task_results={"packages": known}, tasks="", engine_version="newest")
     plan = {host: maintain.plan(begun).result_fields() for host in begun.hosts}
-    return play(three(), said={"plan": plan, "backup_result": {"m1": {"swarms": [ARCHIVE]}}, **said})
+    return play(three(), task_results={"plan": plan, "backup_result": {"m1": {"swarms": [ARCHIVE]}}, **task_results})
 
 
 @pytest.mark.parametrize(
-    ("said", "problem"),
+    ("task_results", "problem"),
     [
         ({"archives": [{"good": True, "problem": None}]}, ""),
         ({"archives": [{"good": False, "problem": "a service is missing"}]}, "a service is missing"),
         ({"failed": True, "msg": "no room"}, "no room"),
     ],
 )
-def test_the_new_engine_starts_the_archive_before_any_node_is_touched(said: dict[str, Any], problem: str) -> None:
+def test_the_new_engine_starts_the_archive_before_any_node_is_touched(
+    task_results: dict[str, Any], problem: str
+) -> None:
     rehearsal = encode(maintain.rehearse(upgrading()).steps)
     assert rehearsal == {
         "m2": {"cluster_id": "blue", "archive": "/srv/a.tar.gz", "packages": ["docker-ce-28.6.0-1.el9"]}
     }
-    later = upgrading(rehearsal={"m1": {"steps": rehearsal}}, rehearsed={"m2": said}, now={}, rest={})
+    later = upgrading(rehearsal={"m1": {"steps": rehearsal}}, rehearsed={"m2": task_results}, now={}, rest={})
     assert bool(maintain.proceed(later).hosts) is not bool(problem)
     assert [problem in failure for failure in maintain.report(later).failures] == [True] * bool(problem)
 
@@ -410,13 +422,13 @@ def test_the_report_says_how_each_node_is() -> None:
     done = {**node("m2"), "labels": {"quorate.swarm.maintained": "2027-01-15T08:00:00Z 48 patch.yml"}}
     out = {**node("m3"), "labels": BEGUN}
     drained = {"drained": {"interrupted": [{"name": "db", "seconds": 4.5}]}}
-    said: dict[str, Any] = {
+    task_results: dict[str, Any] = {
         "begun": {"m2": {**GOOD, **drained}, "m3": GOOD, "m1": BAD},
         "ended": {"m2": GOOD},
         "ansible_failed_result": {"m3": {"failed": True, "msg": "the kernel panics"}},
         "now": {"m1": {"state": "manager", "nodes": [node("m1"), done, out]}},
     }
-    answer = maintain.report(later(found, **said))
+    answer = maintain.report(later(found, **task_results))
     assert answer.lines == ["m2 was maintained in 48 s; no task of db ran for 4.5 s", "not started: w1, w2"]
     assert answer.result_fields() == {"rebalance": False}
     assert answer.failures == [

@@ -187,8 +187,8 @@ def test_a_manager_that_cannot_listen_rejoins_a_healthy_swarm() -> None:
 
 def test_managers_that_are_not_in_the_inventory() -> None:
     me = member("n1", raft=OLD["n1"], kind="temporary", nodes=NODES)
-    said = refused({"n1": me, "n2": {"unreachable": True}})
-    assert "n2 (10.0.0.22:2377, reachable), n3 (10.0.0.23:2377, reachable)" in said
+    task_results = refused({"n1": me, "n2": {"unreachable": True}})
+    assert "n2 (10.0.0.22:2377, reachable), n3 (10.0.0.23:2377, reachable)" in task_results
 
 
 def test_all_managers_were_renumbered() -> None:
@@ -278,7 +278,7 @@ def test_traces() -> None:
 
 def play(infos: Any, **options: Any) -> Play:
     moving = {host: {"host": host} for host in options.get("hosts", ())}
-    return hosts.play(infos, said={"moving": moving}, **{**hosts.defaults("move_manager"), **options})
+    return hosts.play(infos, task_results={"moving": moving}, **{**hosts.defaults("move_manager"), **options})
 
 
 def test_managers_at_foreign_addresses_are_found() -> None:

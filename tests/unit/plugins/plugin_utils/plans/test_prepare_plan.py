@@ -50,7 +50,7 @@ def test_data_backups_need_restic_on_every_node_and_on_the_controller(repository
 def test_every_host_that_is_not_ready_fails_the_run():
     old = {"failed": True, "module_stderr": "SyntaxError: future feature annotations is not defined"}
     report = prepare.report(
-        play(HOSTS, said={"installed": {"m1": old, "w1": {"unreachable": True, "msg": "no route"}}})
+        play(HOSTS, task_results={"installed": {"m1": old, "w1": {"unreachable": True, "msg": "no route"}}})
     )
     assert report.failures[0].startswith("m1: Python is too old")
     assert report.failures[1:] == ["w1: no route."]

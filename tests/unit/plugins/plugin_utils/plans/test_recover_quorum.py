@@ -56,7 +56,7 @@ def play(infos: Any, *lost: str, started: Json | None = None, **options: Any) ->
     }
     found = hosts.play(infos, variables=variables, **options)
     wake: Json = {"wake": {"m1": {"steps": {}, "decided_at": 1, "start": started or {}, "unlock": []}}}
-    return dataclasses.replace(found, said={**found.said, **wake}, now=1)
+    return dataclasses.replace(found, task_results={**found.task_results, **wake}, now=1)
 
 
 def plan(infos: Any, *lost: str) -> Plan:
@@ -149,11 +149,11 @@ def test_survivors_start_by_themselves_once_a_frozen_recovery_is_undone(limit: i
 def test_no_cluster_is_forced_while_another_survivor_runs(answer: Json) -> None:
     found = play({"m1": manager(1), "m2": manager(2), "m3": FRESH})
     decided = {"plan": {"m1": {"steps": {}, "stop": ["m2"]}}}
-    said: Json = {**found.said, **decided, "stopped": {"m2": {"changed": True}}}
-    assert module.stopped(dataclasses.replace(found, said=said)).lines == ["stopped: m2"]
+    task_results: Json = {**found.task_results, **decided, "stopped": {"m2": {"changed": True}}}
+    assert module.stopped(dataclasses.replace(found, task_results=task_results)).lines == ["stopped: m2"]
     with pytest.raises(Refused, match=f"m2 did not stop: {answer['msg']}"):
-        said["stopped"] = {"m2": answer}
-        module.stopped(dataclasses.replace(found, said=said))
+        task_results["stopped"] = {"m2": answer}
+        module.stopped(dataclasses.replace(found, task_results=task_results))
 
 
 @pytest.mark.parametrize(
@@ -195,9 +195,9 @@ def test_the_minority_of_a_partition_is_refused(state: str) -> None:
 
 
 def test_an_election_that_is_not_over_is_refused() -> None:
-    said = refused({"m1": manager(1, "unsettled"), "m2": UNREACHABLE, "m3": UNREACHABLE}, "m2", "m3")
-    assert "no surviving manager can be used" in said
-    assert "m1: its swarm gave no decisive answer" in said
+    task_results = refused({"m1": manager(1, "unsettled"), "m2": UNREACHABLE, "m3": UNREACHABLE}, "m2", "m3")
+    assert "no surviving manager can be used" in task_results
+    assert "m1: its swarm gave no decisive answer" in task_results
 
 
 def test_hosts_of_two_swarms_are_refused() -> None:
@@ -207,8 +207,8 @@ def test_hosts_of_two_swarms_are_refused() -> None:
 
 
 def test_hosts_of_no_swarm_are_refused() -> None:
-    said = refused({"m1": FRESH, "m2": UNREACHABLE})
-    assert "no host has usable swarm state: m1: it is in no swarm; m2: the host cannot be reached" in said
+    task_results = refused({"m1": FRESH, "m2": UNREACHABLE})
+    assert "no host has usable swarm state: m1: it is in no swarm; m2: the host cannot be reached" in task_results
 
 
 # -- what comes before ---------------------------------------------------------------------------------------------

@@ -215,12 +215,12 @@ def test_a_copied_state_directory_is_recognised_by_the_address(reachability: str
 # -- what comes after --------------------------------------------------------------------------------------------
 
 
-def after(nodes: list[dict[str, Any]], now: dict[str, Any], **said: dict[str, Any]) -> Any:
+def after(nodes: list[dict[str, Any]], now: dict[str, Any], **task_results: dict[str, Any]) -> Any:
     """The play when m3 has tried to join, and the managers have these nodes."""
     decided = {"through": {"host": "m1"}}
     end = info("m1", nodes=nodes, quorum=QUORUM)
-    results = {"plan": {"m1": decided}, "now": {"m1": end, "m3": now}, "end": {"m1": end}, "joined": {}, **said}
-    return play(fleet(), said=results, host="m3")
+    results = {"plan": {"m1": decided}, "now": {"m1": end, "m3": now}, "end": {"m1": end}, "joined": {}, **task_results}
+    return play(fleet(), task_results=results, host="m3")
 
 
 def test_a_host_that_has_joined_is_reported() -> None:

@@ -114,12 +114,12 @@ def test_it_refuses(infos: Infos, words: str) -> None:
 # -- what comes after --------------------------------------------------------------------------------------------
 
 
-def after(nodes: list[dict[str, Any]], now: dict[str, Any], **said: dict[str, Any]) -> Play:
+def after(nodes: list[dict[str, Any]], now: dict[str, Any], **task_results: dict[str, Any]) -> Play:
     """The play when m3 was told to leave, and the managers have these nodes."""
     decided = {"through": "m1", "host": "m3", "nodes": [M3]}
     end = info("m1", nodes=nodes, quorum=QUORUM)
-    results = {"plan": {"m1": decided}, "now": {"m3": now}, "end": {"m1": end}, "left": {}, **said}
-    return play(fleet(), said=results, node="m3", drain=True, force=False)
+    results = {"plan": {"m1": decided}, "now": {"m3": now}, "end": {"m1": end}, "left": {}, **task_results}
+    return play(fleet(), task_results=results, node="m3", drain=True, force=False)
 
 
 @pytest.mark.parametrize("now", [info("m3", "inactive"), UNREACHABLE])

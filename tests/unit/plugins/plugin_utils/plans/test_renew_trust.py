@@ -105,7 +105,7 @@ def test_every_node_has_to_be_there(infos: dict[str, Any], reason: str) -> None:
 
 
 def proven(now: dict[str, Any], **made: Any) -> Play:
-    return dataclasses.replace(asked(now), said={"now": now, "made": made})
+    return dataclasses.replace(asked(now), task_results={"now": now, "made": made})
 
 
 def test_every_node_shows_a_certificate_of_the_new_root_ca() -> None:
@@ -158,8 +158,8 @@ def archive(name: str, root_ca: str, *, good: bool = True, of: str = "blue") -> 
 )
 def test_archives_with_the_keys_from_before(found: list[Any], confirmed: bool, older: str, backup: bool) -> None:
     now = looked("new")
-    said = {"now": now, "listed": {"m1": {"archives": []}, "m2": {"archives": found}, "m3": {"failed": True}}}
-    answer = renew_trust.archives(dataclasses.replace(asked(now, confirmed=confirmed), said=said))
+    task_results = {"now": now, "listed": {"m1": {"archives": []}, "m2": {"archives": found}, "m3": {"failed": True}}}
+    answer = renew_trust.archives(dataclasses.replace(asked(now, confirmed=confirmed), task_results=task_results))
     assert answer.backup is backup
     assert "".join(answer.lines).endswith(older)
     assert len(answer.lines) == bool(older)

@@ -16,10 +16,10 @@ def entry(name: str, **changes: Any) -> dict[str, Any]:
     return {**asdict(Entry("services", name, asked_for=True, created=False)), **changes}
 
 
-def said(name: str, answer: dict[str, Any], **options: Any) -> Any:
+def task_results(name: str, answer: dict[str, Any], **options: Any) -> Any:
     return play(
         fleet(),
-        said={"plan": {"m1": {"host": "m2"}}, name: {"m2": {"resumed_nodes": [], **answer}}},
+        task_results={"plan": {"m1": {"host": "m2"}}, name: {"m2": {"resumed_nodes": [], **answer}}},
         **{"start": False, "only": [], "swarm_archive": "", **options},
     )
 
@@ -37,7 +37,7 @@ def test_what_would_be_created_and_changed_is_said_before() -> None:
         "nodes": NODES,
         "settings": ["Raft"],
     }
-    asked = replay.ask(said("found", answer))
+    asked = replay.ask(task_results("found", answer))
     assert asked.lines == [
         "Will create services: web",
         "Will start services: api",
@@ -46,20 +46,20 @@ def test_what_would_be_created_and_changed_is_said_before() -> None:
         "the swarm will get the archived Raft",
     ]
     assert "Will create 1 object(s) of the archive in this swarm. No service will start" in asked.intent
-    assert "Services will start" in replay.ask(said("found", answer, start=True)).intent
+    assert "Services will start" in replay.ask(task_results("found", answer, start=True)).intent
 
 
 def test_a_swarm_that_has_it_all() -> None:
-    asked = replay.ask(said("found", {"objects": [entry("web", exists=True)], "nodes": [], "settings": []}))
+    asked = replay.ask(task_results("found", {"objects": [entry("web", exists=True)], "nodes": [], "settings": []}))
     assert (asked.intent, asked.result_fields()) == ("", {"missing": False, "restore_data": False})
     assert asked.lines == ["All objects in the archive exist in this swarm."]
-    failed = replay.ask(said("found", {"failed": True, "msg": "The port is taken."}))
+    failed = replay.ask(task_results("found", {"failed": True, "msg": "The port is taken."}))
     assert failed.failures == ["The port is taken."]
 
 
 def test_every_object_is_in_the_report() -> None:
     objects = [entry("web", created=True), entry("db", exists=True, created=None, differences=["Labels"]), entry("api")]
-    made = replay.report(said("made", {"objects": objects, "failed": True, "msg": "It broke."}))
+    made = replay.report(task_results("made", {"objects": objects, "failed": True, "msg": "It broke."}))
     assert made.lines == [
         "service web: created as it was",
         "service db: exists but differs in Labels",
@@ -72,8 +72,8 @@ def test_a_swarm_that_lacks_something_is_not_called_complete():
     stuck = entry("db", exists=True, created=None, held=True, cannot_run="the cluster volume pg does not exist")
     left_out = [{"kind": "volumes", "name": "pg", "reason": "cluster_volume"}]
     answer = {"objects": [stuck], "left_out": left_out, "nodes": [], "settings": []}
-    asked = replay.ask(said("found", answer))
+    asked = replay.ask(task_results("found", answer))
     assert asked.lines[1].startswith("volume pg: LEFT OUT")
     assert (asked.lines[2:], asked.failures) == (["Nothing to do. The differences above remain."], [])
-    (failure,) = replay.ask(said("found", answer, start=True)).failures
+    (failure,) = replay.ask(task_results("found", answer, start=True)).failures
     assert failure.startswith("Could not start service db: the cluster volume pg does not exist.")

@@ -87,7 +87,9 @@ def page(*members: dict[str, Any], others: list[Any] | None = None, name: str = 
     }
     result = {"worst": swarm["worst"], "swarms": [swarm], "others": others or []}
     options = {**defaults("report"), "directory": "/srv", "names": {CLUSTER: name}}
-    given = play(fleet(), said={"health_result": {"m1": result}, "history": {"m1": {"events": EVENTS}}}, **options)
+    given = play(
+        fleet(), task_results={"health_result": {"m1": result}, "history": {"m1": {"events": EVENTS}}}, **options
+    )
     answer = module.plan(dataclasses.replace(given, now=NOW))
     found: dict[str, Any] = encode(answer.page)
     return found

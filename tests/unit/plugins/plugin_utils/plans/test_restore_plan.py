@@ -57,11 +57,11 @@ def play(infos: Json, *, checked: Json | None = None, **options: Any) -> Play:
     read = {"manifest": MANIFEST, "error": None, "problem": None}
     options = {**OPTIONS, **options}
     earlier = {"begin": {"m1": {"host": options["host"]}}, "archive": {"m1": {"archives": [read]}}}
-    found = hosts.play(infos, said=earlier, **options)
-    said: Json = {**found.said, "checked": {"m1": checked or CHECKED}}
+    found = hosts.play(infos, task_results=earlier, **options)
+    task_results: Json = {**found.task_results, "checked": {"m1": checked or CHECKED}}
     if found.options["host"] in infos:
-        said["compare"] = {"m1": {"steps": {}, **module.compare(found).result_fields()}}
-    return dataclasses.replace(found, said=said)
+        task_results["compare"] = {"m1": {"steps": {}, **module.compare(found).result_fields()}}
+    return dataclasses.replace(found, task_results=task_results)
 
 
 # -- what is asked before ------------------------------------------------------------------------------------------
@@ -125,7 +125,7 @@ def test_no_manager_joins_one_whose_address_is_not_on_its_host() -> None:
 def test_a_key_that_opens_nothing_is_named_as_it_is_typed() -> None:
     archive = {"manifest": None, "error": "wrong_key", "problem": "Give the right one in unlock_keys."}
     earlier = {"begin": {"m1": {"host": "m1"}}, "archive": {"m1": {"archives": [archive]}}}
-    found = module.compare(hosts.play(FRESH, said=earlier, **OPTIONS))
+    found = module.compare(hosts.play(FRESH, task_results=earlier, **OPTIONS))
     assert found.failures == ["Give the right one in swarm_unlock_keys."]
 
 
@@ -244,8 +244,8 @@ def test_a_second_manager_on_its_way_in_is_no_reason_to_restore_again() -> None:
 def test_the_key_of_the_archive_is_rotated_where_an_escrow_keeps_the_new_one(options: Json, rotated: Json) -> None:
     found = play(FRESH, **options)
     manifest = {**MANIFEST, "autolock": True, "unlock_key_fingerprint": "uk1:0"}
-    said: Json = {**found.said, "archive": {"m1": {"archives": [{"manifest": manifest}]}}}
-    assert module.plan(dataclasses.replace(found, said=said)).rotate == rotated
+    task_results: Json = {**found.task_results, "archive": {"m1": {"archives": [{"manifest": manifest}]}}}
+    assert module.plan(dataclasses.replace(found, task_results=task_results)).rotate == rotated
 
 
 # -- what is said in the end ---------------------------------------------------------------------------------------
@@ -262,18 +262,18 @@ def test_expectations_that_are_not_met_are_a_failure() -> None:
         "plan": {"cluster_id": "blue", "rotate": {}},
         "managers": {"through": {"host": "m1"}, "joining": {}},
     }
-    said: Json = {name: {"m1": {"steps": {}, **facts}} for name, facts in decided.items()}
+    task_results: Json = {name: {"m1": {"steps": {}, **facts}} for name, facts in decided.items()}
     archive = {"archive": {"m1": {"archives": [{"manifest": None}]}}}
-    said = {
-        **found.said,
-        **said,
+    task_results = {
+        **found.task_results,
+        **task_results,
         **archive,
         "after": {"m1": swarm},
         "result": {},
         "joined": {},
         "expected": {"m1": swarm},
     }
-    answer = module.report(dataclasses.replace(found, said=said, now=77))
+    answer = module.report(dataclasses.replace(found, task_results=task_results, now=77))
     assert answer.failures == [
         "The swarm is restored, but it is not as expected: no service (length(services): it is 0, at least 1 is "
         "expected)"

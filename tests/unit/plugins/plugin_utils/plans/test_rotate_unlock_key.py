@@ -42,23 +42,25 @@ def shows(current: str | None, *escrow: dict[str, Any], **more: Any) -> dict[str
     return {"unlock_key_fingerprint": current, "key_file": key_file, "escrow": list(escrow), **more}
 
 
-def seen(infos: dict[str, Any], check: bool = False, said: dict[str, Any] | None = None, **options: Any) -> Play:
+def seen(
+    infos: dict[str, Any], check: bool = False, task_results: dict[str, Any] | None = None, **options: Any
+) -> Play:
     now = moment("2026-12-31T00:00:00Z")
-    return dataclasses.replace(play(infos, said=said, **{**OPTIONS, **options}), check=check, now=now)
+    return dataclasses.replace(play(infos, task_results=task_results, **{**OPTIONS, **options}), check=check, now=now)
 
 
 def all_say(answer: dict[str, Any], **changed: Any) -> dict[str, Any]:
     return {**dict.fromkeys(MANAGERS, answer), **changed}
 
 
-def rotated(said: dict[str, Any] | None = None, **options: Any) -> Play:
+def rotated(task_results: dict[str, Any] | None = None, **options: Any) -> Play:
     """A play in which the key was rotated, and all managers have proven the new one."""
     good = {
         "before": all_say(shows(OLD, key(OLD))),
         "made": {"m1": {"change": "rotate", "unlock_key_fingerprint": NEW}},
         "proof": all_say(shows(NEW)),
     }
-    return seen(options.pop("infos", fleet()), said={**good, **(said or {})}, **options)
+    return seen(options.pop("infos", fleet()), task_results={**good, **(task_results or {})}, **options)
 
 
 def test_all_managers_show_their_key_and_the_leader_puts_it_into_the_escrow() -> None:
@@ -114,7 +116,7 @@ def test_an_interrupted_rotation_is_finished_first(
 ) -> None:
     infos = fleet(WITHOUT_M3, m3=UNREACHABLE) if missing else fleet()
     before = {host: shows(NEW, *escrow) for host in MANAGERS if host != "m3" or not missing}
-    answer = rotation.change(seen(infos, said={"before": before}, policy=policy, missing_managers=["m3"]))
+    answer = rotation.change(seen(infos, task_results={"before": before}, policy=policy, missing_managers=["m3"]))
     assert {host: step.rotate for host, step in answer.steps.items()} == (
         {} if interrupted or policy == "never" else {"m1": True}
     )
@@ -124,7 +126,7 @@ def test_an_interrupted_rotation_is_finished_first(
 
 @pytest.mark.parametrize(("days", "rotates"), [(89, False), (90, True)])
 def test_a_key_is_rotated_by_its_age(days: int, rotates: bool) -> None:
-    scene = seen(fleet(), said={"before": all_say(shows(NEW, key(NEW)))}, policy="older_than")
+    scene = seen(fleet(), task_results={"before": all_say(shows(NEW, key(NEW)))}, policy="older_than")
     scene = dataclasses.replace(scene, now=moment("2026-01-31T02:03:04Z") + days * 86400)
     assert [step.rotate for step in rotation.change(scene).steps.values()] == [True] * rotates
 
@@ -142,7 +144,7 @@ def test_autolock_is_switched_and_nothing_is_rotated(
     current: str | None, autolock: str, steps: dict[str, bool]
 ) -> None:
     before = all_say(shows(current, key(OLD, retired="then")))
-    answer = rotation.change(seen(fleet(), said={"before": before}, autolock=autolock))
+    answer = rotation.change(seen(fleet(), task_results={"before": before}, autolock=autolock))
     assert {host: step.autolock for host, step in answer.steps.items()} == steps
     assert {step.rotate for step in answer.steps.values()} <= {False}
 
@@ -150,8 +152,8 @@ def test_autolock_is_switched_and_nothing_is_rotated(
 def test_a_key_that_became_known_is_rotated_once() -> None:
     """As after a restore: keys that came later are marked as needed, and nothing was interrupted."""
     before = {"before": all_say(shows(OLD, key(NEW), key(OLD)))}
-    assert rotation.change(seen(fleet(), said=before, only={"blue": OLD})).steps["m1"].rotate is True
-    answer = rotation.change(seen(fleet(), said=before, only={"blue": NEW}))
+    assert rotation.change(seen(fleet(), task_results=before, only={"blue": OLD})).steps["m1"].rotate is True
+    answer = rotation.change(seen(fleet(), task_results=before, only={"blue": NEW}))
     assert (answer.steps, len(answer.proofs)) == ({}, 3)
 
 
@@ -183,7 +185,7 @@ def test_every_manager_has_to_prove_its_key(answer: dict[str, Any], reason: str)
 
     assert rotation.retire(rotated({"proof": {}})).steps == {}, "nobody has proven anything"
 
-    before = seen(fleet(), said={"before": all_say(shows(NEW, key(NEW)), m2=answer)})
+    before = seen(fleet(), task_results={"before": all_say(shows(NEW, key(NEW)), m2=answer)})
     assert (rotation.change(before).steps, rotation.change(before).proofs) == ({}, {})
     (failure,) = rotation.report(before).failures
     assert "FAILED: nothing was changed: m2: " in failure
@@ -215,7 +217,7 @@ def test_a_new_key_that_is_not_in_the_escrow_is_a_failure() -> None:
 
 
 @pytest.mark.parametrize(
-    ("said", "check", "words"),
+    ("task_results", "check", "words"),
     [
         (
             {},
@@ -238,8 +240,8 @@ def test_a_new_key_that_is_not_in_the_escrow_is_a_failure() -> None:
         ),
     ],
 )
-def test_a_line_tells_what_became_of_the_key(said: dict[str, Any], check: bool, words: str) -> None:
-    assert rotation.report(rotated(said, check=check)).lines == [f"swarm blue on m1: {words}"]
+def test_a_line_tells_what_became_of_the_key(task_results: dict[str, Any], check: bool, words: str) -> None:
+    assert rotation.report(rotated(task_results, check=check)).lines == [f"swarm blue on m1: {words}"]
 
 
 def test_what_became_of_the_keys_as_values() -> None:
@@ -273,6 +275,6 @@ def test_what_became_of_the_keys_as_values() -> None:
 
 
 def test_nothing_is_rotated_if_the_manager_has_no_escrow() -> None:
-    scene = seen(fleet(), said={"before": all_say({**shows(OLD), "escrow": None})})
+    scene = seen(fleet(), task_results={"before": all_say({**shows(OLD), "escrow": None})})
     assert rotation.change(scene).steps == {}
     assert "m1: no escrow is configured" in rotation.report(scene).failures[0]

@@ -47,7 +47,7 @@ def planned(
     calendar = {"m1": options.pop("when", WHEN)}
     locks = {"m1": {"stdout": options.pop("installed", "")}}
     return module.plan(
-        play({"m1": {}}, said={"paths": paths, "calendar": calendar, "locks": locks}, **{**OPTIONS, **options})
+        play({"m1": {}}, task_results={"paths": paths, "calendar": calendar, "locks": locks}, **{**OPTIONS, **options})
     )
 
 

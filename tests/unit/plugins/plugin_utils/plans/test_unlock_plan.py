@@ -41,8 +41,10 @@ def failed(message: str = NO_KEY) -> dict[str, Any]:
     return {"failed": True, "msg": message, "state": "locked", "quorum": numbers()}
 
 
-def seen(infos: dict[str, Any], check: bool = False, **said: dict[str, Any]) -> Play:
-    return dataclasses.replace(play(infos, said=said, swarm_wait_timeout=None, restart_if_stuck=False), check=check)
+def seen(infos: dict[str, Any], check: bool = False, **task_results: dict[str, Any]) -> Play:
+    return dataclasses.replace(
+        play(infos, task_results=task_results, swarm_wait_timeout=None, restart_if_stuck=False), check=check
+    )
 
 
 def told(answer: Plan) -> dict[str, str]:
@@ -167,11 +169,11 @@ def test_a_container_that_does_not_start_after_the_unlock_fails_the_run() -> Non
 @pytest.mark.parametrize(("allowed", "restarted"), [(True, ["m1"]), (False, [])])
 def test_blocked_engines_are_restarted_only_on_request(allowed, restarted) -> None:
     blocked = tried("pending", "unlocked_without_quorum", stuck=True)
-    said = {
+    task_results = {
         "tried": {"m1": blocked, "m2": blocked, "m3": tried(), "m4": failed()},
         "waited": {"m1": blocked, "m2": tried()},
     }
-    answer = unlock.follow_up(play(locked("m1", "m2", "m3", "m4"), said=said, restart_if_stuck=allowed))
+    answer = unlock.follow_up(play(locked("m1", "m2", "m3", "m4"), task_results=task_results, restart_if_stuck=allowed))
     assert (answer.restart, answer.inspect) == (restarted, ["m2", "m3"])
 
 
@@ -191,8 +193,8 @@ def test_strict_parsing_accepts_failures_without_facts() -> None:
     assert (lines["m1"], lines["m2"]) == ("FAILED: the escrow is gone", "skipped, it cannot be reached")
 
 
-def limited_to_m3(**said: dict[str, Any]) -> Play:
-    return dataclasses.replace(seen(locked("m3"), **said), groups={"swarm_managers": ["m1", "m2", "m3"]})
+def limited_to_m3(**task_results: dict[str, Any]) -> Play:
+    return dataclasses.replace(seen(locked("m3"), **task_results), groups={"swarm_managers": ["m1", "m2", "m3"]})
 
 
 def test_a_missing_key_is_asked_of_a_manager_that_has_the_quorum() -> None:
@@ -224,8 +226,11 @@ def test_tasks_are_held_if_the_quorum_has_only_just_returned(state: str, expecte
 
 
 def test_services_that_wait_for_their_node_are_named_and_a_failed_release_fails() -> None:
-    said = {"tried": {"m1": tried()}, "outage_released": {"m1": {"services": ["a"], "waiting": ["db: held on w1"]}}}
-    answer = unlock.report(seen(locked("m1"), **said))
+    task_results = {
+        "tried": {"m1": tried()},
+        "outage_released": {"m1": {"services": ["a"], "waiting": ["db: held on w1"]}},
+    }
+    answer = unlock.report(seen(locked("m1"), **task_results))
     assert not answer.failures and any("db: held on w1" in line for line in answer.lines)
-    said["outage_released"] = {"m1": {"failed": True, "msg": "no leader"}}
-    assert "no leader" in unlock.report(seen(locked("m1"), **said)).failures[0]
+    task_results["outage_released"] = {"m1": {"failed": True, "msg": "no leader"}}
+    assert "no leader" in unlock.report(seen(locked("m1"), **task_results)).failures[0]

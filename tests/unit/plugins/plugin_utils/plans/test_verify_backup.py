@@ -35,7 +35,9 @@ def asked(name: str, answers: dict[str, Any], **options: Any) -> Play:
         "level": "raft",
         "swarm_metrics_directory": "/srv/metrics",
     }
-    return dataclasses.replace(play({"m1": {}, "m2": {}}, **{**defaults, **options}), said={name: answers}, now=2e9)
+    return dataclasses.replace(
+        play({"m1": {}, "m2": {}}, **{**defaults, **options}), task_results={name: answers}, now=2e9
+    )
 
 
 def test_the_newest_archives_of_each_host_are_verified() -> None:

@@ -13,7 +13,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import enco
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.evidence import choose_each
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import SavedImage
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import Listed
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import ListedPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint, ChosenPoints
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import verify_backup
 from ansible_collections.quorate.swarm.tests.unit.hosts import UNREACHABLE, play
@@ -24,9 +24,11 @@ SHOP = point(copy("data", use()), copy("wal", use(template="wal", target="/wal")
 GOOD_ARCHIVE = {"results": [{"item": "/tmp/archive", "archives": [{"good": True}]}]}
 
 
-def asked(chosen, said=None, problems=(), **options):
+def asked(chosen, task_results=None, problems=(), **options):
     points = encode(ChosenPoints([ChosenPoint(chosen, [], "/tmp/archive")], list(problems)))
-    return dataclasses.replace(play({"m1": {}}, **options), said={"points": {"m1": points}, **(said or {})}, now=86400)
+    return dataclasses.replace(
+        play({"m1": {}}, **options), task_results={"points": {"m1": points}, **(task_results or {})}, now=86400
+    )
 
 
 def trials(chosen, **options):
@@ -230,10 +232,10 @@ def test_the_work_grows_linearly_with_the_copies():
 
 
 LISTED = [
-    Listed("20260104T000000Z", "red", False, "a"),
-    Listed("20260103T000000Z", "blue", False, "b"),
-    Listed("20260102T000000Z", "green", True, "c"),
-    Listed("20260101T000000Z", "blue", True, "d"),
+    ListedPoint("20260104T000000Z", "red", False, "a"),
+    ListedPoint("20260103T000000Z", "blue", False, "b"),
+    ListedPoint("20260102T000000Z", "green", True, "c"),
+    ListedPoint("20260101T000000Z", "blue", True, "d"),
 ]
 
 

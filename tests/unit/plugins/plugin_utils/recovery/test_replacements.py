@@ -53,5 +53,5 @@ def test_identity_and_name_of_the_archived_manager_are_not_split():
 def test_a_task_that_stays_parked_on_restored_data_is_a_failure():
     waiting = [{"service": name, "slot": 1, "node": "w1", "data": [f"volume {name}"]} for name in ("db", "cache")]
     data = DataPlan({"w7": HostSteps(origins={"volume db": ""}, hostname="w1")})
-    found = replacements.unstarted(play({}, said={"unparked": {"m1": {"waiting": waiting}}}), data)
+    found = replacements.unstarted(play({}, task_results={"unparked": {"m1": {"waiting": waiting}}}), data)
     assert found == ["db.1 has not started on its restored data, see above."]

@@ -15,7 +15,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Daemon
 from ansible_collections.quorate.swarm.plugins.module_utils.host.addresses import HostAddress
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes import temporary_address
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.temporary_address import (
-    Loan,
+    TemporaryAddress,
     placement,
     require_free,
     take,
@@ -101,11 +101,13 @@ class Network:
         self.commands.append(argv)
         return self.answers.get(argv[0], (0, "", ""))
 
-    def loan(self, address: str) -> Loan:
-        loan = Loan(self.run, HOST, Path("/var/lib/docker/swarm"), interface=None, prefix=None, hold=60)
-        loan.prepare(address)
+    def temporary(self, address: str) -> TemporaryAddress:
+        temporary = TemporaryAddress(
+            self.run, HOST, Path("/var/lib/docker/swarm"), interface=None, prefix=None, hold=60
+        )
+        temporary.prepare(address)
         self.commands.clear()
-        return loan
+        return temporary
 
     def done(self) -> list[str]:
         return [" ".join(command[:3]) for command in self.commands]
@@ -153,7 +155,7 @@ def test_link_that_cannot_be_asked(network: Network, monkeypatch: pytest.MonkeyP
 
 
 def test_give_and_take(network: Network) -> None:
-    network.loan("10.0.0.11").give()
+    network.temporary("10.0.0.11").give()
     stop, reset, keeper, replace, announced = network.commands
     assert stop == ["systemctl", "stop", "quorate-swarm-address-10.0.0.11.service"]
     assert reset[:2] == ["systemctl", "reset-failed"]
@@ -187,9 +189,9 @@ def test_service_that_takes_it_away(network: Network, tmp_path: Path, content: s
     for name, does in programs.items():
         (tmp_path / name).write_text(f"#!/bin/sh\nexec >> calls\n{does}\n")
         (tmp_path / name).chmod(0o755)
-    loan = Loan(network.run, HOST, state, interface=None, prefix=None, hold=60)
-    loan.prepare("10.0.0.11")
-    loan.give()
+    temporary = TemporaryAddress(network.run, HOST, state, interface=None, prefix=None, hold=60)
+    temporary.prepare("10.0.0.11")
+    temporary.give()
     (script,) = (command[-1] for command in network.commands if command[0] == "systemd-run")
     environment = {"PATH": f"{tmp_path}:{os.environ['PATH']}"}
     subprocess.run(["/bin/sh", "-c", script.replace("$$", "$")], env=environment, cwd=tmp_path, check=True)
@@ -199,15 +201,15 @@ def test_service_that_takes_it_away(network: Network, tmp_path: Path, content: s
 
 def test_without_systemd_it_stays(network: Network) -> None:
     network.systemd = False
-    network.loan("10.0.0.11").give()
+    network.temporary("10.0.0.11").give()
     assert network.done() == ["ip address replace", "announce"]
 
 
 def test_service_that_cannot_be_set(network: Network) -> None:
-    loan = network.loan("10.0.0.11")
+    temporary = network.temporary("10.0.0.11")
     network.answers["systemd-run"] = (1, "", "Access denied")
     with pytest.raises(DaemonFailed, match="exited with status 1: Access denied"):
-        loan.give()
+        temporary.give()
     assert "ip address replace" not in network.done()
 
 
@@ -215,11 +217,11 @@ def test_service_that_cannot_be_set(network: Network) -> None:
 
 
 def test_loan_of_an_address_that_the_host_has(network: Network) -> None:
-    network.loan("10.0.0.21").give()
+    network.temporary("10.0.0.21").give()
     assert network.commands == []
 
 
 def test_loan_of_an_address_that_another_host_has(network: Network) -> None:
     network.peer = "alive"
     with pytest.raises(Refused, match="another host has it"):
-        network.loan("10.0.0.11")
+        network.temporary("10.0.0.11")

@@ -93,7 +93,7 @@ def decide(state: str = "inactive", **more: Any) -> None:
         "cluster_id": None,
         "is_archived": False,
     }
-    host = module.Before(**{**facts, **{name: more.pop(name) for name in list(more) if name in facts}})
+    host = module.InitialState(**{**facts, **{name: more.pop(name) for name in list(more) if name in facts}})
     archived = {"engine_version": "28.5.2"}
     archived.update({name: more.pop(f"archived_{name}") for name in archived if f"archived_{name}" in more})
     for obstacle in module.host_obstacles(host, cluster_id="blue", allowed={**OPTIONS, **more}, **archived):

@@ -67,7 +67,7 @@ def test_a_dead_global_task_is_revived_by_a_forced_update(scheduler, hold_w1):
     agent = scheduler.add(never_restarted(api_service("agent", mode={"Global": {}})), "w1")
     hold_w1()
     fail(scheduler.swarm.tasks[0])
-    assert hold.Held(Engine(), "id-w1").revive()
+    assert hold.NodeHolds(Engine(), "id-w1").revive()
     assert agent["Spec"]["TaskTemplate"]["ForceUpdate"] == 1
 
 

@@ -27,8 +27,8 @@ demo: demo-ready ## back up a swarm with a database, lose every host, bring both
 test: scenarios-ready ## run the unit tests, the simulations and the essential tests on real hosts
 	@$(CHECKS) test
 
-check: checks-ready ## run the linters, the type checker and ansible-test sanity, and build the tarball and the site
-	@$(CHECKS) lint sanity distribution
+check: scenarios-ready ## run the linters, the type checker, ansible-test sanity and the slow simulations, and try the build
+	@$(CHECKS) lint sanity distribution slow-playbooks
 
 lint: checks-ready ## run the checks that only read the files
 	@$(CHECKS) lint
@@ -42,7 +42,7 @@ integration: scenarios-ready ## run the essential tests on real hosts; ARGS="tes
 long: scenarios-ready ## run the other tests on real hosts, resumable; ARGS="backup keys" runs some shards
 	@$(PYTHON) tools/long_tests.py $(ARGS)
 
-thorough: checks-ready ## run the simulations that "make test" leaves out
+thorough: scenarios-ready ## run the simulations that "make test" and "make check" leave out
 	@$(CHECKS) thorough
 
 soak: scenarios-ready ## test the promises with random histories on real hosts, resumable; ARGS="--seeds 1-30"

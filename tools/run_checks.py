@@ -34,7 +34,16 @@ from checks.linters import (
     yamllint,
 )
 from checks.running import BUILD, Outcome, StepFailed, prepare_home
-from checks.suites import interface, plans, playbooks, scenarios, thorough_plans, thorough_playbooks, units
+from checks.suites import (
+    interface,
+    plans,
+    playbooks,
+    scenarios,
+    slow_playbooks,
+    thorough_plans,
+    thorough_playbooks,
+    units,
+)
 from stage import ROOT, stage
 
 Steps = Mapping[str, Callable[[], Outcome]]
@@ -62,7 +71,7 @@ THOROUGH: Steps = {"thorough-plans": thorough_plans, "thorough-playbooks": thoro
 #: These lanes run at the same time, each one step after the other. The others take the CPU time that real hosts leave.
 LANES: tuple[Steps, ...] = (
     {"scenarios": scenarios},
-    {**FAST_TESTS, **THOROUGH},
+    {**FAST_TESTS, "slow-playbooks": slow_playbooks, **THOROUGH},
     {"sanity": sanity, **DISTRIBUTION},
     LINT,
 )

@@ -9,8 +9,11 @@ import os
 import shutil
 from pathlib import Path
 
+import pytest
 from cases import archives, two_swarms
 from conftest import Site
+
+pytestmark = pytest.mark.slow
 
 
 def test_each_archive_is_copied_and_a_place_that_is_down_keeps_no_other_from_its_copy(site: Site) -> None:

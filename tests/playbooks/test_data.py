@@ -9,6 +9,8 @@ import pytest
 from cases import CASES, DATA, DUMP, RED, RESTORE, all_up, data_of, replay_with_data, restore_with_data, snapshots
 from conftest import Site
 
+pytestmark = pytest.mark.slow
+
 each_recovery = pytest.mark.parametrize(
     ("playbook", "begin"), [("restore", restore_with_data), ("replay", replay_with_data)]
 )

@@ -14,6 +14,8 @@ import yaml
 from cases import RED, schedule, two_swarms
 from conftest import Site
 
+pytestmark = pytest.mark.slow
+
 EXAMPLES = Path(__file__).parent.parent.parent / "docs" / "examples"
 
 

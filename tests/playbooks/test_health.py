@@ -9,6 +9,8 @@ import pytest
 from cases import KEY, RED, all_up, members
 from conftest import Site
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize(("remedy", "managers"), [("restart", 5), ("replace", 4)])
 def test_lost_managers_are_brought_back_or_replaced(site: Site, remedy: str, managers: int) -> None:

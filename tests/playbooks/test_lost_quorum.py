@@ -9,6 +9,8 @@ import pytest
 from cases import KEY, RED, all_up
 from conftest import Site
 
+pytestmark = pytest.mark.slow
+
 WRONG_KEY = "SWMKEY-1-" + "A" * 43
 FIVE = ["m1", "m2", "m3", "m4", "m5"]
 

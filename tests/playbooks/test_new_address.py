@@ -5,8 +5,11 @@
 
 from __future__ import annotations
 
+import pytest
 from cases import RED, all_up
 from conftest import Site
+
+pytestmark = pytest.mark.slow
 
 
 def nodes(site: Site) -> list[str]:

@@ -7,8 +7,11 @@ from __future__ import annotations
 
 from typing import Any
 
+import pytest
 from cases import RED, members
 from conftest import Run, Site
+
+pytestmark = pytest.mark.slow
 
 
 def play(site: Site, playbook: str, **options: Any) -> tuple[Run, str]:

@@ -9,6 +9,8 @@ import pytest
 from cases import KEY, RED, all_up, archives
 from conftest import Site
 
+pytestmark = pytest.mark.slow
+
 MANAGERS = ["m1", "m2", "m3"]
 TEMPORARY = "quorate.swarm.temporary-manager"
 

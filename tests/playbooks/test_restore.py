@@ -11,6 +11,8 @@ import pytest
 from cases import CASES, KEY, RED, all_up, members
 from conftest import KILLED, Site
 
+pytestmark = pytest.mark.slow
+
 
 def test_an_archive_made_by_hand_of_an_autolocked_swarm(site: Site) -> None:
     site.world.add_swarm(RED, ["m1"], key=KEY)

@@ -11,6 +11,8 @@ import pytest
 from cases import CASES
 from conftest import Site
 
+pytestmark = pytest.mark.slow
+
 TRAPS = {
     "template": "{{ lookup('pipe', 'touch TRAP') }}",
     "rubbish": "{% raw %} {{ '\"`$(touch TRAP)` \\ \n - x: y \x07\x1b[31m <script>touch</script> é\u202e "

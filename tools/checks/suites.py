@@ -47,7 +47,12 @@ def playbooks(core: str = "") -> Outcome:
     if core:
         variables = {"PYTHONPATH": SIMULATION_PATH, "QUORATE_CORE": core}
         return _pytest(f"playbooks-{core}", VENV, "tests/playbooks", variables=variables)
-    return _simulations("playbooks", "-m", "not thorough", "tests/playbooks")
+    return _simulations("playbooks", "-m", "not slow and not thorough", "tests/playbooks")
+
+
+def slow_playbooks() -> Outcome:
+    """The further tests of the playbooks that every change has to pass."""
+    return _simulations("slow-playbooks", "-m", "slow and not thorough", "tests/playbooks")
 
 
 def plans() -> Outcome:
@@ -56,7 +61,7 @@ def plans() -> Outcome:
 
 
 def thorough_playbooks() -> Outcome:
-    """The tests of the playbooks that "make test" leaves out."""
+    """The tests of the playbooks that are too many for every change."""
     return _simulations("thorough-playbooks", "-m", "thorough", "tests/playbooks")
 
 

@@ -184,14 +184,14 @@ def _unmatched(points: t.Sequence[NewPoint]) -> list[str]:
     """The entries of the inventory that name nothing in any of the swarms that have them."""
     matches: dict[str, bool] = collections.defaultdict(bool)
     for point in points:
-        site = point.site
+        shared = point.shared
         for variable, values in (
-            ("swarm_data_select", site.swarm_data_select),
-            ("swarm_data_images", site.swarm_data_images),
+            ("swarm_data_select", shared.swarm_data_select),
+            ("swarm_data_images", shared.swarm_data_images),
         ):
             for selector in Selector.parse(values, variable):
                 matches[f"{selector.text} in {variable} matches nothing"] |= point.selection.matches(selector)
-        for name in site.swarm_data_services:
+        for name in shared.swarm_data_services:
             matches[f"{name} in swarm_data_services is not a service"] |= name in point.selection.swarm.services
     return [problem for problem, is_matched in matches.items() if not is_matched]
 

@@ -198,8 +198,10 @@ def _clients(interruption: BaseException) -> t.Iterator[subprocess.Popen[bytes]]
     Ansible keeps it in a local variable only, and leaves it running after an exception. The list of child processes is no
     substitute: it has the tunnel and the repository server too, and does not give the pipes, whose closing ends sudo.
     """
+    in_connection = False  # the frames before that are our callers, whose processes must stay
     for frame, dummy in traceback.walk_tb(interruption.__traceback__):
-        if not isinstance(frame.f_locals.get("self"), ConnectionBase):
+        in_connection = in_connection or isinstance(frame.f_locals.get("self"), ConnectionBase)
+        if not in_connection:
             continue
         for value in list(frame.f_locals.values()):
             if isinstance(value, subprocess.Popen):

@@ -17,6 +17,7 @@ import pytest
 import yaml
 from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
+from ansible.plugins.connection import local
 
 from ansible_collections.quorate.swarm.plugins.action import swarm_info
 from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
@@ -89,10 +90,20 @@ def test_a_frozen_host_is_unreachable() -> None:
     assert plugin._connection._shell.tmpdir is None
 
 
+class WaitingConnection(local.Connection):
+    """Waits for a client that the test has started."""
+
+    def __init__(self, client):
+        self.client = client
+
+    def exec_command(self, *dummy):
+        self.client.wait()
+
+
 def test_the_client_that_waits_for_a_frozen_host_is_ended():
     with subprocess.Popen(["sleep", "10"]) as client:
         with pytest.raises(AnsibleConnectionFailure):
-            Runner("swarm_info", {"settle_timeout": 0}, lambda options: client.wait()).run(task_vars={})
+            Runner("swarm_info", {"settle_timeout": 0}, WaitingConnection(client).exec_command).run(task_vars={})
         assert client.poll() == -signal.SIGKILL
 
 

@@ -60,24 +60,21 @@ LINT: Steps = {
     "ansible-lint": ansible_lint,
 }
 DISTRIBUTION: Steps = {"package": package, "docs": docs}
-FAST_TESTS: Steps = {
-    "units": units,
-    "plans": plans,
-    **({"coverage": coverage} if IS_MEASURED else {}),
-    "interface": interface,
-    "playbooks": playbooks,
-}
+SIMULATIONS: Steps = {"playbooks": playbooks, "plans": plans, "interface": interface}
 THOROUGH: Steps = {"thorough-plans": thorough_plans, "thorough-playbooks": thorough_playbooks}
 #: These lanes run at the same time, each one step after the other. The others take the CPU time that real hosts leave.
 LANES: tuple[Steps, ...] = (
     {"scenarios": scenarios},
-    {**FAST_TESTS, "slow-playbooks": slow_playbooks, **THOROUGH},
+    {"units": units},
+    {**SIMULATIONS, "slow-playbooks": slow_playbooks, **THOROUGH},
     {"sanity": sanity, **DISTRIBUTION},
     LINT,
 )
-STEPS = [name for lane in LANES for name in lane]
+#: It needs the results of two lanes.
+AFTERWARDS: Steps = {"coverage": coverage} if IS_MEASURED else {}
+STEPS = [name for lane in (*LANES, AFTERWARDS) for name in lane]
 GROUPS = {
-    "test": ["scenarios", *FAST_TESTS],
+    "test": ["scenarios", "units", *SIMULATIONS, *AFTERWARDS],
     "lint": list(LINT),
     "distribution": list(DISTRIBUTION),
     "thorough": list(THOROUGH),
@@ -152,6 +149,7 @@ def main() -> int:
     with ThreadPoolExecutor(max_workers=len(LANES)) as pool:
         for lane in LANES:
             pool.submit(report.lane, {name: action for name, action in lane.items() if name in wanted})
+    report.lane({name: action for name, action in AFTERWARDS.items() if name in wanted})
     if report.failed_steps:
         print(f"Failed steps: {', '.join(report.failed_steps)}")
     print(f"{report.passed} passed, {report.failed} failed")

@@ -10,7 +10,7 @@ DOCUMENTATION:
   author:
     - the quorate.swarm contributors (@quorate)
   description:
-    - Deprecated, but it will keep working. Use the filter P(ansible.builtin.split#filter) instead.
+    - Deprecated, but it will keep working. Use the filter C(ansible.builtin.split) instead.
     - Splits a string at commas, as Ansible does for list options. A list is returned unchanged.
   positional: _input
   options:

@@ -67,7 +67,7 @@ def unreadable_labels(spec: Json) -> list[str]:
     return unreadable
 
 
-def without_readable(spec: Json, labels: t.Container[str] = OVERRIDES) -> dict[str, t.Any]:
+def without_readable(spec: Json, labels: t.Container[str] = tuple(OVERRIDES)) -> dict[str, t.Any]:
     """Undo these temporary changes as far as their labels are readable.
 
     This is for work on a whole swarm, which one damaged label must not stop.

@@ -28,7 +28,7 @@ test: scenarios-ready ## run the unit tests, the simulations and the essential t
 	@$(CHECKS) test
 
 check: scenarios-ready ## run the linters, the type checker, ansible-test sanity and the slow simulations, and try the build
-	@$(CHECKS) lint sanity distribution slow-playbooks
+	@$(CHECKS) lint sanity distribution slow
 
 lint: checks-ready ## run the checks that only read the files
 	@$(CHECKS) lint

@@ -5,7 +5,7 @@
 
 Usage: .venv/bin/python tools/run_checks.py STEP... [-- PYTEST_ARGUMENT...]
 
-"test", "thorough", "lint" and "distribution" stand for groups of steps. With arguments behind "--", pytest runs with them on real
+"test", "slow", "thorough", "lint" and "distribution" stand for groups of steps. With arguments behind "--", pytest runs with them on real
 hosts, and nothing else. The exit status is 0 when nothing failed.
 """
 
@@ -39,6 +39,7 @@ from checks.suites import (
     plans,
     playbooks,
     scenarios,
+    slow_plans,
     slow_playbooks,
     thorough_plans,
     thorough_playbooks,
@@ -61,12 +62,13 @@ LINT: Steps = {
 }
 DISTRIBUTION: Steps = {"package": package, "docs": docs}
 SIMULATIONS: Steps = {"playbooks": playbooks, "plans": plans, "interface": interface}
+SLOW: Steps = {"slow-plans": slow_plans, "slow-playbooks": slow_playbooks}
 THOROUGH: Steps = {"thorough-plans": thorough_plans, "thorough-playbooks": thorough_playbooks}
 #: These lanes run at the same time, each one step after the other. The others take the CPU time that real hosts leave.
 LANES: tuple[Steps, ...] = (
     {"scenarios": scenarios},
     {"units": units},
-    {**SIMULATIONS, "slow-playbooks": slow_playbooks, **THOROUGH},
+    {**SIMULATIONS, **SLOW, **THOROUGH},
     {"sanity": sanity, **DISTRIBUTION},
     LINT,
 )
@@ -77,6 +79,7 @@ GROUPS = {
     "test": ["scenarios", "units", *SIMULATIONS, *AFTERWARDS],
     "lint": list(LINT),
     "distribution": list(DISTRIBUTION),
+    "slow": list(SLOW),
     "thorough": list(THOROUGH),
 }
 

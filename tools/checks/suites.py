@@ -57,7 +57,12 @@ def slow_playbooks() -> Outcome:
 
 def plans() -> Outcome:
     """Every operation on simulated swarms, with trouble at each of its steps."""
-    return _simulations("plans", *RECORDING, "-m", "not thorough", "tests/plans")
+    return _simulations("plans", *RECORDING, "-m", "not slow and not thorough", "tests/plans")
+
+
+def slow_plans() -> Outcome:
+    """The same with larger swarms, new addresses and data."""
+    return _simulations("slow-plans", "-m", "slow", "tests/plans")
 
 
 def thorough_playbooks() -> Outcome:

@@ -12,9 +12,11 @@ from simulated_swarm import FIRST_ROOT_CA, Json
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.results.address import AddressResult
+from ansible_collections.quorate.swarm.plugins.module_utils.results.info import UnfinishedRejoin
 from ansible_collections.quorate.swarm.plugins.module_utils.results.join_token import JoinTokenResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.member import MemberResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.node import NodeDrain, NodeResult, NodeSummary
+from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settings import NetworkSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from simulated.call import Call, Failed
 from simulated.facts import new_key, nodes_of
@@ -34,6 +36,9 @@ def swarm_member(call: Call) -> Json:
             raise Failed("Could not rejoin: this host reaches no manager.")
         quarantine = None if host["engine"] else "/var/lib/docker/swarm.replaced"
         world.leave(call.name)
+        if state != "inactive":
+            record = UnfinishedRejoin(options["cluster_id"], previous, NetworkSettings())
+            host.setdefault("rejoin", encode(record))
         host["engine"], state = True, "inactive"
     if wanted == "absent" and host["cluster"] and options["cluster_id"] in (None, host["cluster"]):
         if state != "worker" and not options["force"]:
@@ -65,6 +70,10 @@ def swarm_member(call: Call) -> Json:
         changed = True
     elif wanted not in ("absent", state):
         raise Failed(f"Could not make this host a {wanted}: it is {state}.")
+    has_record = "rejoin" in host and host["rejoin"]["cluster_id"] == options["cluster_id"]
+    if has_record and options["finish_rejoin"]:
+        del host["rejoin"]
+        changed = True
     is_predicted = call.check and changed  # its identity is not known before the real run
     is_member = bool(host["cluster"]) and not is_predicted
     is_manager = is_member and world.state(call.name) == "manager"
@@ -76,7 +85,7 @@ def swarm_member(call: Call) -> Json:
         cluster_id=host["cluster"] if is_member else None,
         address=host["address"] if is_member else None,
         previous_node_id=previous or None,
-        rejoin_unfinished=False,
+        rejoin_unfinished=has_record and not options["finish_rejoin"],
         quarantine=None if is_predicted else quarantine,
         nodes=decode(list[Node], nodes_of(world, host["cluster"])) if is_manager else None,
     )

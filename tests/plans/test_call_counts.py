@@ -48,7 +48,7 @@ EXPECTED = {
             "gossip": 1,
             "info": 14,
             "join_token_info": 2,
-            "member": 3,
+            "member": 4,
             "node": 3,
             "restore": 2,
         },

@@ -32,8 +32,8 @@ DESTRUCTIVE = (
     "plugin_utils/data/pruning.py",
     "plugin_utils/data/retention.py",
 )
-#: For each part, its paths and its floor in percent. Raise a floor when the tests reach more.
-PARTS = {"all code": (("",), 0), "destructive code": (DESTRUCTIVE, 0)}
+#: For each part, its paths and its floor in percent. That is a little below what is reached, as random tests vary.
+PARTS = {"all code": (("",), 94.0), "destructive code": (DESTRUCTIVE, 91.5)}
 
 
 def record_of(suite: str) -> Path:

@@ -20,12 +20,11 @@ from fnmatch import fnmatch
 from pathlib import Path
 
 from checks.running import BUILD, StepFailed, as_root, prepare_home, run
+from checks.suites import REAL_HOSTS
 from long_results import Result, load_results
 from stage import ROOT, stage, tree_files
 
 RESULTS = BUILD / "long"
-#: The directories with tests on real hosts.
-DIRECTORIES = ("tests/lab", "tests/scenarios")
 #: The test files of each shard, as patterns for NAME in test_NAME.py. A shard should take at most 15 minutes.
 SHARDS = {
     "lab": "lab long_tests faults soak* dnf docker_sdk secrets engine prepare bad_input typed_input",
@@ -69,12 +68,12 @@ PYTEST = (sys.executable, "-m", "pytest", "-p", "no:cacheprovider")
 
 
 def is_test_file(path: str) -> bool:
-    return any(fnmatch(path, f"{directory}/test_*.py") for directory in DIRECTORIES)
+    return any(fnmatch(path, f"{directory}/test_*.py") for directory in REAL_HOSTS)
 
 
 def files_of(shard: str, root: Path = ROOT) -> list[str]:
     """Return the test files of a shard, relative to the root of the tree."""
-    patterns = [f"{directory}/test_{name}.py" for name in SHARDS[shard].split() for directory in DIRECTORIES]
+    patterns = [f"{directory}/test_{name}.py" for name in SHARDS[shard].split() for directory in REAL_HOSTS]
     return [path.relative_to(root).as_posix() for pattern in patterns for path in sorted(root.glob(pattern))]
 
 

@@ -53,6 +53,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display 
     printable,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.summary import Progress, Step, Tone
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import message_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
 
 _COLLECTION = Path(__file__).resolve().parents[2]
@@ -95,7 +96,7 @@ class _Result(t.NamedTuple):
             return _HIDDEN
         values = self.values
         parts = [
-            values.get("msg") or values.get("reason"),
+            message_of(values) or values.get("reason"),
             values.get("assertion"),
             values.get("stderr") or values.get("stdout"),
             values.get("module_stderr"),

@@ -13,6 +13,25 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding im
 T_co = t.TypeVar("T_co", covariant=True)
 U = t.TypeVar("U")
 
+_TRACEBACK = "Traceback (most recent call last):"
+
+
+def message_of(registered: t.Mapping[str, t.Any]) -> str:
+    """Return the message of a task's result.
+
+    A host that shuts down can take a starting module's files away. Ansible then appends the module's traceback to the
+    connection error, which would make a restart look like a defect.
+    """
+    message: str = registered.get("msg") or ""
+    if not registered.get("unreachable") or _TRACEBACK not in message:
+        return message
+    connection_error, _, traceback = message.partition(_TRACEBACK)
+    last_line = traceback.strip().rpartition("\n")[2]
+    return (
+        f"{connection_error}the connection ended while a module ran, as it does when the host restarts ({last_line}). "
+        "Repeat the run when the host is up."
+    )
+
 
 class Outcome(t.Generic[T_co]):
     """A task's result. Use the type object where only its success matters."""
@@ -23,7 +42,7 @@ class Outcome(t.Generic[T_co]):
         self.unreachable = bool(registered.get("unreachable"))  #: also if nothing was registered for the host
         self.failed = bool(registered.get("failed"))
         self.changed = bool(registered.get("changed"))
-        self.message: str = registered.get("msg") or ""
+        self.message = message_of(registered)
         self.error: str = registered.get("error") or ""  #: the kind of a SwarmError, such as "refused"
 
     @property

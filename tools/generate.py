@@ -26,7 +26,7 @@ from generate_options import options_source
 
 ROOT = Path(__file__).parent.parent
 WRITTEN = "--- # written from meta/argument_specs.yml by make generate\n"
-HEAD = "| variable | default | summary of `ansible-doc -t role` |\n| --- | --- | --- |\n"
+HEAD = "| variable | default | meaning |\n| --- | --- | --- |\n"
 DEFECTS_HEAD = (
     "| name | severity | engines | what happens, and what to do | source |\n| --- | --- | --- | --- | --- |\n"
 )

@@ -124,13 +124,13 @@ def test_tasks_that_changed_after_the_backup_keep_their_current_data(lab_factory
             wait_until(lambda host=target, name=task: name in host.run("docker ps").stdout, timeout=60, what=task)
             manager.run(f"for node in m1 {other}; do docker node update --availability active $node; done")
         replace(swarm, "m1")
-        first.run("systemctl stop docker.socket docker.service && rm -r /var/lib/docker/swarm")
+        swarm.erase_state("w1")
         inventory = swarm.write_inventory(tmp_path / "inventory")
 
         run = playbook(lab, "restore", restore | keys, inventory=inventory)
 
         assert "w2: db.1 will stay with its data (volume dbdata)" in run.stdout
-        swarm.check(changed={"data/db": "newer"}, ignore=["address/w1"])
+        swarm.check(changed={"data/db": "newer"})
 
 
 def test_a_release_by_a_newer_engine_restarts_no_task(lab_factory, playbook, tmp_path):

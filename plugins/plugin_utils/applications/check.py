@@ -22,6 +22,8 @@ SERVICE_MISSING = "service_missing"
 SERVICE_STOPPED = "service_stopped"
 #: One fault, seen with more or less evidence.
 _LEFT_DATA = (data.LEFT_DATA, data.MAY_HAVE_LEFT_DATA)
+#: Not the fault of an operation that brings all services back. A mere suspicion usually means a stale, unused volume.
+_NOT_OWED_BY_ALL = (SERVICE_MISSING, SERVICE_STOPPED, data.MAY_HAVE_LEFT_DATA)
 FINISH_RESTORE = "An unfinished restore_data has stopped it: run quorate.swarm.restore_data again"
 
 
@@ -139,7 +141,7 @@ class Comparison:
     def _is_required(self, kind: str, service: str) -> bool:
         if kind in self.expected.kinds or service in self.expected.services:
             return True
-        return self.expected.all_services and bool(service) and kind not in (SERVICE_MISSING, SERVICE_STOPPED)
+        return self.expected.all_services and bool(service) and kind not in _NOT_OWED_BY_ALL
 
     def _absent_services(self) -> t.Iterator[Problem]:
         """Services that were requested or ran before, and are gone or scaled to zero."""

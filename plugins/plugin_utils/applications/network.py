@@ -173,8 +173,15 @@ def _link_problem(kind: str, links: t.Sequence[_Link], message: str, remedy: str
 def _unreachable(links: t.Sequence[_Link]) -> Problem:
     message = f"no packet crosses the overlay network from {abridged(link.name for link in links)}"
     remedy = "Allow the data path port (4789/udp by default) between the nodes, in both directions"
-    if any(link.source.data_path_address != link.source.info.address for link in links):
+    ends = {end.host: end for link in links for end in (link.source, link.target)}
+    plain = sorted(host for host, end in ends.items() if end.data_path_address == end.info.address)
+    if len(plain) < len(ends):
         remedy += ". Check with ip route get that it leaves each host from the host's data path address"
+    if 0 < len(plain) < len(ends):
+        remedy += (
+            ". Only some of these nodes have a separate one, and a host loses it with its swarm state. In that case, set "
+            f"swarm_data_path_address for {abridged(plain)}, and let each leave the swarm and join again"
+        )
     if links[0].network.encrypted:
         message += "; it is encrypted"
         remedy += (

@@ -155,6 +155,11 @@ class RealisticSwarm:
         self._fresh_hosts.add(name)
         return host
 
+    def erase_state(self, name: str) -> None:
+        """Stop a host's engine and delete its swarm state, which has the only record of its addresses."""
+        self.lab.host(name).run("systemctl stop docker.socket docker.service && rm -r /var/lib/docker/swarm")
+        self._fresh_hosts.add(name)
+
     def write_inventory(self, path: Path, groups: Mapping[str, Sequence[str]] | None = None) -> Path:
         """Write an inventory that sets the addresses of fresh hosts. The other hosts must keep theirs unaided."""
         lines = [

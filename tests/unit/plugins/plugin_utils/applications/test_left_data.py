@@ -15,6 +15,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement imp
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.task_problems import TaskProblem
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import ServiceInfo, WorkloadInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import data, task_causes
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Comparison, Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_return import plan_send_back
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks import overrides, services
@@ -89,6 +90,15 @@ def test_the_run_that_brings_the_quorum_back_answers_for_a_move(is_inspected, ki
     scene.uninspected = set() if is_inspected else {"w1"}
     assert [problem.kind for problem in data.problems(scene.seen())] == [kind]
     assert moved_in_outage(play({"m1": info("m1", state)}, task_results={"now_running": scene.infos()})) == moved
+
+
+@pytest.mark.parametrize(("is_inspected", "fails"), [(True, True), (False, False)])
+def test_a_restore_fails_for_a_task_that_has_left_its_data_and_warns_of_a_suspicion(is_inspected, fails):
+    """A restore has no earlier state to compare with, and many swarms have an unused volume on another node."""
+    scene = Scene("w1", "m1")
+    scene.uninspected = set() if is_inspected else {"w1"}
+    judged = Comparison(scene.seen(), None, Expected(all_services=True)).judged()
+    assert [each.fails for each in judged if each.problem.subject == "db.1"] == [fails]
 
 
 def test_the_advice_to_pin_names_the_node_id_and_never_the_empty_volume():

@@ -248,3 +248,14 @@ def test_a_warning_about_all_hosts_is_one_line() -> None:
         each["overlay"]["ipvs"] = False
     (line,) = [line for line in judge(infos)["lines"] if "ipvs_missing" in line]
     assert "WARNING ipvs_missing (m1, m2, m3, w1): " in line
+
+
+@pytest.mark.parametrize(("separate", "is_named"), [(["m2"], True), (["m2", "w1"], False), ([], False)])
+def test_a_host_that_has_lost_its_data_path_address_is_named(separate: list[str], is_named: bool) -> None:
+    infos = converged()
+    for host in separate:
+        infos[host].setdefault("state_directory", {})["network"] = {"data_path_address": f"1{ADDRESSES[host]}"}
+    app(infos, "m2")["paths"] = app(infos, "w1")["paths"] = []
+    (problem,) = network.problems(observed(infos))
+    assert problem.key == ("overlay_unreachable", "app")
+    assert ("swarm_data_path_address for w1" in problem.remedy) is is_named

@@ -120,7 +120,8 @@ def test_nightly_workflow(lab: Lab, tmp_path: Path) -> None:
     page = (reports / "quorate-swarm.md").read_text()
     assert made["archive"] in page
     assert missing not in page, "the verdict of the first job stands in the place of a new one"
-    assert sorted(awx.artifacts) == ["quorate_backup", "quorate_health", "quorate_report", "quorate_verify_backup"]
+    published = ("applications", "backup", "health", "report", "verify_backup")
+    assert sorted(awx.artifacts) == [f"quorate_{name}" for name in published]
 
 
 def test_the_notification_has_the_failures_of_health(lab: Lab, tmp_path: Path) -> None:

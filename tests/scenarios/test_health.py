@@ -292,7 +292,7 @@ def test_old_backups_mixed_engines_copied_state_and_a_ca_rotation_are_found(
             "node_down": {f"w1 ({node_id_of(manager, 'w1')})"},
             "engines_mixed": {swarm},
             "certificate_expires": {"w1", "x1"},
-            "root_rotation": {swarm},
+            "root_rotation_blocked": {"w1"},
             "backup_old": {swarm},
         }
 

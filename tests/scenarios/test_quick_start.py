@@ -37,6 +37,7 @@ def environment(lab: Lab, home: Path) -> dict[str, str]:
         "HOME": str(home),
         "PATH": f"{Path(sys.executable).parent}:/usr/local/bin:/usr/bin:/bin",
         "LC_ALL": "C.UTF-8",
+        "ANSIBLE_SSH_CONTROL_PATH_DIR": str(lab.files.control_socket("m1").parent),  # the home is too deep for a socket
         "ANSIBLE_REMOTE_USER": "root",
         "ANSIBLE_SSH_COMMON_ARGS": " ".join(("-F", str(configuration), *SSH_OPTIONS)),
     }

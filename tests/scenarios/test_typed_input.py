@@ -32,6 +32,7 @@ def test_swarm_info_agrees_with_the_api(lab, module):
         "api_version": version["ApiVersion"],
         "root_dir": info["DockerRootDir"],
         "hostname": "m1",
+        "active_units": [],
     }
     assert (found["node"]["is_manager"], found["node"]["local_node_state"]) == (True, "active")
     fields = {

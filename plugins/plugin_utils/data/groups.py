@@ -16,9 +16,9 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import BACKUP, LocalData
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import Replica
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.commands import dumped_targets
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import Holding, SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.path_index import PathIndex
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import ServiceSettings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import DataItem, SwarmData
 
 
 @dataclasses.dataclass
@@ -33,7 +33,7 @@ class Group:
 
 
 class NodeGroups:
-    """The groups of one node. Each wanted holding is in exactly one.
+    """The groups of one node. Each wanted item is in exactly one.
 
     Attributes:
         notes: Where they deviate from the settings.
@@ -44,11 +44,11 @@ class NodeGroups:
         self,
         swarm: SwarmData,
         settings: t.Mapping[str, ServiceSettings],
-        holdings: t.Sequence[Holding],
-        wanted: t.Sequence[Holding],
+        items: t.Sequence[DataItem],
+        wanted: t.Sequence[DataItem],
     ) -> None:
         self._swarm, self._settings, self._node_id = swarm, settings, wanted[0].node.id
-        self._paths = PathIndex((each.path, each) for each in holdings)
+        self._paths = PathIndex((each.path, each) for each in items)
         self._wanted = {each.data for each in wanted}
         self._dumped: set[LocalData] = set()
         self.notes: list[str] = []
@@ -60,19 +60,19 @@ class NodeGroups:
             self.groups.append(Group("live", live))
         self.groups += _pause_groups([each for each in rest if not self._is_live(each)])
 
-    def _is_live(self, holding: Holding) -> bool:
-        writers = [use for each in (holding, *self._paths.at(holding.path)) for use in each.writers]
+    def _is_live(self, item: DataItem) -> bool:
+        writers = [use for each in (item, *self._paths.at(item.path)) for use in each.writers]
         return bool(writers) and all(self._settings[use.service].method == "live" for use in writers)
 
-    def _dumps(self, wanted: t.Sequence[Holding]) -> list[Group]:
+    def _dumps(self, wanted: t.Sequence[DataItem]) -> list[Group]:
         """One dump for each running task, unless it shares its volumes with an earlier one."""
-        by_task: dict[tuple[str, int], dict[str, Holding]] = collections.defaultdict(dict)
-        for holding in wanted:
-            for use in holding.writers:
+        by_task: dict[tuple[str, int], dict[str, DataItem]] = collections.defaultdict(dict)
+        for item in wanted:
+            for use in item.writers:
                 if self._settings[use.service].method != "dump":
                     continue
                 for slot in use.slots:
-                    by_task[use.service, slot][use.target] = holding
+                    by_task[use.service, slot][use.target] = item
         groups = []
         for (name, slot), mounted in sorted(by_task.items()):
             own = {target: each for target, each in mounted.items() if each.data not in self._dumped}
@@ -86,8 +86,8 @@ class NodeGroups:
         replicas = self._swarm.services[name].facts.replicas
         return next(each for each in replicas if (each.slot, each.node_id) == (slot, self._node_id))
 
-    def _dump(self, name: str, replica: Replica, own: t.Mapping[str, Holding]) -> Group | None:
-        """The dump of a task with these holdings, by mount target; None if their files are copied instead."""
+    def _dump(self, name: str, replica: Replica, own: t.Mapping[str, DataItem]) -> Group | None:
+        """The dump of a task with these items, by mount target; None if their files are copied instead."""
         settings = self._settings[name]
         if not replica.task:
             self.notes.append(f"{name} is not running, so its files are copied instead of a dump")
@@ -106,17 +106,17 @@ class NodeGroups:
         data = list(dict.fromkeys(own[target].data for target in targets))
         return Group("dump", data, replica.task, settings.dump, targets)
 
-    def _why_not_covered(self, name: str, holding: Holding) -> str:
-        """Why a holding may have files that the dump of a service lacks; empty if it has none."""
-        subpaths = [use.subpath for use in holding.writers if use.service == name and use.subpath]
+    def _why_not_covered(self, name: str, item: DataItem) -> str:
+        """Why an item may have files that the dump of a service lacks; empty if it has none."""
+        subpaths = [use.subpath for use in item.writers if use.service == name and use.subpath]
         if subpaths:
             return f"that service mounts only its subpath {subpaths[0]}"
-        uncopied = [each for each in self._paths.below(holding.path) if each.data not in self._wanted]
-        parts = [holding, *self._paths.at(holding.path), *uncopied]
+        uncopied = [each for each in self._paths.below(item.path) if each.data not in self._wanted]
+        parts = [item, *self._paths.at(item.path), *uncopied]
         others = {f"service {use.service}" for each in parts for use in each.writers if use.service != name}
         volumes = {each.data.source for each in parts if each.data.kind == "volume"}
         for writer in self._swarm.facts[self._node_id].writers:
-            is_inside = bool(holding.path) and f"{writer.path}/".startswith(f"{holding.path}/")
+            is_inside = bool(item.path) and f"{writer.path}/".startswith(f"{item.path}/")
             if writer.volume in volumes or is_inside:
                 others.add(f"container {writer.container}")
         return (
@@ -124,25 +124,25 @@ class NodeGroups:
         )
 
 
-def _pause_groups(holdings: t.Sequence[Holding]) -> list[Group]:
+def _pause_groups(items: t.Sequence[DataItem]) -> list[Group]:
     """Put together what one task or container writes, and what shares a writer with that."""
     by_writer = collections.defaultdict(list)
-    for position, holding in enumerate(holdings):
-        for writer in _writers_of(holding):
+    for position, item in enumerate(items):
+        for writer in _writers_of(item):
             by_writer[writer].append(position)
     groups, grouped = [], set()
-    for first in range(len(holdings)):
+    for first in range(len(items)):
         members, pending = [], [first]
         while pending:
             position = pending.pop()
             if position not in grouped:
                 grouped.add(position)
                 members.append(position)
-                pending += [each for writer in _writers_of(holdings[position]) for each in by_writer.pop(writer, ())]
+                pending += [each for writer in _writers_of(items[position]) for each in by_writer.pop(writer, ())]
         if members:
-            groups.append(Group("pause", [holdings[position].data for position in sorted(members)]))
+            groups.append(Group("pause", [items[position].data for position in sorted(members)]))
     return groups
 
 
-def _writers_of(holding: Holding) -> set[str]:
-    return {f"{use.service}/{slot}" for use in holding.writers for slot in use.slots} or set(holding.containers)
+def _writers_of(item: DataItem) -> set[str]:
+    return {f"{use.service}/{slot}" for use in item.writers for slot in use.slots} or set(item.containers)

@@ -20,7 +20,6 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData, is_system_path
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import Claims, Status
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Machine, Match
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import Holding
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import (
     KnownData,
     Ledger,
@@ -31,6 +30,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.selection import Selection
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.services import Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import Selector
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import DataItem
 
 Key = t.Tuple[str, LocalData]
 
@@ -86,7 +86,7 @@ class Comparison:
     """One swarm, compared with its ledger.
 
     Attributes:
-        lineages: That of each holding. Data that is new starts one.
+        lineages: That of each item. Data that is new starts one.
         failures: The selected data that is missing.
         lost: The selected data that a point has, and that is on no node.
         notes: What has been given up, or has vanished, since the ledger was written.
@@ -96,11 +96,11 @@ class Comparison:
         self._selection, self._swarm, self._ledger = selection, selection.swarm, ledger
         self._known = {each.lineage: each for each in ledger.data}
         self._holders = self._find_holders()
-        inherited = {holding.key: lineage for lineage, holding in self._holders.items()}
+        inherited = {item.key: lineage for lineage, item in self._holders.items()}
         self.lineages = {
-            each.key: inherited.get(each.key) or lineage_id(point_id, *each.key) for each in self._swarm.holdings
+            each.key: inherited.get(each.key) or lineage_id(point_id, *each.key) for each in self._swarm.items
         }
-        records = (each.lineage for each in self._swarm.holdings if each.lineage)
+        records = (each.lineage for each in self._swarm.items if each.lineage)
         self._replaced = {lineage for record in records for lineage in record.replaced} - self._holders.keys()
         self._located = self._swarm.locate(self._claimed_nodes())
         left, self._suspected = self._left_data()
@@ -123,34 +123,34 @@ class Comparison:
         self._given_up += [gap for gap in self._suspected if _is_named(gap, give_up)]
         self._suspected = [gap for gap in self._suspected if not _is_named(gap, give_up)]
 
-    # -- which holding is which data -----------------------------------------------------------------------------
+    # -- which item is which data -----------------------------------------------------------------------------
 
-    def _find_holders(self) -> dict[str, Holding]:
-        """The holding of each lineage. A restore to another node leaves two, and the one in use continues it."""
+    def _find_holders(self) -> dict[str, DataItem]:
+        """The item of each lineage. A restore to another node leaves two, and the one in use continues it."""
         unmarked = collections.defaultdict(list)
         for known in self._known.values():
             if not known.is_marked or known.node_id not in self._swarm.facts:
                 unmarked[known.data].append(known)
         candidates = collections.defaultdict(list)
-        for holding in self._swarm.holdings:
-            lineage = holding.lineage.id if holding.lineage else self._by_name(holding, unmarked[holding.data])
+        for item in self._swarm.items:
+            lineage = item.lineage.id if item.lineage else self._by_name(item, unmarked[item.data])
             if lineage:
-                candidates[lineage].append(holding)
+                candidates[lineage].append(item)
         return {lineage: self._heir(lineage, own) for lineage, own in candidates.items()}
 
-    def _heir(self, lineage: str, holdings: t.Sequence[Holding]) -> Holding:
+    def _heir(self, lineage: str, items: t.Sequence[DataItem]) -> DataItem:
         last_node = self._known[lineage].node_id if lineage in self._known else ""
         return max(
-            holdings,
+            items,
             key=lambda each: (any(use.slots for use in each.uses), each.lineage is not None, each.node.id == last_node),
         )
 
-    def _by_name(self, holding: Holding, namesakes: t.Iterable[KnownData]) -> str:
-        """The lineage of a holding whose record cannot exist yet, or cannot be read because its node is silent."""
+    def _by_name(self, item: DataItem, namesakes: t.Iterable[KnownData]) -> str:
+        """The lineage of an item whose record cannot exist yet, or cannot be read because its node is silent."""
         for known in (each for each in namesakes if not each.is_retired):
-            is_namesake = Machine.of(holding.node).match(Machine(hostname=known.hostname)) >= Match.HOSTNAME
+            is_namesake = Machine.of(item.node).match(Machine(hostname=known.hostname)) >= Match.HOSTNAME
             has_rejoined = is_namesake and known.node_id not in self._swarm.facts
-            if known.node_id == holding.node.id or (has_rejoined and not known.is_marked):
+            if known.node_id == item.node.id or (has_rejoined and not known.is_marked):
                 return known.lineage
         return ""
 
@@ -211,10 +211,10 @@ class Comparison:
 
     def _absent_data(self) -> t.Iterator[Gap]:
         """The mounts whose data is on no node. A volume of a service without tasks may just not have been created yet."""
-        holdings = collections.defaultdict(list)
-        for holding in self._swarm.holdings:
-            for use in holding.uses:
-                holdings[use.service, use.template].append(holding)
+        items = collections.defaultdict(list)
+        for item in self._swarm.items:
+            for use in item.uses:
+                items[use.service, use.template].append(item)
         for service in self._swarm.services.values():
             for mount in service.mounts:
                 is_path = mount["Type"] == "bind"
@@ -222,7 +222,7 @@ class Comparison:
                     continue
                 slots: set[int | None] = {each.slot for each in service.facts.replicas}
                 for slot in slots or ([None] if is_path else []):
-                    own = holdings[service.name, mount["Source"]]
+                    own = items[service.name, mount["Source"]]
                     if not any(service.mount_names(mount, each.data, each.node, slot) for each in own):
                         yield self._absence(service, mount, slot)
 
@@ -245,13 +245,13 @@ class Comparison:
 
     # -- which copy is live --------------------------------------------------------------------------------------
 
-    def uses_of(self, holding: Holding) -> list[Use]:
-        """The uses of a holding for its copy. A task that has left its data counts for that data, not for the new volume."""
+    def uses_of(self, item: DataItem) -> list[Use]:
+        """The uses of an item for its copy. A task that has left its data counts for that data, not for the new volume."""
         uses = []
-        for use in holding.uses:
+        for use in item.uses:
             slots = set(use.slots)
             for gap in self._moves.get(f"{use.service}:{use.template}", ()):
-                slots = slots.union(gap.slots) if (gap.home, gap.data) == holding.key else slots.difference(gap.slots)
+                slots = slots.union(gap.slots) if (gap.home, gap.data) == item.key else slots.difference(gap.slots)
             uses.append(dataclasses.replace(use, slots=sorted(slots)))
         return uses
 
@@ -269,19 +269,19 @@ class Comparison:
         return {(gap.key, slot) for gap in (*self._open, *self._suspected) for slot in gap.slots}
 
     @functools.cached_property
-    def _taken_over(self) -> dict[tuple[str, int], Holding]:
-        """By mount and slot, the holding that a task has rightly."""
+    def _taken_over(self) -> dict[tuple[str, int], DataItem]:
+        """By mount and slot, the item that a task has rightly."""
         return {
-            (f"{use.service}:{use.template}", slot): holding
-            for holding in self._swarm.holdings
-            for use in holding.uses
+            (f"{use.service}:{use.template}", slot): item
+            for item in self._swarm.items
+            for use in item.uses
             for slot in use.slots
             if slot and (f"{use.service}:{use.template}", slot) not in self._blocked
         }
 
     @functools.cached_property
     def chosen(self) -> set[Key]:
-        """The holdings that replace other data of their tasks. Their nodes record that for the runs that have no ledger."""
+        """The items that replace other data of their tasks. Their nodes record that for the runs that have no ledger."""
         changed = {(gap.key, slot) for gap in self._given_up for slot in gap.slots}
         for known in self._known.values():
             for claim in known.claims:
@@ -290,21 +290,21 @@ class Comparison:
 
     def _moved_on(self, known: KnownData, claim: Use) -> list[int]:
         """The slots of a claim that have rightly taken other data."""
-        holdings = {slot: self._taken_over.get((f"{claim.service}:{claim.template}", slot)) for slot in claim.slots}
-        return [slot for slot, each in holdings.items() if each and self.lineages[each.key] != known.lineage]
+        items = {slot: self._taken_over.get((f"{claim.service}:{claim.template}", slot)) for slot in claim.slots}
+        return [slot for slot, each in items.items() if each and self.lineages[each.key] != known.lineage]
 
     # -- the next ledger -----------------------------------------------------------------------------------------
 
     def next_ledger(self, stored: t.Collection[Key], images: t.Iterable[str]) -> Ledger:
-        """The ledger of a point with copies of these holdings, and the images of these services."""
+        """The ledger of a point with copies of these items, and the images of these services."""
         entries = {key: self._carried(known) for key, known in self._known.items()}
-        for holding in self._swarm.holdings:
-            lineage, is_stored = self.lineages[holding.key], holding.key in stored
+        for item in self._swarm.items:
+            lineage, is_stored = self.lineages[item.key], item.key in stored
             before = entries.get(lineage)
             if before or is_stored:
-                claims = self._claims(holding, before.claims if before else [])
-                is_marked = is_stored or holding.lineage is not None or bool(before and before.is_marked)
-                node, data = holding.node, holding.data
+                claims = self._claims(item, before.claims if before else [])
+                is_marked = is_stored or item.lineage is not None or bool(before and before.is_marked)
+                node, data = item.node, item.data
                 entries[lineage] = KnownData(lineage, data.kind, data.source, node.id, node.hostname, claims, is_marked)
         given_up = {gap.key for gap in self._given_up}.union(self._ledger.given_up) & {gap.key for gap in self._absent}
         saved = {*self._ledger.images, *images} & self._swarm.services.keys()
@@ -321,10 +321,10 @@ class Comparison:
                 claims.append(dataclasses.replace(claim, slots=slots))
         return dataclasses.replace(known, claims=claims, is_retired=False)
 
-    def _claims(self, holding: Holding, before: t.Iterable[Use]) -> list[Use]:
+    def _claims(self, item: DataItem, before: t.Iterable[Use]) -> list[Use]:
         """A task gets no claim on its new data while its old one is broken. A stopped service keeps its claims."""
         claims = {(use.service, use.template): use for use in before}
-        for use, counted in zip(holding.uses, self.uses_of(holding)):
+        for use, counted in zip(item.uses, self.uses_of(item)):
             key = f"{use.service}:{use.template}"
             slots = [slot for slot in counted.slots if slot not in use.slots or (key, slot) not in self._blocked]
             if slots:

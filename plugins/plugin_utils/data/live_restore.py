@@ -33,11 +33,11 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import excluded_nodes
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.spec_edits import with_constraints
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import Target, name_on
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.services import Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.succession import Succession
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import SwarmData
 
 ATTEMPTED = "restore data"
 _MAP = "restore_data_nodes"

@@ -15,7 +15,6 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetc
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup import BackupResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_backup import DataBackupResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.commands import recorded_service
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.images import wanted_images
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.ledger import Comparison
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import (
@@ -32,6 +31,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import OpenedRepository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.selection import Selection
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import Selector
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_settings import play_for
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.backup_data import BackupDataOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
@@ -125,15 +125,15 @@ class NewPoint:
 
     def _copies(self) -> t.Iterator[Copy]:
         stored = {(key, each.kind, each.source): each for key, result in self.results.items() for each in result.stored}
-        for holding in self.selection.wanted:
-            if found := stored.get((holding.node.id, holding.data.kind, holding.data.source)):
-                lineage = self.comparison.lineages[holding.key]
+        for item in self.selection.wanted:
+            if found := stored.get((item.node.id, item.data.kind, item.data.source)):
+                lineage = self.comparison.lineages[item.key]
                 yield Copy(
                     **vars(found),
-                    node_id=holding.node.id,
-                    uses=self.comparison.uses_of(holding),
+                    node_id=item.node.id,
+                    uses=self.comparison.uses_of(item),
                     lineage=lineage,
-                    path=holding.path,
+                    path=item.path,
                     is_proven=True,
                 )
 

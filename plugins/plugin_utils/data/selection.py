@@ -19,13 +19,18 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage impor
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import RESTORING
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.groups import Group, NodeGroups
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import ANONYMOUS, PRIVATE, Holding, SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Use
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.services import Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import (
     Selector,
     ServiceSettings,
     overrides_of,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import (
+    ANONYMOUS,
+    PRIVATE,
+    DataItem,
+    SwarmData,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.swarm import SwarmOptions
 
@@ -62,44 +67,44 @@ class Selection:
         names = self.swarm.services[name].names
         return name in self._site.swarm_data_services or any(each.selects_service(names) for each in self.selectors)
 
-    def _is_named(self, holding: Holding) -> bool:
+    def _is_named(self, item: DataItem) -> bool:
         """Whether the user has named this very volume or path."""
-        by_label = any(self._matching_patterns(holding, use) for use in holding.uses)
-        return by_label or any(each.names_data(holding.data) for each in self.selectors)
+        by_label = any(self._matching_patterns(item, use) for use in item.uses)
+        return by_label or any(each.names_data(item.data) for each in self.selectors)
 
-    def _matching_patterns(self, holding: Holding, use: Use) -> list[str]:
+    def _matching_patterns(self, item: DataItem, use: Use) -> list[str]:
         """The words of a service's label that name a mount: by volume, as the stack file calls it, or by path."""
         prefix = f"{self.swarm.services[use.service].facts.stack}_"
-        names = (holding.data.source, holding.data.source.removeprefix(prefix), use.template)
+        names = (item.data.source, item.data.source.removeprefix(prefix), use.template)
         return [word for word in self.settings[use.service].patterns if any(is_named(each, [word]) for each in names)]
 
-    def _is_in_scope(self, holding: Holding) -> bool:
+    def _is_in_scope(self, item: DataItem) -> bool:
         """Whether it belongs to something that is selected as a whole."""
-        owners = {use.service for use in holding.uses} or {name.partition(".")[0] for name in holding.containers}
+        owners = {use.service for use in item.uses} or {name.partition(".")[0] for name in item.containers}
         services = [name for name in owners if name in self.settings]
-        if holding.uses or (holding.obstacle == ANONYMOUS and services):
+        if item.uses or (item.obstacle == ANONYMOUS and services):
             return any(map(self.is_service_selected, services))
-        is_garbage = holding.obstacle == ANONYMOUS and not holding.containers
+        is_garbage = item.obstacle == ANONYMOUS and not item.containers
         return not is_garbage and any(each.is_all for each in self.selectors)
 
-    def why_skipped(self, holding: Holding) -> str:
-        """Why a holding is not backed up; empty if it is."""
-        if holding.obstacle:
-            return holding.obstacle
-        if self._is_named(holding):
+    def why_skipped(self, item: DataItem) -> str:
+        """Why an item is not backed up; empty if it is."""
+        if item.obstacle:
+            return item.obstacle
+        if self._is_named(item):
             return ""
-        if holding.is_expendable:
+        if item.is_expendable:
             return "disposable, shared or read-only. Name it in swarm_data_select to back it up"
-        if not self._is_in_scope(holding):
+        if not self._is_in_scope(item):
             return "not selected"
-        if holding.data.kind != "volume" and not self._site.swarm_data_bind_mounts:
+        if item.data.kind != "volume" and not self._site.swarm_data_bind_mounts:
             return "bind mounts need swarm_data_bind_mounts=true, or their path in swarm_data_select"
         return ""
 
     def selects_mount(self, service: Service, mount: Json, data: LocalData | None = None) -> bool:
         """Whether the data of a mount would be backed up if a node had it. `data` is its name there, if that is known."""
         node = self.swarm.any_node
-        assumed = self.swarm.assumed_holding(node, service.data_of(mount, node, 1), mount)
+        assumed = self.swarm.assumed_item(node, service.data_of(mount, node, 1), mount)
         is_system = mount["Type"] == "bind" and is_system_path(mount["Source"])
         return not is_system and not self.why_skipped(dataclasses.replace(assumed, data=data or assumed.data))
 
@@ -108,38 +113,38 @@ class Selection:
         return any(self.selects_mount(each, mount) for each in self.swarm.services.values() for mount in each.mounts)
 
     @functools.cached_property
-    def wanted(self) -> list[Holding]:
-        return [holding for holding in self.swarm.holdings if not self.why_skipped(holding)]
+    def wanted(self) -> list[DataItem]:
+        return [item for item in self.swarm.items if not self.why_skipped(item)]
 
     @property
     def skipped(self) -> list[str]:
         """What a user might expect in the backup, with the reason why it is not."""
         lines = []
-        for holding in self.swarm.holdings:
-            reason = self.why_skipped(holding)
-            is_in_use = any(use.slots for use in holding.uses) and not holding.is_expendable
-            if reason and (is_in_use or self._is_in_scope(holding) or self._is_named(holding)):
-                users = sorted({use.service for use in holding.uses}) or holding.containers
-                lines.append(f"{holding}{' (' + ', '.join(users) + ')' if users else ''}: {reason}")
+        for item in self.swarm.items:
+            reason = self.why_skipped(item)
+            is_in_use = any(use.slots for use in item.uses) and not item.is_expendable
+            if reason and (is_in_use or self._is_in_scope(item) or self._is_named(item)):
+                users = sorted({use.service for use in item.uses}) or item.containers
+                lines.append(f"{item}{' (' + ', '.join(users) + ')' if users else ''}: {reason}")
         return lines
 
     def _private_data(self) -> t.Iterator[str]:
         """What the user has named is not skipped quietly: it may have more than the archives."""
-        for holding in self.swarm.holdings:
-            if holding.obstacle == PRIVATE and self._is_named(holding):
-                yield f"Could not back up {holding}: {PRIVATE}. Select only other paths, or move swarm_backup_directory."
+        for item in self.swarm.items:
+            if item.obstacle == PRIVATE and self._is_named(item):
+                yield f"Could not back up {item}: {PRIVATE}. Select only other paths, or move swarm_backup_directory."
 
     def matches(self, selector: Selector) -> bool:
         """Whether an entry of swarm_data_select names anything in this swarm."""
         is_service = any(selector.selects_service(service.names) for service in self.swarm.services.values())
-        return selector.is_all or is_service or any(selector.names_data(each.data) for each in self.swarm.holdings)
+        return selector.is_all or is_service or any(selector.names_data(each.data) for each in self.swarm.items)
 
     def _service_problems(self) -> t.Iterator[str]:
-        owners = {use.service for holding in self.wanted for use in holding.uses}
+        owners = {use.service for item in self.wanted for use in item.uses}
         matched = collections.defaultdict(set)
-        for holding in self.swarm.holdings:
-            for use in holding.uses:
-                matched[use.service].update(self._matching_patterns(holding, use))
+        for item in self.swarm.items:
+            for use in item.uses:
+                matched[use.service].update(self._matching_patterns(item, use))
         for name, settings in self.settings.items():
             service = self.swarm.services[name]
             if settings.problem and (name in owners or self.is_service_selected(name)):
@@ -171,7 +176,7 @@ class Selection:
         for node_id, node in self.swarm.nodes.items():
             if node_id in self.swarm.facts:
                 continue
-            own = ", ".join(str(holding.data) for holding in wanted[node_id])
+            own = ", ".join(str(item.data) for item in wanted[node_id])
             is_present = node_id in self.swarm.hosts or node.state == "ready"
             if own or (is_open_ended and is_present):
                 yield f"Could not back up {own or 'the volumes'} of node {node.hostname}: {self.swarm.why_unseen(node_id)}."
@@ -187,19 +192,19 @@ class Selection:
         return selector.name.kind == "volume" or not (selector.name.kind or is_service)
 
     def _groups(self) -> dict[str, list[Group]]:
-        holdings, wanted = _by_node(self.swarm.holdings), _by_node(self.wanted)
+        items, wanted = _by_node(self.swarm.items), _by_node(self.wanted)
         groups = {}
         for node_id in self.swarm.facts:
             if wanted[node_id]:
-                found = NodeGroups(self.swarm, self.settings, holdings[node_id], wanted[node_id])
+                found = NodeGroups(self.swarm, self.settings, items[node_id], wanted[node_id])
                 groups[node_id] = found.groups
                 self.notes += found.notes
                 self.failures += found.failures
         return groups
 
 
-def _by_node(holdings: t.Iterable[Holding]) -> dict[str, list[Holding]]:
+def _by_node(items: t.Iterable[DataItem]) -> dict[str, list[DataItem]]:
     found = collections.defaultdict(list)
-    for holding in holdings:
-        found[holding.node.id].append(holding)
+    for item in items:
+        found[item.node.id].append(item)
     return found

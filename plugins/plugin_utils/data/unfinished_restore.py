@@ -26,9 +26,9 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.
     recorded_notes,
     restored_point,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.live_restore import ServiceStep
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.services import Service
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import SwarmData
 
 ATTEMPTED = "cancel the restore"
 

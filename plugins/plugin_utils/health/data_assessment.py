@@ -8,10 +8,10 @@ from __future__ import annotations
 import dataclasses
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.ledger import Comparison, ledger_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import BackupStatus, SwarmBackups
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.selection import Selection
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_settings import play_for
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.assessment import with_findings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks import data_backups

@@ -20,7 +20,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases 
     add_application_check,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.data_snapshots import DATA_TAG, SEALING_TAG
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import point_directory
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import (
     Copy,
     Point,
@@ -31,6 +30,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.new_point impor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import OpenedRepository, StoredPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.runs import Run, overlap, this_run
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import Selector
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import point_directory
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_settings import HostSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics import (
     MetricsFile,

@@ -152,13 +152,13 @@ def judge(play: Play) -> HealthResult:
 
 
 @PLANNER.phase(
-    required=["health_result", "__health_info", "__health_holdings", "__health_settings", "__health_backups"],
+    required=["health_result", "__health_info", "__health_volumes", "__health_settings", "__health_backups"],
     settings=["data"],
 )
 def judge_data(play: Play) -> HealthResult:
     """Add the checks of the data backups to the result of judge()."""
     result = play.required("result", HealthResult)
-    holders = {swarm.cluster_id: swarm for swarm in swarms_of({**play.infos, **play.host_infos("holdings")})}
+    holders = {swarm.cluster_id: swarm for swarm in swarms_of({**play.infos, **play.host_infos("volumes")})}
     swarms = [assess_data(play, swarm, holders.get(swarm.cluster_id)) for swarm in result.swarms]
     severities = filter(None, (result.worst, *(swarm.worst for swarm in swarms)))
     metrics = [health_metrics(SwarmStats.of(swarm), play.now, swarm.data) for swarm in swarms if result.metrics]

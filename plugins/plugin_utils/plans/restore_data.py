@@ -21,7 +21,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases 
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import restoring
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.copy_choice import CopyChoice
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.holdings import SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.live_restore import ATTEMPTED, LiveRestore, ServiceStep
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import HostSteps, Target
@@ -29,6 +28,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.runs import Run, overlap, this_run
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import Selector
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.succession import Succession
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.unfinished_restore import (
     UnfinishedRestores,
     places_to_search,

@@ -6,7 +6,7 @@
     settle_timeout: 0
   vars:
     __swarm_answer_timeout: "{{ health_ask_timeout }}"
-  register: __health_holdings
+  register: __health_volumes
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the other checks report a host that cannot answer
   when: __health_info is reachable

@@ -33,7 +33,7 @@ def judged(*points, verified=(), status=None, hours=1, labels=None, volumes=(), 
     status = status or encode(BackupStatus({"blue": SwarmBackups(list(points), list(verified))}))
     task_results = {
         "result": {"m1": {"swarms": [{**HEALTHY, "findings": list(earlier)}], "metrics": [{"file": "earlier"}]}},
-        "holdings": infos,
+        "volumes": infos,
         "backups": {"m1": status},
     }
     now = moment("2026-01-31T02:00:05Z") + hours * 3600

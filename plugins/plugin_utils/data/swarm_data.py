@@ -35,7 +35,7 @@ def point_directory(backup_directory: str) -> str:
 
 
 @dataclasses.dataclass(frozen=True)
-class Holding:
+class DataItem:
     """A volume or a bind mount on one node."""
 
     node: Node
@@ -94,13 +94,13 @@ class SwarmData:
         return info.why if info.is_silent or info.state == "daemon_down" else "its volumes could not be read"
 
     @functools.cached_property
-    def holdings(self) -> list[Holding]:
+    def items(self) -> list[DataItem]:
         """All volumes, the bind mounts of tasks, and those that services mount and that were backed up there before.
 
         For a node that has not answered, the mounts of its tasks.
         """
         nodes = sorted(self.nodes.values(), key=lambda node: (node.hostname, node.id))
-        return [holding for node in nodes for holding in self._holdings_of(node)]
+        return [item for node in nodes for item in self._items_of(node)]
 
     def locate(self, claims: Claims | None = None) -> list[TaskData]:
         """Where the current data of each task is."""
@@ -128,35 +128,35 @@ class SwarmData:
                     found[node.id].update((service.data_of(each, node, replica.slot), each) for each in service.mounts)
         return found
 
-    def _holdings_of(self, node: Node) -> t.Iterator[Holding]:
+    def _items_of(self, node: Node) -> t.Iterator[DataItem]:
         if node.id not in self.facts:
             for data, mount in sorted(self.mounted[node.id].items()):
                 if data.kind == "volume" or not storage.is_system_path(data.source):
-                    yield self.assumed_holding(node, data, mount)
+                    yield self.assumed_item(node, data, mount)
             return
         facts = self.facts[node.id]
         lineages = {each.data: each for each in facts.lineages}
         for volume in facts.volumes:
             data = LocalData("volume", volume.name)
-            holding = self._holding(node, data, volume.obstacle, volume.path)
-            yield dataclasses.replace(holding, containers=volume.containers, lineage=lineages.get(data))
+            item = self._item(node, data, volume.obstacle, volume.path)
+            yield dataclasses.replace(item, containers=volume.containers, lineage=lineages.get(data))
         former = (data for data in lineages if self.mounts.naming(data, node))
         for data in sorted({*self.mounted[node.id], *former}):
             if data.kind != "volume" and not storage.is_system_path(data.source):
-                holding = self._holding(node, data, "", facts.links.get(data.source, data.source))
-                yield dataclasses.replace(holding, lineage=lineages.get(data))
+                item = self._item(node, data, "", facts.links.get(data.source, data.source))
+                yield dataclasses.replace(item, lineage=lineages.get(data))
 
-    def assumed_holding(self, node: Node, data: LocalData, mount: Json) -> Holding:
+    def assumed_item(self, node: Node, data: LocalData, mount: Json) -> DataItem:
         """What a node would hold, going by the spec of a mount alone."""
         if data.kind != "volume":
-            return self._holding(node, data, "", data.source)
+            return self._item(node, data, "", data.source)
         driver, options = storage.driver_of(mount)
         path = storage.bound_path(options)
         if storage.is_shared_volume(driver, options, ()):
-            return self._holding(node, data, "network volume", "")
+            return self._item(node, data, "network volume", "")
         if driver not in ("", "local") or (options.get("type") and not path):
-            return self._holding(node, data, "volume of a plugin or a device", "")
-        return self._holding(node, data, "", path)
+            return self._item(node, data, "volume of a plugin or a device", "")
+        return self._item(node, data, "", path)
 
     def _obstacle_of_path(self, node: Node, path: str) -> str:
         if storage.is_named(path, self.workloads.shared.get(node.id, ())):
@@ -176,7 +176,7 @@ class SwarmData:
         own = self._host_settings[host].backup_directory if host in self._host_settings else self._backup_directory
         return [own, point_directory(self._backup_directory)]
 
-    def _holding(self, node: Node, data: LocalData, obstacle: str, path: str) -> Holding:
+    def _item(self, node: Node, data: LocalData, obstacle: str, path: str) -> DataItem:
         policy, uses, is_local = self.workloads.policy, [], False
         if path and not obstacle:
             obstacle = self._obstacle_of_path(node, path)
@@ -187,4 +187,4 @@ class SwarmData:
             alone = {**service.spec, "TaskTemplate": {"ContainerSpec": {"Mounts": [mount]}}}
             is_local |= bool(storage.local_data(alone, policy, values=service.values(node, next(iter(slots), None))))
         is_declared = storage.is_named(data.source, (*policy.disposable, *policy.shared))
-        return Holding(node, data, uses, obstacle, is_declared or (bool(uses) and not is_local), [], path)
+        return DataItem(node, data, uses, obstacle, is_declared or (bool(uses) and not is_local), [], path)

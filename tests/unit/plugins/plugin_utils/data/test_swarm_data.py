@@ -12,12 +12,12 @@ from ansible_collections.quorate.swarm.tests.unit.workloads import volume
 TASK = "kzrip8fgtwjk06yeeed7dm171"
 
 
-def holdings(*apps, **more):
-    return {str(each): each for each in swarm_of(data_play(*apps, **more)).holdings}
+def items(*apps, **more):
+    return {str(each): each for each in swarm_of(data_play(*apps, **more)).items}
 
 
 def slots(*apps, **more):
-    return {name: {use.service: use.slots for use in each.uses} for name, each in holdings(*apps, **more).items()}
+    return {name: {use.service: use.slots for use in each.uses} for name, each in items(*apps, **more).items()}
 
 
 def test_volumes_belong_to_the_slots_that_mount_them():
@@ -50,12 +50,12 @@ def test_templates_of_a_global_service(template, name):
     ("template", "name"), [("{{.Task.Name}}", f"job.1.{TASK}"), ("job-{{ .Task.ID }}", f"job-{TASK}")]
 )
 def test_a_volume_for_each_task_does_not_make_others_anonymous(template, name):
-    found = holdings(app("job", template), app("db", "job-results"), volumes={"w1": [name, "job-results"]})
+    found = items(app("job", template), app("db", "job-results"), volumes={"w1": [name, "job-results"]})
     assert [each.obstacle for each in found.values()] == ["anonymous volume", ""]
 
 
 def test_bind_mounts_are_where_tasks_are_and_not_of_the_system():
-    found = holdings(app("web", "/srv/files/", "/var/run/docker.sock", mount("/srv/static", "/s", ReadOnly=True)))
+    found = items(app("web", "/srv/files/", "/var/run/docker.sock", mount("/srv/static", "/s", ReadOnly=True)))
     assert {name: each.is_expendable for name, each in found.items()} == {
         "bind mount /srv/files on w1": False,
         "bind mount /srv/static on w1": True,
@@ -63,7 +63,7 @@ def test_bind_mounts_are_where_tasks_are_and_not_of_the_system():
 
 
 def test_a_silent_node_holds_what_its_tasks_mount():
-    found = holdings(app("db", "db", volume("nas", type="nfs")), down=["w1"])
+    found = items(app("db", "db", volume("nas", type="nfs")), down=["w1"])
     assert {name: each.obstacle for name, each in found.items()} == {
         "volume db on w1": "",
         "volume nas on w1": "network volume",
@@ -73,5 +73,5 @@ def test_a_silent_node_holds_what_its_tasks_mount():
 def test_a_volume_is_expendable_only_if_it_is_for_all_its_services():
     apps, volumes = (app("a", "cache"), app("b", "cache")), {"w1": ["cache"]}
     for declared, expected in ((["a:cache"], False), (["a:cache", "b:cache"], True), (["ca*"], True)):
-        (found,) = holdings(*apps, volumes=volumes, swarm_disposable_volumes=declared).values()
+        (found,) = items(*apps, volumes=volumes, swarm_disposable_volumes=declared).values()
         assert found.is_expendable is expected

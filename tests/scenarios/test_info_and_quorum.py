@@ -45,14 +45,6 @@ def codes(result: dict[str, Any]) -> list[str]:
     return [reason["code"] for reason in result["verdict"]["reasons"]]
 
 
-def swarm_state(host: Host) -> str:
-    """What the engine itself says, asked without waiting for a hung answer."""
-    try:
-        return str(host.api("GET", "/info", timeout=3)[1]["Swarm"]["LocalNodeState"])
-    except OSError:
-        return "hangs"
-
-
 # -- swarm_info --------------------------------------------------------------------------------------------------
 
 
@@ -287,10 +279,11 @@ def test_a_leased_address(lab: Lab, module: RunModule) -> None:
 # -- a lost quorum -----------------------------------------------------------------------------------------------
 
 
-@pytest.fixture(scope="module")
-def losing_lab(lab_factory: LabFactory) -> Lab:
-    """A swarm that loses its quorum in every test, and has it again at the end."""
-    return lab_factory(managers=3, workers=0)
+@pytest.fixture
+def losing_lab(lab_factory: LabFactory) -> Iterator[Lab]:
+    """A new swarm for each test, because a manager that returns after a lost quorum may stay down."""
+    with lab_factory(managers=3, workers=0) as lab:
+        yield lab
 
 
 @pytest.mark.parametrize("survivor_leads", [True, False])
@@ -303,18 +296,13 @@ def test_a_lost_quorum_is_recognised(losing_lab: Lab, module: RunModule, survivo
     in_parallel(Host.kill, lost)
     if survivor_leads:
         time.sleep(4)  # a leader needs up to 3 s to notice (docs/how_swarm_behaves.md, Loss of the quorum)
-    try:
-        result = module(losing_lab, survivor.name, "swarm_info")
-        assert result["state"] == "quorum_lost"
-        assert result["node"]["id"]
-        assert result["state_directory"]["role"] == "manager"
-        quorum = module(losing_lab, survivor.name, "swarm_quorum", settle_timeout=0, report_only=True)
-        assert quorum["state"] == "quorum_lost"
-        assert "quorum_lost" in codes(quorum)
-    finally:
-        in_parallel(Host.start, lost)
-    wait_until(lambda: swarm_state(survivor) == "active", timeout=60, what="the swarm to have its leader again")
-    wait_until_healthy(survivor)
+    result = module(losing_lab, survivor.name, "swarm_info")
+    assert result["state"] == "quorum_lost"
+    assert result["node"]["id"]
+    assert result["state_directory"]["role"] == "manager"
+    quorum = module(losing_lab, survivor.name, "swarm_quorum", settle_timeout=0, report_only=True)
+    assert quorum["state"] == "quorum_lost"
+    assert "quorum_lost" in codes(quorum)
 
 
 def test_a_cold_start_of_all_managers_is_waited_out(losing_lab: Lab, module: RunModule) -> None:
@@ -326,4 +314,3 @@ def test_a_cold_start_of_all_managers_is_waited_out(losing_lab: Lab, module: Run
     result = module(losing_lab, "m1", "swarm_info", gather=["nodes"], settle_timeout=90)
     assert result["state"] == "manager"
     assert result["quorum"]["reachable"] >= 2
-    in_parallel(Host.start, hosts.values())

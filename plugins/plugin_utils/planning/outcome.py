@@ -25,7 +25,7 @@ def message_of(registered: t.Mapping[str, t.Any]) -> str:
     message: str = registered.get("msg") or ""
     if not registered.get("unreachable") or _TRACEBACK not in message:
         return message
-    connection_error, _, traceback = message.partition(_TRACEBACK)
+    connection_error, dummy, traceback = message.partition(_TRACEBACK)
     last_line = traceback.strip().rpartition("\n")[2]
     return (
         f"{connection_error}the connection ended while a module ran, as it does when the host restarts ({last_line}). "

@@ -170,8 +170,12 @@ def test_a_drain_that_would_strand_tasks_is_refused_or_undone(
         assert_refused(refused, "no other node can run: web", "set allow_stranded")
     manager.docker("service", "update", "--detach", "--replicas-max-per-node", "1", web)
     wait_until(lambda: len(set(tasks_of(manager, web).values())) == 3, timeout=90, what="a task on each manager")
+    assert_refused(module(lab, manager.name, "swarm_node", **drain), "no other node can run: web")
+    # Resources are not predicted. Each task reserves more than half of its node.
+    cpus = 0.6 * ask(manager, "GET", "/info")["NCPU"]
+    manager.docker("service", "update", "--quiet", "--replicas-max-per-node", "0", "--reserve-cpu", f"{cpus:.1f}", web)
     result = module(lab, manager.name, "swarm_node", **drain)
-    assert_refused(result, "web do not run elsewhere yet", "max replicas per node", "active again", kind="timed_out")
+    assert_refused(result, "web do not run elsewhere yet", "insufficient resources", "active again", kind="timed_out")
     assert entries(manager, manager.name)[0]["Spec"]["Availability"] == "active"
     done = module(lab, manager.name, "swarm_node", avoid=others, allow_stranded=True, **{**drain, "wait_timeout": 60})
     assert (done["changed"], done["drained"]["stranded"]) == (True, ["web"])

@@ -290,8 +290,8 @@ class Comparison:
 
     def _moved_on(self, known: KnownData, claim: Use) -> list[int]:
         """The slots of a claim that have rightly taken other data."""
-        items = {slot: self._taken_over.get((f"{claim.service}:{claim.template}", slot)) for slot in claim.slots}
-        return [slot for slot, each in items.items() if each and self.lineages[each.key] != known.lineage]
+        by_slot = {slot: self._taken_over.get((f"{claim.service}:{claim.template}", slot)) for slot in claim.slots}
+        return [slot for slot, each in by_slot.items() if each and self.lineages[each.key] != known.lineage]
 
     # -- the next ledger -----------------------------------------------------------------------------------------
 

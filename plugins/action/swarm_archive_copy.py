@@ -11,7 +11,6 @@ import subprocess
 import typing as t
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import ENCRYPTED
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.places import names_place
@@ -21,13 +20,16 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_copy
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import allows_become, entry_at, place_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import guarded
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ansible_internals import keep_remote_tmp
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ansible_internals import (
+    QuickPackingAction,
+    keep_remote_tmp,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.become import disable_become_on_controller
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import temporary_directory
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import module_options
 
 
-class ActionModule(ActionBase):
+class ActionModule(QuickPackingAction):
     """Sends the archive, and runs the module where it should be kept."""
 
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:

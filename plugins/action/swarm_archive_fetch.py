@@ -14,8 +14,6 @@ import os
 import shlex
 import typing as t
 
-from ansible.plugins.action import ActionBase
-
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.choice import is_latest, is_path
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import ENCRYPTED, cluster_of_name
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.places import names_place
@@ -29,12 +27,15 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies impor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ansible_internals import keep_remote_tmp
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ansible_internals import (
+    QuickPackingAction,
+    keep_remote_tmp,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.become import disable_become_on_controller
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import temporary_directory
 
 
-class ActionModule(ActionBase):
+class ActionModule(QuickPackingAction):
     """Runs the module, and fetches the file that it has prepared."""
 
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:

@@ -17,13 +17,14 @@ from helpers import gossip
 from helpers.health import Scene
 from helpers.runner import RunModule, RunPlaybook
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.running_tasks import PROBATION
 from quorate_lab import Host, Lab
 from quorate_lab.process import wait_until
 
 NETWORKS = ["front", "back"]
 #: db is not pinned, so that a careless restart would move it.
 UNPINNED = ("service_unpinned", "db")
+#: Seconds for which health takes a task as just started (on_probation in swarm_info).
+PROBATION = 10
 
 
 def deploy(lab: Lab) -> None:

@@ -18,8 +18,11 @@ import os
 import time
 import typing as t
 
+from ansible.module_utils.common.warnings import warn
+
 from ..encoding import Json
 from ..errors import Refused, TimedOut
+from ..host.daemon import WAITED
 from ..moment import moment_text
 from ..wait import wait_for
 from . import workspace
@@ -110,6 +113,8 @@ def _is_run(run: Json) -> bool:
 
 
 def _acquire(file: t.IO[bytes], attempted: str) -> None:
+    if _try_lock(file, fcntl.LOCK_EX):
+        return
     try:
         wait_for(lambda: _try_lock(file, fcntl.LOCK_EX), bool, attempted="", timeout=_PATIENCE)
     except TimedOut:
@@ -118,6 +123,7 @@ def _acquire(file: t.IO[bytes], attempted: str) -> None:
             raise other.refusal(attempted, "this host") from None
         cause = "another backup, restore or verification is running on this host"
         raise Refused(attempted, cause, "Run again when it has finished; lslocks shows it") from None
+    warn(WAITED)
 
 
 def _try_lock(file: t.IO[bytes], kind: int) -> bool:

@@ -40,6 +40,7 @@ from .vxlan import leftover_interfaces
 LOCK = Path("/run/quorate-swarm.lock")
 #: Seconds to wait for the lock. A backup is done by then, and nearly every recovery.
 PATIENCE = 120
+WAITED = "Waited for another quorate.swarm operation on this host to finish."
 #: The engine writes its process ID there.
 PID_FILE = Path("/run/docker.pid")
 #: Where the init scripts of OpenRC and SysV read the engine's options (moby contrib/init).
@@ -286,7 +287,7 @@ class Daemon:
                     "undone because it was killed",
                     "Run again when it has finished; lslocks shows its process",
                 ) from None
-            warn("Waited for another quorate.swarm operation on this host to finish.")
+            warn(WAITED)
         Daemon._lock = lock
 
     def _free_lock(self) -> t.IO[bytes] | None:

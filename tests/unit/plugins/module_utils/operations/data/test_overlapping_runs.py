@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import fcntl
+import threading
 
 import pytest
 
@@ -110,3 +111,15 @@ def test_a_reservation_in_the_documented_format_is_read(monkeypatch):
     )
     monkeypatch.setattr(lock.time, "time", lambda: 1767225700)
     assert lock.holder() == lock.Holder("a-7", "restore_data", "process 7 on awx", "2026-01-01T00:00:00Z", 80)
+
+
+def test_a_wait_for_another_module_is_reported(monkeypatch):
+    told = []
+    monkeypatch.setattr(lock, "warn", told.append)
+    with lock.exclusive():
+        assert told == []
+    with open(workspace.LOCK, "rb") as other:
+        fcntl.flock(other, fcntl.LOCK_EX)
+        threading.Timer(0.1, other.close).start()
+        with lock.exclusive():
+            assert told == ["Waited for another quorate.swarm operation on this host to finish."]

@@ -95,15 +95,16 @@ class TestRunningSwarm:
         """The engines' own retry is blocked, because only the manager may open connections."""
         manager, worker = scene["m1"], scene["w1"]
         with scene.firewall("w1", "OUTPUT -p tcp --dport 7946 -j REJECT"):
-            manager.run("systemctl restart docker")
+            manager.run(gossip.RESTART)
             states = ("node", "ls", "--format", "{{.Status}}")
             wait_until(lambda: manager.docker(*states, check=False).split() == ["Ready"] * 2, timeout=60, what="w1")
             assert worker.address not in gossip.peers(manager)
             result = module(scene.lab, "m1", "swarm_gossip")
             assert (result["changed"], result["absent"]) == (True, [])
             assert gossip.peers(manager) == gossip.peers(worker) == {manager.address, worker.address}
-        assert not module(scene.lab, "m1", "swarm_gossip")["changed"]
+        module(scene.lab, "m1", "swarm_gossip")  # the worker can send its endpoints only now
         wait_until(lambda: gossip.all_answer([manager, worker], NETWORKS), timeout=90, what="the web servers")
+        assert not module(scene.lab, "m1", "swarm_gossip")["changed"]
 
     def test_a_small_path_mtu(self, scene: Scene) -> None:
         with scene.firewall("w1", "INPUT -p udp --dport 4789 -m length --length 1451:9000 -j DROP"):

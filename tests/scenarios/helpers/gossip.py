@@ -32,18 +32,22 @@ copy = pathlib.Path("{_COPY}")
 copy.write_bytes(engine.replace(usual, short))
 copy.chmod(0o755)
 """
-_RESTART = "systemctl reset-failed; systemctl restart docker.service"
+#: A stop can leave a VXLAN interface, which keeps tasks off its network (docs/how_swarm_behaves.md, Gossip).
+RESTART = (
+    "systemctl reset-failed; systemctl stop docker.service; "
+    "ip -brief link show type vxlan | cut -d' ' -f1 | xargs -rn1 ip link delete; systemctl start docker.service"
+)
 
 
 def speed_up_rotation(manager: Host) -> None:
     """Restart the engine, which from now on rotates the keys every few seconds while it leads. A reboot ends that."""
     manager.run(f"python3 - <<'END'\n{_PATCH}\nEND")
-    manager.run(f"mount --bind {_COPY} $(command -v dockerd) && {{ {_RESTART}; }}")
+    manager.run(f"mount --bind {_COPY} $(command -v dockerd) && {{ {RESTART}; }}")
 
 
 def restore_usual_rotation(manager: Host) -> None:
     """Restart the engine from its own program."""
-    manager.run(f"umount --lazy $(command -v dockerd) && rm {_COPY} && {{ {_RESTART}; }}")
+    manager.run(f"umount --lazy $(command -v dockerd) && rm {_COPY} && {{ {RESTART}; }}")
 
 
 def wait_for_rotations(manager: Host, rotations: int = TWO_DAYS) -> None:

@@ -29,7 +29,7 @@ ROUNDS = 2
 OLD, NEW = "26.1", "28.5"
 #: In the order of their turns: m1 leads.
 MANAGERS = ("m2", "m3", "m4", "m5", "m1")
-#: Arguments: the ssh command without the host, then the nodes, each as NAME=ADDRESS, the leader last of the managers.
+#: Arguments: the ssh command without the host, then the nodes, each as ID=ADDRESS, the leader last of the managers.
 SCRIPT = r"""
 set -eu
 ssh=$1; shift
@@ -37,18 +37,18 @@ first=${1#*=} second=${2#*=}
 settled='until seen=$(docker node ls --format "{{.Status}} {{.ManagerStatus}}") && ! echo "$seen" | grep -qE "Unknown|Down|Unreachable"
     do sleep 0.5; done'
 for node; do
-    name=${node%%=*} address=${node#*=}
+    id=${node%%=*} address=${node#*=}
     through=$first
     [ "$address" != "$first" ] || through=$second
-    availability=$($ssh "root@$through" docker node inspect --format '{{.Spec.Availability}}' "$name")
-    $ssh "root@$through" "docker node update --availability drain $name >/dev/null
-        while docker node ps --format '{{.CurrentState}}' $name | grep -q ^Running; do sleep 0.5; done
+    availability=$($ssh "root@$through" docker node inspect --format '{{.Spec.Availability}}' "$id")
+    $ssh "root@$through" "docker node update --availability drain $id >/dev/null
+        while docker node ps --format '{{.CurrentState}}' $id | grep -q ^Running; do sleep 0.5; done
         until docker service ls --format '{{.Replicas}}' | grep -q ^4/4; do sleep 0.5; done"
     $ssh "root@$address" 'apt-get -qq update && apt-get -qq install --only-upgrade docker.io docker-cli >/dev/null 2>&1
         systemctl restart docker'
     $ssh "root@$through" "
         $settled
-        docker node update --availability $availability $name >/dev/null"
+        docker node update --availability $availability $id >/dev/null"
 done
 """
 
@@ -85,7 +85,9 @@ def upgraded(upgrade: Callable[[Lab], None]) -> Callable[[], float]:
 
 def by_loop(lab: Lab) -> None:
     ssh = shlex.join(["ssh", *SSH_OPTIONS, "-i", str(lab.files.key)])
-    nodes = [f"{name}={lab.hosts[name].address}" for name in (*MANAGERS, "w1", "w2", "w3", "w4")]
+    hosts = [lab.hosts[name] for name in (*MANAGERS, "w1", "w2", "w3", "w4")]
+    # Docker refuses a name such as w1 as ambiguous if the ID of another node begins with it.
+    nodes = [f"{host.docker('info', '--format={{.Swarm.NodeID}}').strip()}={host.address}" for host in hosts]
     execute(["bash", "-c", SCRIPT, "loop", ssh, *nodes])
 
 

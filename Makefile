@@ -58,7 +58,7 @@ faults: scenarios-ready ## inject faults at the steps of some operations, for tw
 docs: checks-ready ## build the documentation site
 	@$(CHECKS) docs
 
-bench: scenarios-ready ## benchmark against shell scripts, for 105 minutes; ARGS="downtime fleet" measures some of it
+bench: scenarios-ready ## benchmark against shell scripts, for hours; ARGS="downtime fleet" measures some of it
 	@$(ROOT) $(PYTHON) benchmarks $(ARGS)
 	@$(PYTHON) benchmarks/page.py
 

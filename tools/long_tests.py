@@ -25,7 +25,7 @@ from long_results import Result, load_results
 from stage import ROOT, stage, tree_files
 
 RESULTS = BUILD / "long"
-#: The test files of each shard, as patterns for NAME in test_NAME.py. A shard should take at most 15 minutes.
+#: The test files of each shard, as patterns for NAME in test_NAME.py. Split one that exceeds 90 test minutes.
 SHARDS = {
     "lab": "lab long_tests faults soak* dnf docker_sdk secrets engine prepare bad_input typed_input",
     "backup": "backup* fleet retention_series realistic_backup",

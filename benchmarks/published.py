@@ -30,14 +30,19 @@ SCALE_DOWN = "scale to 0, `tar czf`, scale up"
 CLAIMS = (
     Claim("Manager downtime in a cold backup, 64 MB", "downtime", "swarm_backup", "^64 MB"),
     Claim(
-        "Manager downtime in a cold backup, 500 MB", "downtime", "swarm_backup", "^500 MB", headline="an engine restart"
+        "Manager downtime in a cold backup, 500 MB",
+        "downtime",
+        "swarm_backup",
+        "^500 MB",
+        cause="the copy takes 0.07 s, and the rest is the engine's stop and start, which vary by more than the difference",
+        headline="an engine restart",
     ),
     Claim("API gap, leader backed up", "api_gap", "backup", "leader"),
     Claim(
         "`backup`, cold",
         "whole_backup",
         "playbook",
-        cause="it also decrypts and verifies the copy, and each module call starts Python",
+        cause="it also verifies the copy and checks the applications; a play of the two essential calls alone misses the goal",
     ),
     Claim("`backup`, six swarms", "fleet", "6 swarms", "playbook", cause="six engines restart on two CPUs"),
     Claim("`backup`, 300 swarms", "many_swarms", "playbook", "^300 "),
@@ -66,7 +71,8 @@ CLAIMS = (
         "recovery",
         "recover_quorum",
         "320 kB",
-        cause="it stops the engine to copy and verify the state, and checks the result",
+        cause="it verifies a copy of the state, and checks the result. Both sides wait 10 to 20 s for an election; a play of "
+        "the four essential calls alone misses the goal",
         headline=SCRIPT,
     ),
     Claim(
@@ -79,13 +85,20 @@ CLAIMS = (
     Claim("`repair`", "repair", "repair", "^time"),
     Claim("Application stall, 1 GB on XFS", "data_stall", "backup_data", "^1000 MB on xfs", headline=SCALE_DOWN),
     Claim("Application stall, 1 GB on ext4", "data_stall", "backup_data", "^1000 MB on ext4", headline=SCALE_DOWN),
-    Claim("`backup_data`, 1 GB", "data_time", "backup_data", "^backup of 1000 MB", headline=SCRIPT),
+    Claim(
+        "`backup_data`, 1 GB",
+        "data_time",
+        "backup_data",
+        "^backup of 1000 MB",
+        cause="the upload takes as long as the whole script, and the other calls do not grow with the data",
+        headline=SCRIPT,
+    ),
     Claim(
         "`backup_data`, 100,000 files",
         "data_small_files",
         "backup_data",
         "^time, 100,000 ",
-        cause="it first copies every file while the service is paused, and also archives the raft state",
+        cause="it copies every file while the service is paused, removes that copy, and also archives the raft state",
         headline="`restic backup` of the live volume",
     ),
     Claim("Application stall, 100,000 files", "data_small_files", "backup_data", "^stall, 100,000 "),
@@ -104,7 +117,13 @@ CLAIMS = (
     Claim("Data restore plan, 300 services", "data_planning", "300 services", "restore"),
     Claim("Retention, 50,000 snapshots", "data_retention", "50,000 snapshots"),
     Claim("Application check", "final_check", "added", "four nodes", cause="it runs one more module on every host"),
-    Claim("`maintain`, nine nodes", "maintenance", "maintain", headline="an SSH loop"),
+    Claim(
+        "`maintain`, nine nodes",
+        "maintenance",
+        "maintain",
+        cause="it checks each engine after its start, and the applications before the next node",
+        headline="an SSH loop",
+    ),
     Claim("`swarm_info`, 2,000 services", "swarm_info", "swarm_info", "^2,000 "),
 )
 

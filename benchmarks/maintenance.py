@@ -18,7 +18,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 from common import Bench, Host, Lab, Series, execute, medians, playbook, tasks_of
-from helpers.backup import create_service
+from helpers.backup import create_service, node_id
 
 from quorate_lab.inventory import SSH_OPTIONS
 from quorate_lab.process import in_parallel
@@ -87,7 +87,7 @@ def by_loop(lab: Lab) -> None:
     ssh = shlex.join(["ssh", *SSH_OPTIONS, "-i", str(lab.files.key)])
     hosts = [lab.hosts[name] for name in (*MANAGERS, "w1", "w2", "w3", "w4")]
     # Docker refuses a name such as w1 as ambiguous if the ID of another node begins with it.
-    nodes = [f"{host.docker('info', '--format={{.Swarm.NodeID}}').strip()}={host.address}" for host in hosts]
+    nodes = [f"{node_id(host)}={host.address}" for host in hosts]
     execute(["bash", "-c", SCRIPT, "loop", ssh, *nodes])
 
 

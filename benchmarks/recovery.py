@@ -21,6 +21,7 @@ from typing import Any
 
 from common import Bench, Host, Lab, Series, execute, forget_connections, medians, of_swarm, playbook, tasks_of
 from helpers.backup import ask, wait_until_healthy
+from helpers.damage import write_snapshot
 from helpers.restore import knows_of_loss, managers
 
 from quorate_lab.inventory import SSH_OPTIONS
@@ -28,15 +29,6 @@ from quorate_lab.process import wait_until
 
 TOTAL, QUORUM, USED = "total loss", "quorum lost", "quorum lost, 320 kB written since the last snapshot"
 GOALS = {QUORUM: 3.0, USED: 1.5}
-#: Empties the log, which earlier rounds have filled. The entry that puts the interval back triggers the snapshot.
-SNAPSHOT = """
-newest() { ls /var/lib/docker/swarm/raft/snap-v3-encrypted | grep 'snap$' | tail -n 1; }
-before=$(newest)
-docker swarm update --snapshot-interval 1 >/dev/null
-docker swarm update --snapshot-interval 10000 >/dev/null
-for attempt in $(seq 100); do [ "$(newest)" = "$before" ] || exit 0; sleep 0.1; done
-exit 1
-"""
 #: What a few deployments write: an entry that removes an object has all of it once more.
 WRITE = """
 for number in $(seq 40); do head -c 4000 /dev/urandom | docker config create "written$number" - >/dev/null; done
@@ -118,7 +110,7 @@ class Lost:
         With *used* the swarm is changed before, so that its log is as long as that of a swarm in use.
         """
         if not all_of_them:
-            self.lab.hosts[first].run(SNAPSHOT)
+            write_snapshot(self.lab.hosts[first])  # empties the log, which earlier rounds have filled
         if used:
             self.lab.hosts[first].run(WRITE)
         for name in self.names:

@@ -64,6 +64,10 @@ options:
   keep_monthly:
     description: Keep the newest archive for this many of the most recent months that have one.
     type: int
+  keep_yearly:
+    description: Keep the newest archive for this many of the most recent years that have one.
+    type: int
+    version_added: 1.1.0
   prune_all_series:
     description:
       - Apply the retention options also to archives that were stored under other rules, or without any.

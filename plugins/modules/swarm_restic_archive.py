@@ -55,6 +55,10 @@ options:
   keep_monthly:
     description: Keep the newest archive for this many of the most recent months that have one.
     type: int
+  keep_yearly:
+    description: Keep the newest archive for this many of the most recent years that have one.
+    type: int
+    version_added: 1.1.0
   prune:
     description: Free the space of forgotten snapshots. If disabled, run C(restic prune) periodically.
     type: bool

@@ -22,6 +22,7 @@ KEEP: dict[str, str] = {
     "keep_daily": "%Y-%m-%d",
     "keep_weekly": "%G-%V",
     "keep_monthly": "%Y-%m",
+    "keep_yearly": "%Y",
 }
 #: The series of what was stored before rules were recorded.
 UNRECORDED = "unrecorded"
@@ -92,9 +93,9 @@ def archive_copies(paths: t.Iterable[str], now: float | None = None) -> list[str
 def superseded_copies(paths: t.Iterable[str], like: str, keep: t.Mapping[str, t.Any]) -> list[str]:
     """Choose what retention removes, as restic forget would: what no rule keeps, newest first.
 
-    Each rule goes from the newest to the oldest, and keeps the newest of each hour, day, week or month (UTC; weeks begin
-    on Monday) until it has kept as many as it says. Copies that claim to be newer than the new one were made while a clock
-    was ahead. They are not chosen, and no older one goes because of them.
+    Each rule goes from the newest to the oldest, and keeps the newest of each hour, day, week, month or year (UTC;
+    weeks begin on Monday) until it has kept as many as it says. Copies that claim to be newer than the new one were
+    made while a clock was ahead. They are not chosen, and no older one goes because of them.
 
     Args:
         paths: The copies in a place.

@@ -66,6 +66,7 @@ DAYS = [f"2026-{month:02}-{day:02}T02:00:00Z" for month in (1, 2) for day in ran
         # 2026-02-28 is a Saturday; the weeks before end on the Sundays
         ({"keep_weekly": 3}, ["2026-02-15T02:00:00Z", "2026-02-22T02:00:00Z", "2026-02-28T02:00:00Z"]),
         ({"keep_monthly": 12}, ["2026-01-28T02:00:00Z", "2026-02-28T02:00:00Z"]),
+        ({"keep_yearly": 3}, ["2026-02-28T02:00:00Z"]),
         ({"keep_monthly": 2, "keep_daily": 2}, ["2026-01-28T02:00:00Z", *DAYS[-2:]]),
         ({"keep_daily": 1000}, DAYS),
     ],

@@ -1,0 +1,88 @@
+---
+- name: Load the keys of an escrow task file
+  ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
+
+- name: Gather the state of every manager
+  quorate.swarm.swarm_info:
+    gather: >-
+      {{ ['nodes', 'identity'] + ([] if backup_method == 'hot' else ['start', 'applications', 'overlay']) }}
+  register: __backup_info
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- a host that cannot answer is reported at the end, with its swarm
+
+- name: Choose one manager of each swarm
+  quorate.swarm.swarm_plan:
+    operation: backup
+  register: __backup_plan
+  run_once: true
+
+- name: Transfer the leadership before backing up a leader
+  quorate.swarm.swarm_node:
+    node: "{{ item.node }}"
+    step_down: true
+    shared_volumes: "{{ item.shared }}"
+  loop: "{{ __backup_plan.handovers }}"
+  loop_control:
+    label: "{{ item.host }}"
+  delegate_to: "{{ item.peer }}"
+  register: __backup_handed_over
+  run_once: true
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- reported at the end, with the other swarms
+
+- name: Back up the selected manager
+  quorate.swarm.swarm_backup:
+    method: "{{ __backup_plan.methods[inventory_hostname] }}"
+    leader: "{{ __backup_plan.leader }}"
+    allow_control_plane_outage: "{{ backup_allow_control_plane_outage }}"
+    keep: "{{ backup_keep }}"
+    settle_timeout: "{{ backup_settle_timeout | default(omit) }}"
+    escrow_cluster_id: "{{ __backup_plan.steps[inventory_hostname] }}"
+  register: __backup_made
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- likewise
+  when: inventory_hostname in __backup_plan.steps
+
+- name: Copy the archives to their destinations
+  ansible.builtin.include_role:
+    name: quorate.swarm.swarm
+    tasks_from: copy
+  vars:
+    swarm_copied: "{{ __backup_made.archive }}"
+    __swarm_copied_checksum: "{{ __backup_made.checksum | default('') }}"
+    swarm_copy_plan: "{{ __backup_plan.copies }}"
+  when:
+    - __backup_plan.copies | length > 0
+    - __backup_made.archive is defined
+  run_once: "{{ __backup_plan.copies | length == 0 }}" # without copies, one host skips this for all
+
+- name: Check the applications
+  ansible.builtin.include_role:
+    name: quorate.swarm.swarm
+    tasks_from: applications/check.yml
+  vars:
+    swarm_operation: backup
+    swarm_first_info: __backup_info
+  when: "'cold' in __backup_plan.methods.values()"
+
+- name: Report the result for each swarm
+  quorate.swarm.swarm_plan:
+    operation: backup
+    phase: report
+  register: backup_result
+  run_once: true
+
+- name: Write the metrics
+  ansible.builtin.include_role:
+    name: quorate.swarm.swarm
+    tasks_from: metrics
+  vars:
+    swarm_metrics_files: "{{ backup_result.metrics }}"
+  when: backup_result.metrics | length > 0
+  run_once: true
+
+- name: Fail when any swarm was not backed up
+  ansible.builtin.fail:
+    msg: "{{ backup_result.failures | join('\n') }}"
+  when: backup_result.failures | length > 0
+  run_once: true

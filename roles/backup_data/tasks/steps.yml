@@ -1,0 +1,121 @@
+---
+- name: Load the keys of an escrow task file
+  ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
+
+- name: List the services, and the volumes of every node
+  quorate.swarm.swarm_info:
+    gather: [nodes, identity, workloads, data, applications, overlay]
+  register: __backup_data_info
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- a node that cannot answer is named at the end
+
+- name: Read what each host's variables select
+  quorate.swarm.swarm_plan:
+    operation: backup_data
+    phase: host_settings
+  register: __backup_data_settings
+
+- name: Select the data
+  quorate.swarm.swarm_plan:
+    operation: backup_data
+  register: __backup_data_plan
+  run_once: true
+
+- name: Open the repository
+  quorate.swarm.swarm_recovery_point:
+    step: prepare
+    cluster_ids: ["{{ __backup_data_plan.managers[inventory_hostname] }}"]
+  register: __backup_data_opened
+  throttle: 1 # several swarms may share it
+  ignore_errors: true # noqa ignore-errors -- reported at the end, with the other swarms
+  when: inventory_hostname in __backup_data_plan.managers
+
+- name: Compare the data with that of the earlier points
+  quorate.swarm.swarm_plan:
+    operation: backup_data
+    phase: transfers
+  register: __backup_data_transfers
+  run_once: true
+
+- name: Archive the swarm state
+  quorate.swarm.swarm_backup:
+    method: hot
+    directory: "{{ __backup_data_plan.directory }}"
+    keep: 1
+    escrow_cluster_id: "{{ __backup_data_plan.managers[inventory_hostname] }}"
+  register: __backup_data_archived
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- likewise
+  when:
+    - inventory_hostname in __backup_data_plan.managers
+    - __backup_data_opened is success
+
+- name: Fetch the archive to the controller
+  quorate.swarm.swarm_archive_fetch:
+    archive: "{{ __backup_data_archived.archive }}"
+    to: localhost
+  register: __backup_data_fetched
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- likewise
+  when: __backup_data_archived.archive is defined
+
+- name: Copy and upload the data of each node
+  quorate.swarm.swarm_data_backup:
+    groups: "{{ __backup_data_transfers.steps[inventory_hostname].groups }}"
+    images: "{{ __backup_data_transfers.steps[inventory_hostname].images }}"
+    tags: "{{ __backup_data_transfers.steps[inventory_hostname].tags }}"
+    private_paths: "{{ __backup_data_transfers.steps[inventory_hostname].private_paths }}"
+    time_limit: "{{ backup_data_time_limit }}"
+    pause_limit: "{{ backup_data_pause_limit }}"
+    run: "{{ __backup_data_plan.run }}"
+  register: __backup_data_saved
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- likewise
+  when: inventory_hostname in __backup_data_transfers.steps
+
+- name: Assemble the manifests
+  quorate.swarm.swarm_plan:
+    operation: backup_data
+    phase: manifests
+  register: __backup_data_manifests
+  run_once: true
+
+- name: Store the recovery point, and apply retention
+  quorate.swarm.swarm_recovery_point:
+    step: store
+    manifest: "{{ __backup_data_manifests.steps[inventory_hostname] }}"
+    archive: "{{ __backup_data_fetched.path | default('') }}"
+  register: __backup_data_stored
+  throttle: 1
+  ignore_errors: true # noqa ignore-errors -- likewise
+  when: inventory_hostname in __backup_data_manifests.steps
+
+- name: Check the applications
+  ansible.builtin.include_role:
+    name: quorate.swarm.swarm
+    tasks_from: applications/check.yml
+  vars:
+    swarm_operation: backup_data
+    swarm_first_info: __backup_data_info
+
+- name: Report the recovery point of each swarm
+  quorate.swarm.swarm_plan:
+    operation: backup_data
+    phase: report
+  register: __backup_data_report
+  run_once: true
+
+- name: Write the metrics
+  ansible.builtin.include_role:
+    name: quorate.swarm.swarm
+    tasks_from: metrics
+  vars:
+    swarm_metrics_files: "{{ __backup_data_report.metrics }}"
+  when: __backup_data_report.metrics | length > 0
+  run_once: true
+
+- name: Fail when a recovery point is missing or incomplete
+  ansible.builtin.fail:
+    msg: "{{ __backup_data_report.failures | join('\n') }}"
+  when: __backup_data_report.failures | length > 0
+  run_once: true

@@ -1,0 +1,75 @@
+---
+- name: Read the recovery points
+  quorate.swarm.swarm_recovery_point:
+    step: read_each
+  register: __verify_backup_points
+  run_once: true
+  when: >-
+    verify_backup_data | bool or lookup('quorate.swarm.setting', 'verify_backup_data_select') | length > 0
+    or lookup('quorate.swarm.setting', 'swarm_recovery_point') != ''
+
+- name: List the archives
+  quorate.swarm.swarm_archive_fetch:
+    archive: "" # none, but their names
+  delegate_to: "{{ lookup('quorate.swarm.setting', 'swarm_archive_on', default='') or inventory_hostname }}"
+  register: __verify_backup_listed
+  when:
+    - lookup('quorate.swarm.setting', 'swarm_archive') | length == 0
+    - __verify_backup_points is skipped
+
+- name: Select the archives
+  quorate.swarm.swarm_plan:
+    operation: verify_backup
+  register: __verify_backup_plan
+  run_once: true
+
+- name: Reset the results
+  ansible.builtin.set_fact:
+    __verify_backup_found: {results: []} # in the form of a registered loop
+
+- name: Verify each archive
+  ansible.builtin.include_tasks: one.yml
+  loop: "{{ __verify_backup_plan.steps[inventory_hostname] }}"
+  loop_control:
+    loop_var: swarm_fetched
+
+- name: Restore the data into scratch volumes, and check it
+  quorate.swarm.swarm_data_verify:
+    snapshots: "{{ __verify_backup_plan.data[__verify_backup_swarm].snapshots }}"
+    images: "{{ __verify_backup_plan.data[__verify_backup_swarm].images }}"
+    trials: "{{ __verify_backup_plan.data[__verify_backup_swarm].trials }}"
+  loop: "{{ __verify_backup_plan.data | list }}"
+  loop_control:
+    loop_var: __verify_backup_swarm
+  register: __verify_backup_tried
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- the report names what was not verified
+
+- name: Report which archives are good
+  quorate.swarm.swarm_plan:
+    operation: verify_backup
+    phase: report
+  register: verify_backup_result
+  run_once: true
+
+- name: Record the results in the repository
+  quorate.swarm.swarm_recovery_point:
+    step: record
+    records: "{{ verify_backup_result.records }}"
+  run_once: true
+  when: verify_backup_result.records | length > 0
+
+- name: Write the metrics
+  ansible.builtin.include_role:
+    name: quorate.swarm.swarm
+    tasks_from: metrics
+  vars:
+    swarm_metrics_files: "{{ verify_backup_result.metrics }}"
+  when: verify_backup_result.metrics | length > 0
+  run_once: true
+
+- name: Fail when a backup is not good
+  ansible.builtin.fail:
+    msg: "{{ verify_backup_result.failures | join('\n') }}"
+  when: verify_backup_result.failures | length > 0
+  run_once: true

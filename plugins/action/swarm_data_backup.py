@@ -12,11 +12,12 @@ from ansible_collections.quorate.swarm.plugins.module_utils.argspec import regis
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.module_action import CompatModuleAction
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import tunnel
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import VOLUMES, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repositories import main_repository, repository_in_use
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import Repository
 
 
 class ActionModule(CompatModuleAction):
-    """Gives the module access to the volumes of swarm_data_repository, unless the task names a repository."""
+    """Gives the module access to the volumes of swarm_data_repository or a copy, unless the task names a repository."""
 
     _supports_async = False
 
@@ -24,7 +25,8 @@ class ActionModule(CompatModuleAction):
         if options.keys() & {"repository", "environment"} or self._needs_no_repository(options):
             result = super()._execute(options, task_vars)
         else:
-            repository = Repository.parse(self._settings(task_vars).get("swarm_data_repository"))
+            choose = main_repository if self._module == "data_backup" else repository_in_use
+            repository = choose(self._settings(task_vars))
             register_secret(repository.node_password)
             result = self._execute_with(repository, options, task_vars)
         result.pop("invocation", None)  # since ansible-core 2.22 it has the passwords
@@ -41,7 +43,9 @@ class ActionModule(CompatModuleAction):
         def transfer(address: str) -> Json:
             return execute({**repository.node_options(address), **options}, task_vars)
 
+        if repository.nodes:
+            return transfer("")
         if not repository.is_directory:
-            return transfer(repository.address(VOLUMES))
+            return tunnel.relay(repository, self._connection, transfer)
         through_tunnel = tunnel.upload if self._module == "data_backup" else tunnel.download
         return through_tunnel(Path(repository.location), self._connection, transfer)

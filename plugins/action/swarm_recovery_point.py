@@ -18,7 +18,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings impo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import evidence, history, points, pruning, storing
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import Catalog
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repositories import main_repository, repository_in_use
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint, StoredPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import VerificationRecord
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
@@ -55,7 +55,9 @@ class ActionModule(ActionBase):
 
     def _result_of(self, args: Json, settings: Settings) -> Json:
         try:
-            catalog = Catalog(Repository.parse(settings.get("swarm_data_repository")))
+            catalog = Catalog(
+                (main_repository if args["step"] in ("prepare", "store") else repository_in_use)(settings)
+            )
             for warning in () if self._task.check_mode else catalog.tidy():
                 self._display.warning(printable(warning))
             return t.cast(Json, encode(self._run_step(catalog, args, settings)))

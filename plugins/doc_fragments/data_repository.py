@@ -26,6 +26,16 @@ options:
     description: Seconds that each upload, download or command in a container may take.
     type: int
     default: 21600
+  limit_upload:
+    description: Highest rate of uploads in KiB/s. V(0) sets no limit.
+    type: int
+    default: 0
+    version_added: 1.1.0
+  limit_download:
+    description: Highest rate of downloads in KiB/s. V(0) sets no limit.
+    type: int
+    default: 0
+    version_added: 1.1.0
 requirements:
   - restic 0.14 or newer
   - the docker command

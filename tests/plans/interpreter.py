@@ -42,7 +42,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmE
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import FetchedArchive
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import guarded
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import VOLUMES, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repositories import main_repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import Escrow
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrowed_call import EscrowedCall
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import module_options
@@ -437,8 +438,7 @@ class Run:
                 options = module_options(name.removeprefix("swarm_"), options, settings_of(variables))
             is_transfer = options.get("state", "restored") in ("restored", "downloaded")
             if name in ("swarm_data_backup", "swarm_data_restore") and is_transfer:
-                repository = Repository.parse(settings_of(variables).get("swarm_data_repository"))
-                options = {**repository.node_options(repository.address(VOLUMES)), **options}
+                options = {**main_repository(settings_of(variables)).node_options(), **options}
             answer = self._module(name, options, target, check)
         except Failed as error:
             answer = {"failed": True, **error.answer}

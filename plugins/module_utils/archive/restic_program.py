@@ -90,6 +90,12 @@ def environment_of(params: t.Mapping[str, t.Any], environment: t.Mapping[str, st
     return {**environment, "LC_ALL": "C.UTF-8", "TZ": "UTC", **variables}
 
 
+def bandwidth_options(*, upload: int, download: int) -> list[str]:
+    """The options of restic for these limits in KiB/s. 0 is no limit."""
+    limits = {"upload": upload, "download": download}
+    return [f"--limit-{direction}={limit}" for direction, limit in limits.items() if limit]
+
+
 def _masked(message: str, environment: t.Mapping[str, str]) -> str:
     """A message of restic on one line, without the secrets of its environment."""
     for name, value in environment.items():
@@ -141,15 +147,15 @@ def _not_started(verb: str, error: OSError) -> SwarmError:
 
 
 class ResticProgram:
-    """restic with the environment of one repository. Each command may take `timeout` seconds."""
+    """restic with the environment of one repository. Each command may take `timeout` seconds, and gets `options`."""
 
-    def __init__(self, environment: t.Mapping[str, str], *, timeout: float) -> None:
+    def __init__(self, environment: t.Mapping[str, str], *, timeout: float, options: t.Sequence[str] = ()) -> None:
         self._environment = dict(environment)
-        self._timeout = timeout
+        self._timeout, self._options = timeout, options
 
     def with_timeout(self, seconds: float) -> ResticProgram:
         """The same repository, with at most so many seconds for each command."""
-        return ResticProgram(self._environment, timeout=min(seconds, self._timeout))
+        return ResticProgram(self._environment, timeout=min(seconds, self._timeout), options=self._options)
 
     def prepare(self, *, initialize: bool, check_mode: bool, probe: t.Sequence[str] = READ_CONFIG) -> bool:
         """See that the repository opens, or create it if that is allowed. Returns whether it was created, or would be."""
@@ -248,7 +254,7 @@ class ResticProgram:
         try:
             # run_command() waits for the end.
             return subprocess.Popen(  # pylint: disable=ansible-bad-function
-                ["restic", *command],
+                ["restic", *command[:1], *self._options, *command[1:]],
                 cwd=directory or os.sep,
                 env=self._environment,
                 stdin=source or subprocess.DEVNULL,

@@ -16,7 +16,7 @@ from pathlib import Path
 
 from ansible.module_utils.common.warnings import warn
 
-from ..archive.restic_program import FilesVanished, ResticFailed, ResticProgram, environment_of
+from ..archive.restic_program import FilesVanished, ResticFailed, ResticProgram, bandwidth_options, environment_of
 from ..errors import CopyFailed, Refused
 from . import links, selinux
 from .restic_version import version_of
@@ -28,6 +28,8 @@ REPOSITORY_OPTIONS: dict[str, t.Any] = {
     "password": {"type": "str", "no_log": True},
     "environment": {"type": "list", "elements": "str", "default": [], "no_log": True},
     "transfer_timeout": {"type": "int", "default": 21600},
+    "limit_upload": {"type": "int", "default": 0},
+    "limit_download": {"type": "int", "default": 0},
 }
 #: The variables that name a repository or its password. They are not inherited: they may be those of other backups.
 OWN_VARIABLES = tuple(
@@ -55,7 +57,9 @@ class DataRepository:
         inherited = {name: value for name, value in os.environ.items() if name not in OWN_VARIABLES}
         environment = environment_of({**params, "repository_file": None, "password_file": None}, inherited)
         # Without a limit restic prints 60 lines of progress a second.
-        self._restic = ResticProgram({**environment, "RESTIC_PROGRESS_FPS": "0.01"}, timeout=params["transfer_timeout"])
+        environment["RESTIC_PROGRESS_FPS"] = "0.01"
+        limits = bandwidth_options(upload=params.get("limit_upload", 0), download=params.get("limit_download", 0))
+        self._restic = ResticProgram(environment, timeout=params["transfer_timeout"], options=limits)
         self._tags = ",".join(params.get("tags") or ())
 
     @functools.cached_property

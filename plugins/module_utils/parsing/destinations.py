@@ -46,8 +46,8 @@ def parse_destination(value: object, attempted: str, *, host_of_path: str = "") 
         Refused: A value is invalid, or the location or the password is given in several ways.
     """
     given = _as_dictionary(value, attempted, host_of_path)
-    if "environment" in given:
-        given["environment"] = _environment(given["environment"], attempted)
+    for name in given.keys() & {"environment", "node_environment"}:
+        given[name] = _environment(given[name], name, attempted)
     for what, ways in (("location", location_keys(given)), ("password", password_keys(given))):
         if len(ways) > 1:
             raise Refused(attempted, f"its {what} is set in more than one way: {', '.join(ways)}", "Keep one of them")
@@ -55,8 +55,8 @@ def parse_destination(value: object, attempted: str, *, host_of_path: str = "") 
         given[name] = unquoted(given[name])
     if "directory" in given:
         given["directory"] = parse_directory(given["directory"], attempted)
-    if "repository" in given:
-        given["repository"] = parse_repository(given["repository"], attempted)
+    for name in given.keys() & {"repository", "node_repository"}:
+        given[name] = parse_repository(given[name], attempted)
     if "initialize" in given:
         given["initialize"] = _initialize(given["initialize"], attempted)
     if "timeout" in given:
@@ -139,9 +139,9 @@ def _as_dictionary(value: object, attempted: str, host_of_path: str) -> dict[str
     return {**({"host": host_of_path} if host_of_path else {}), "directory": text, "keep_last": _KEEP_LAST}
 
 
-def _environment(value: object, attempted: str) -> dict[str, str]:
+def _environment(value: object, key: str, attempted: str) -> dict[str, str]:
     if not isinstance(value, t.Mapping):
-        raise Refused(attempted, "its environment is not a dictionary", "Give each variable as NAME: value")
+        raise Refused(attempted, f"its {key} is not a dictionary", "Give each variable as NAME: value")
     variables = {str(name): str(text) for name, text in value.items()}
     if "RESTIC_REPOSITORY" in variables:
         variables["RESTIC_REPOSITORY"] = parse_repository(variables["RESTIC_REPOSITORY"], attempted)

@@ -23,6 +23,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_progr
     ResticProgram,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.retention import series_of
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.sheet_file import write_sheet
 from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import OPEN_TIMEOUT
 from ansible_collections.quorate.swarm.plugins.module_utils.data.restic_version import require_restic
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
@@ -43,7 +44,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.retention impor
 
 #: Tags of the snapshot of a recovery point.
 POINT_TAG, COMPLETE_TAG = "quorate-swarm-point", "complete"
-MANIFEST = "manifest.json"
+MANIFEST, SHEET = "manifest.json", "RECOVERY.txt"
 _SEAL = "seal"
 #: Characters of the ID of a snapshot that every version of restic reports.
 _SHORTEST_ID = 4
@@ -108,7 +109,7 @@ class Catalog:
             return restic.prepare(initialize=repository.initialize, check_mode=True, probe=probe)
 
         parts = [restic.with_timeout(OPEN_TIMEOUT) for restic in (self._points, self._volumes)]
-        missing = _at_once(lambda: is_missing(parts[0]), lambda: is_missing(parts[1]))
+        missing = at_once(lambda: is_missing(parts[0]), lambda: is_missing(parts[1]))
         if not check_mode:
             for restic in itertools.compress(parts, missing):
                 restic.run(["init"])  # one at a time: the first may create the bucket
@@ -120,7 +121,7 @@ class Catalog:
 
     def inventory(self, cluster_id: str) -> Inventory:
         tag = f"swarm={cluster_id}"
-        of_points, of_data = _at_once(
+        of_points, of_data = at_once(
             lambda: self._points.listing("--no-lock", "--tag", f"{POINT_TAG},{tag}"),
             lambda: self._volumes.listing("--no-lock", "--tag", tag),
         )
@@ -143,23 +144,36 @@ class Catalog:
             raise BadArchive(f"read the archive of recovery point {listed.id}", cause, "Choose another recovery point")
         return path
 
-    def write(self, point: Point, archive: Path | None, staging: Path) -> ListedPoint:
+    def read_sheet(self, listed: ListedPoint) -> str:
+        """The recovery sheet that was stored with a point."""
+        return self._points.read(["dump", "--no-lock", listed.snapshot, f"/{SHEET}"]).decode()
+
+    def write(self, point: Point, archive: Path | None, staging: Path, sheet: str = "") -> ListedPoint:
         """Seal the data of a point, and then write its manifest. `staging` is an empty, temporary directory."""
         contents, tags = digest_of(contents_of(point)), tags_of(point.cluster_id, point.id)
         series, count = series_of(self.repository.keep), len(point.snapshots)
         point_tags = [POINT_TAG, *tags, f"series={series}", f"contents={contents}", f"snapshots={count}"]
+        point_tags.append(f"size={point.size}")
         (staging / MANIFEST).write_text(json.dumps(encode(point), indent=1), encoding="utf-8")
         names = [MANIFEST]
         if point.archive and archive:
             shutil.copyfile(archive, staging / point.archive.name)
             names.append(point.archive.name)
+        if sheet:
+            (staging / SHEET).write_text(sheet, encoding="utf-8")
+            names.append(SHEET)
         (staging / _SEAL).write_text(f"{point.id}\n", encoding="utf-8")
         with self._room():
             _back_up(self._volumes, point, [SEAL_TAG, *tags], staging, [_SEAL])
             if self._directory:
                 sync_tree(self._directory / VOLUMES)  # the server does not
             _back_up(self._points, point, [*point_tags, *([COMPLETE_TAG] if point.is_complete else [])], staging, names)
-        return ListedPoint(point.id, point.cluster_id, point.is_complete, "", series, contents, count)
+        return ListedPoint(point.id, point.cluster_id, point.is_complete, "", series, contents, count, point.size)
+
+    def place_sheet(self, cluster_id: str, sheet: str) -> None:
+        """Put the recovery sheet of a swarm beside the points, if they are in a directory. Raises OSError."""
+        if sheet and self.repository.local_path:
+            write_sheet(Path(self.repository.local_path), cluster_id, sheet)
 
     def forget(self, inventory: Inventory, ids: t.Collection[str], *, wait: bool) -> None:
         """Remove the points with these IDs, and their data. Without `wait`, a lock raises RepositoryInUse.
@@ -192,7 +206,7 @@ class Catalog:
 def _listed(snapshots: t.Iterable[t.Mapping[str, t.Any]]) -> list[ListedPoint]:
     found = []
     for each in snapshots:
-        count = tag_value(each, "snapshots")
+        count, size = tag_value(each, "snapshots"), tag_value(each, "size")
         point = ListedPoint(
             id=tag_value(each, "point"),
             cluster_id=tag_value(each, "swarm"),
@@ -201,6 +215,7 @@ def _listed(snapshots: t.Iterable[t.Mapping[str, t.Any]]) -> list[ListedPoint]:
             series=tag_value(each, "series"),
             contents=tag_value(each, "contents"),
             data_snapshots=int(count) if count.isdecimal() else 0,
+            size=int(size) if size.isdecimal() else None,
         )
         if created_of(point.id):
             found.append(point)
@@ -252,8 +267,8 @@ def _forget(restic: ResticProgram, snapshots: t.Sequence[str], *, wait: bool) ->
         raise CopyFailed("remove old recovery points", f"{len(left)} snapshots are still listed", remedy)
 
 
-def _at_once(first: t.Callable[[], T], second: t.Callable[[], U]) -> tuple[T, U]:
-    """Each start of restic spends half a second on its password."""
+def at_once(first: t.Callable[[], T], second: t.Callable[[], U]) -> tuple[T, U]:
+    """Call two functions at the same time. Each start of restic spends half a second on its password."""
     with concurrent.futures.ThreadPoolExecutor(1) as pool:
         pending = pool.submit(second)
         return first(), pending.result()

@@ -22,11 +22,17 @@ SEAL_TAG = "quorate-swarm-seal"
 
 
 class DataSnapshots:
-    """Attributes: data, seals: The IDs of these snapshots, by the ID of their point."""
+    """The listing of one repository.
+
+    Attributes:
+        data, seals: The IDs of these snapshots, by the ID of their point.
+        identities: By the ID of each snapshot of data, what restic copy preserves: its first ID, and that of its content.
+    """
 
     def __init__(self, snapshots: t.Iterable[t.Mapping[str, t.Any]]) -> None:
         self.data: dict[str, list[str]] = collections.defaultdict(list)
         self.seals: dict[str, list[str]] = collections.defaultdict(list)
+        self.identities: dict[str, tuple[str, str]] = {}
         self._unsealing: set[str] = set()
         for snapshot in snapshots:
             point, tags = tag_value(snapshot, "point"), snapshot.get("tags") or ()
@@ -34,6 +40,7 @@ class DataSnapshots:
                 self.seals[point].append(snapshot["id"])
             elif DATA_TAG in tags:
                 self.data[point].append(snapshot["id"])
+                self.identities[snapshot["id"]] = snapshot.get("original") or snapshot["id"], snapshot.get("tree", "")
                 if SEALING_TAG not in tags:
                     self._unsealing.add(point)
 

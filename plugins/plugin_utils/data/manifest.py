@@ -166,6 +166,12 @@ class Point:
         return {*(copy.snapshot for copy in self.copies), *(image.snapshot for image in self.images)}
 
     @property
+    def size(self) -> int:
+        """Bytes of content, before deduplication."""
+        sizes = {copy.snapshot: copy.size for copy in self.copies}
+        return sum(sizes.values()) + sum(image.size for image in self.images)
+
+    @property
     def caveats(self) -> list[str]:
         """What is not known of its copies."""
         found = []
@@ -238,4 +244,4 @@ def size_text(size: int) -> str:
     for unit, factor in (("TB", 10**12), ("GB", 10**9), ("MB", 10**6)):
         if size >= factor:
             return f"{size / factor:.1f} {unit}"
-    return f"{size / 1000:.0f} kB"
+    return f"{size / 1000:.0f} kB" if size >= 1000 else f"{size} B"

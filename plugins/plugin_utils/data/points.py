@@ -28,6 +28,7 @@ class ListedPoint:
     series: str = ""  #: the retention rules under which it was stored. This and the following are empty in version 1
     contents: str = ""  #: the same for all points that have copies of the same data
     data_snapshots: int = 0
+    size: int | None = None  #: bytes of content
 
     def __str__(self) -> str:
         return self.id if self.is_complete else f"{self.id} (incomplete)"

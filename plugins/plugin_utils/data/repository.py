@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Parse swarm_data_repository, and open its two restic repositories (docs/data_format.md).
+"""Parse swarm_data_repository or an entry of swarm_data_copies, and open its two restic repositories (docs/data_format.md).
 
 `points` has the manifests and the raft archives, and only the controller opens it. The nodes write `volumes`, with a
 password that is derived from the user's and does not reveal it.
@@ -18,7 +18,10 @@ import secrets
 import typing as t
 from pathlib import Path
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import ResticProgram
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import (
+    ResticProgram,
+    bandwidth_options,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.retention import KEEP, keep_rules
 from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import OWN_VARIABLES, REPOSITORY_OPTIONS
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
@@ -34,15 +37,39 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 
 POINTS, VOLUMES = "points", "volumes"
-_ATTEMPTED = "use swarm_data_repository"
-_KEYS = frozenset({*LOCATIONS, "password", "password_file", "environment", "initialize", "timeout", *KEEP})
+#: What messages call the repository that the nodes write.
+MAIN = "swarm_data_repository"
+_OF_NODES = ("node_repository", "node_environment")
+_LIMITS = ("limit_upload", "limit_download")
+_KEYS = frozenset(
+    {
+        *LOCATIONS,
+        "name",
+        "password",
+        "password_file",
+        "environment",
+        "initialize",
+        "timeout",
+        *_OF_NODES,
+        *_LIMITS,
+        *KEEP,
+    }
+)
 #: The backends that separate bucket and path by a colon.
 _BUCKET_ONLY = re.compile(r"(b2|azure|gs|swift):[^:]*")
 
 
 @dataclasses.dataclass(frozen=True, repr=False)
+class NodeAccess:
+    """How the nodes reach a backend by themselves."""
+
+    location: str
+    environment: dict[str, str]
+
+
+@dataclasses.dataclass(frozen=True, repr=False)
 class Repository:
-    """The value of swarm_data_repository. It has secrets, and never enters a result."""
+    """The value of swarm_data_repository, or a copy of it. It has secrets, and never enters a result."""
 
     location: str  #: a path on the controller, or the address of a backend
     is_directory: bool
@@ -51,33 +78,63 @@ class Repository:
     initialize: bool
     timeout: int
     keep: dict[str, int]
+    nodes: NodeAccess | None = None  #: None if the nodes reach it only through the controller
+    variable: str = MAIN  #: where it is configured, for messages
+    name: str = ""
+    password_file: str = ""  #: where the given password was read, if in a file
+    limit_upload: int = 0  #: KiB/s, as is the following
+    limit_download: int = 0
 
     @classmethod
-    def parse(cls, value: t.Any) -> Repository:
+    def parse(cls, value: t.Any, variable: str = MAIN) -> Repository:
         """Read a path or a dictionary, and the files that it names. Raises Refused."""
-        given = _parsed(value)
+        attempted = f"use {variable}"
+        given = _parsed(value, attempted)
         unknown = sorted(given.keys() - _KEYS)
         if unknown:
-            raise Refused(_ATTEMPTED, f"it has no key {', '.join(unknown)}", f"Use {', '.join(sorted(_KEYS))}")
-        location, password = _location(given), _password(given)
-        # The nodes get the environment, with another address and password.
-        environment = {name: text for name, text in given.get("environment", {}).items() if name not in OWN_VARIABLES}
+            raise Refused(attempted, f"it has no key {', '.join(unknown)}", f"Use {', '.join(sorted(_KEYS))}")
+        location, password = _location(given, attempted), _password(given, attempted)
         is_directory = "directory" in given
         if not password and not is_directory:
-            raise Refused(_ATTEMPTED, "it has no password", "Give a dictionary with repository and password")
-        initialize = given.get("initialize", is_directory)
-        timeout = given.get("timeout", REPOSITORY_OPTIONS["transfer_timeout"]["default"])
-        keep = keep_rules(given, attempted=_ATTEMPTED)
-        return cls(location, is_directory, password, environment, initialize, timeout, keep)
+            raise Refused(attempted, "it has no password", "Give a dictionary with repository and password")
+        return cls(
+            location=location,
+            is_directory=is_directory,
+            given_password=password,
+            environment=_credentials(given.get("environment", {})),
+            initialize=given.get("initialize", is_directory),
+            timeout=given.get("timeout", REPOSITORY_OPTIONS["transfer_timeout"]["default"]),
+            keep=keep_rules(given, attempted=attempted),
+            nodes=_node_access(given, location, attempted, is_main=variable == MAIN),
+            variable=variable,
+            name=str(given.get("name", "")).strip(),
+            password_file=parse_path(given.get("password_file")),
+            limit_upload=_limit(given, "limit_upload", attempted),
+            limit_download=_limit(given, "limit_download", attempted),
+        )
 
     def __str__(self) -> str:
         return without_credentials(self.location)
 
+    @property
+    def label(self) -> str:
+        """What reports call it."""
+        return self.name or str(self)
+
+    @property
+    def local_path(self) -> str:
+        """Its directory on the controller; empty for a remote backend."""
+        is_local = self.is_directory or self.location.startswith("local:")
+        return self.location.removeprefix("local:") if is_local else ""
+
+    @property
+    def generated_password_file(self) -> str:
+        """Empty if the password is given."""
+        return "" if self.given_password else os.path.join(self.location, "password")
+
     def address(self, part: str) -> str:
-        """Where restic finds POINTS or VOLUMES."""
-        if _BUCKET_ONLY.fullmatch(self.location):
-            return f"{self.location}:{'' if self.location.startswith('b2') else '/'}{part}"
-        return self.location + part if self.location.endswith((":", "/")) else f"{self.location}/{part}"
+        """Where restic on the controller finds POINTS or VOLUMES."""
+        return _address(self.location, part)
 
     def create_directory(self) -> None:
         """Create the directory, and a password in it unless one is given."""
@@ -96,9 +153,9 @@ class Repository:
         if self.given_password:
             return self.given_password
         if not Path(self.location, POINTS).exists() and not Path(self.location, "password").exists():
-            remedy = "Correct swarm_data_repository, or run quorate.swarm.backup_data first"
-            raise Refused(_ATTEMPTED, f"{self.location} on the controller has no recovery points", remedy)
-        return _read(Path(self.location, "password"), "Give the password as the key password of swarm_data_repository")
+            remedy = f"Correct {self.variable}, or run quorate.swarm.backup_data first"
+            raise Refused(f"use {self.variable}", f"{self.location} on the controller has no recovery points", remedy)
+        return _read(Path(self.location, "password"), f"Give the password as the key password of {self.variable}")
 
     @functools.cached_property
     def node_password(self) -> str:
@@ -106,39 +163,95 @@ class Repository:
         secret = self.password.encode()
         return hashlib.scrypt(secret, salt=b"quorate.swarm volumes", n=32768, r=8, p=1, maxmem=64 << 20, dklen=32).hex()
 
+    @property
+    def controller_environment(self) -> dict[str, str]:
+        """The environment of a program on the controller, with the credentials of the backend."""
+        return {**_credentials(os.environ), "TZ": "UTC", **self.environment}
+
     def restic(self, part: str) -> ResticProgram:
         """restic on the controller."""
-        inherited = {name: value for name, value in os.environ.items() if name not in OWN_VARIABLES}
-        own = {
-            "RESTIC_REPOSITORY": self.address(part),
-            "RESTIC_PASSWORD": self.password if part == POINTS else self.node_password,
-        }
-        return ResticProgram({**inherited, "TZ": "UTC", **self.environment, **own}, timeout=self.timeout)
+        return ResticProgram(self._restic_environment(part), timeout=self.timeout, options=self._limits)
 
-    def node_options(self, address: str) -> dict[str, t.Any]:
-        """The options with which a module reaches VOLUMES at this address."""
-        variables = {**self.environment, "RESTIC_REPOSITORY": address}
+    def restic_with_source(self, source: Repository, address: str, credentials: t.Mapping[str, str]) -> ResticProgram:
+        """restic for copies into VOLUMES, from the VOLUMES of another repository at this address."""
+        of_source = {"RESTIC_FROM_REPOSITORY": address, "RESTIC_FROM_PASSWORD": source.node_password}
+        environment = {**credentials, **self._restic_environment(VOLUMES), **of_source}
+        download = 0 if source.is_directory else source.limit_download
+        limits = bandwidth_options(upload=self.limit_upload, download=download)
+        return ResticProgram(environment, timeout=self.timeout, options=limits)
+
+    def _restic_environment(self, part: str) -> dict[str, str]:
+        password = self.password if part == POINTS else self.node_password
+        return {**self.controller_environment, "RESTIC_REPOSITORY": self.address(part), "RESTIC_PASSWORD": password}
+
+    @property
+    def _limits(self) -> list[str]:
+        return bandwidth_options(upload=self.limit_upload, download=self.limit_download)
+
+    def node_options(self, tunnel: str = "") -> dict[str, t.Any]:
+        """The options with which a module reaches VOLUMES: at the address of a tunnel, or else by itself."""
+        if self.nodes and not tunnel:
+            variables = {**self.nodes.environment, "RESTIC_REPOSITORY": _address(self.nodes.location, VOLUMES)}
+        else:  # the environment of a directory can only tune restic
+            variables = {**(self.environment if self.is_directory else {}), "RESTIC_REPOSITORY": tunnel}
         return {
             "password": self.node_password,
             "environment": [f"{name}={value}" for name, value in variables.items()],
             "transfer_timeout": self.timeout,
+            "limit_upload": self.limit_upload,
+            "limit_download": self.limit_download,
         }
 
 
-def names_directory(value: t.Any) -> bool:
-    """Whether swarm_data_repository is a directory on the controller. It reads no file. Raises Refused."""
-    return "directory" in _parsed(value)
+def needs_tunnel(value: t.Any, variable: str = MAIN) -> bool:
+    """Whether the nodes reach a repository only through the controller. It reads no file. Raises Refused."""
+    given = _parsed(value, f"use {variable}")
+    return "directory" in given or (variable != MAIN and given.keys().isdisjoint(_OF_NODES))
 
 
-def _parsed(value: t.Any) -> dict[str, t.Any]:
-    given = parse_destination(value, _ATTEMPTED)
+def _address(location: str, part: str) -> str:
+    if _BUCKET_ONLY.fullmatch(location):
+        return f"{location}:{'' if location.startswith('b2') else '/'}{part}"
+    return location + part if location.endswith((":", "/")) else f"{location}/{part}"
+
+
+def _parsed(value: t.Any, attempted: str) -> dict[str, t.Any]:
+    given = parse_destination(value, attempted)
     if not given:
         remedy = "Set it to a directory on the controller, as in -e swarm_data_repository=/srv/swarm-data"
-        raise Refused(_ATTEMPTED, "it is not set", remedy)
+        raise Refused(attempted, "it is not set", remedy)
     return given
 
 
-def _location(given: t.Mapping[str, t.Any]) -> str:
+def _credentials(environment: t.Mapping[str, str]) -> dict[str, str]:
+    """An environment without the variables that name a repository or its password."""
+    own = (name for name in environment if name not in OWN_VARIABLES and not name.startswith("RESTIC_FROM_"))
+    return {name: environment[name] for name in own}
+
+
+def _node_access(given: t.Mapping[str, t.Any], location: str, attempted: str, *, is_main: bool) -> NodeAccess | None:
+    """With either key for the nodes, they get nothing of the controller's credentials. Those of a copy they never get."""
+    if given.keys().isdisjoint(_OF_NODES):
+        is_direct = is_main and "directory" not in given
+        return NodeAccess(location, _credentials(given.get("environment", {}))) if is_direct else None
+    if "directory" in given:
+        remedy = f"Remove {' and '.join(_OF_NODES)}"
+        raise Refused(attempted, "the nodes reach a directory through the controller, without credentials", remedy)
+    environment = given.get("node_environment", {})
+    address = given.get("node_repository") or environment.get("RESTIC_REPOSITORY")
+    if not address and without_credentials(location) != location:
+        raise Refused(attempted, "the nodes would get the password in its address", "Set node_repository too")
+    return NodeAccess(address or location, _credentials(environment))
+
+
+def _limit(given: t.Mapping[str, t.Any], key: str, attempted: str) -> int:
+    text = str(given.get(key, 0)).strip()
+    if not text.isdecimal():
+        raise Refused(attempted, f"{key} is {text!r}", "Set it to a whole number of KiB/s, such as 10240 for 10 MiB/s")
+    return int(text)
+
+
+def _location(given: t.Mapping[str, t.Any], attempted: str) -> str:
     """The absolute path of a directory, or the address of a backend."""
     if "directory" in given:
         return parse_path(given["directory"])
@@ -149,15 +262,15 @@ def _location(given: t.Mapping[str, t.Any]) -> str:
     elif "repository" in given:
         text = given["repository"]
     else:
-        raise Refused(_ATTEMPTED, "it names no place", f"Set one of {', '.join(LOCATIONS)}")
-    location = parse_repository(text, _ATTEMPTED)
+        raise Refused(attempted, "it names no place", f"Set one of {', '.join(LOCATIONS)}")
+    location = parse_repository(text, attempted)
     if location.startswith("/"):
         remedy = "Use the key directory for a path on the controller, or local:PATH for one that all hosts share"
-        raise Refused(_ATTEMPTED, "its repository is not the address of a backend, such as s3:HOST/BUCKET", remedy)
+        raise Refused(attempted, "its repository is not the address of a backend, such as s3:HOST/BUCKET", remedy)
     return location
 
 
-def _password(given: t.Mapping[str, t.Any]) -> str:
+def _password(given: t.Mapping[str, t.Any], attempted: str) -> str:
     """The password; empty if none is given."""
     ways = password_keys(given)
     if not ways:
@@ -168,7 +281,7 @@ def _password(given: t.Mapping[str, t.Any]) -> str:
         return _read(Path(parse_path(given["password_file"])), "password_file must be a file on the controller")
     if ways == ["RESTIC_PASSWORD"]:
         return str(given["environment"]["RESTIC_PASSWORD"])
-    raise Refused(_ATTEMPTED, f"it has {ways[0]}", "Set either password or password_file")
+    raise Refused(attempted, f"it has {ways[0]}", "Set either password or password_file")
 
 
 def _read(path: Path, remedy: str) -> str:

@@ -9,7 +9,21 @@ import dataclasses
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Ledger, Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import ListedPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import Verified
+
+
+@dataclasses.dataclass(frozen=True)
+class Place:
+    """What a report says of a repository."""
+
+    label: str = ""
+    directory: str = ""  #: on the controller; empty for a remote backend
+    generated_password_file: str = ""
+
+    @classmethod
+    def of(cls, repository: Repository) -> Place:
+        return cls(repository.label, repository.local_path, repository.generated_password_file)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -17,6 +31,7 @@ class OpenedRepository:
     changed: bool  #: whether it was created
     ledgers: dict[str, Ledger] = dataclasses.field(default_factory=dict)  #: by cluster ID
     notes: list[str] = dataclasses.field(default_factory=list)
+    place: Place = Place()
 
 
 @dataclasses.dataclass
@@ -43,6 +58,36 @@ class StoredPoint:
     is_retention_postponed: bool = False  #: whether that is only because another restic was at work
     retention_lines: list[str] = dataclasses.field(default_factory=list)  #: what else it has removed, or has kept
     changed: bool = True
+
+
+@dataclasses.dataclass
+class CopyOutcome:
+    """What one run has done in one entry of swarm_data_copies."""
+
+    place: Place
+    is_created: bool = False
+    copied: list[str] = dataclasses.field(default_factory=list)  #: IDs of points, newest first
+    removed: list[str] = dataclasses.field(default_factory=list)
+    lines: list[str] = dataclasses.field(default_factory=list)  #: what else retention has done
+    problems: list[str] = dataclasses.field(default_factory=list)
+
+
+@dataclasses.dataclass(frozen=True)
+class CopiedPoints:
+    copies: list[CopyOutcome]
+    changed: bool
+
+
+@dataclasses.dataclass(frozen=True)
+class ReadPart:
+    """A part of the whole repository that was read."""
+
+    repository: str
+    part: int  #: from 1
+    parts: int
+    problem: str = ""  #: the damage that was found
+    warning: str = ""  #: why the next run will not read the next part
+    changed: bool = False
 
 
 @dataclasses.dataclass(frozen=True)

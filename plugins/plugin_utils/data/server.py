@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Serve a restic repository of the controller on its loopback, with rclone: append-only, and with a password."""
+"""Serve a restic repository on the controller's loopback, with rclone: append-only, and with a password."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.wait import wait_for
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.directory import NO_SPACE
 
 USER = "node"
-ATTEMPTED = "serve the directory of swarm_data_repository to the nodes"
+ATTEMPTED = "serve the repository from the controller"
 #: Ends the server when its standard input is closed, which also happens if this process is killed.
 _UNTIL_INPUT_ENDS = 'exec 3<&0; "$@" & server=$!; (read -r line <&3; kill "$server") & wait "$server"'
 #: How rclone begins the line about a file that it could not store (cmd/serve/restic/restic.go).
@@ -51,18 +51,32 @@ class Server:
                 self.write_failure = self.write_failure or error
 
 
+def without_rclone_settings(environment: t.Mapping[str, str]) -> dict[str, str]:
+    """An environment in which the user's configuration of rclone has no effect."""
+    others = {name: value for name, value in environment.items() if not name.startswith("RCLONE_")}
+    return {**others, "RCLONE_CONFIG": os.devnull}
+
+
+def address_of(port: int, password: str) -> str:
+    """Where restic finds a server on its own loopback."""
+    return f"rest:http://{USER}:{password}@127.0.0.1:{port}/"
+
+
 @contextlib.contextmanager
-def serving(repository: Path, password: str) -> t.Iterator[Server]:
-    """Raises SwarmError."""
+def serving(
+    repository: Path | str, password: str, environment: t.Mapping[str, str] | None = None
+) -> t.Iterator[Server]:
+    """Serve a directory, or a remote of rclone that `environment` configures. Raises SwarmError."""
     if shutil.which("rclone") is None:
         raise Refused(ATTEMPTED, "the controller has no rclone", "Install rclone there")
     with socket.create_server(("127.0.0.1", 0)) as reserved:
         port = reserved.getsockname()[1]
-    options = ["--append-only", "--copy-links", f"--config={os.devnull}", f"--addr=127.0.0.1:{port}"]
-    inherited = {name: value for name, value in os.environ.items() if not name.startswith("RCLONE_")}
+    options = ["--append-only", "--copy-links", f"--addr=127.0.0.1:{port}"]
+    if environment is None:
+        environment = without_rclone_settings(os.environ)
     process = subprocess.Popen(
         ["sh", "-c", _UNTIL_INPUT_ENDS, "sh", "rclone", "serve", "restic", *options, str(repository)],
-        env={**inherited, "RCLONE_USER": USER, "RCLONE_PASS": password},
+        env={**environment, "RCLONE_USER": USER, "RCLONE_PASS": password},
         stdin=subprocess.PIPE,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,

@@ -15,14 +15,14 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.history import read_ledger
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.pruning import SoundPoints, apply_retention
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import OpenedRepository, StoredPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import OpenedRepository, Place, StoredPoint
 
 
 def open_repository(catalog: Catalog, cluster_ids: t.Sequence[str], *, check_mode: bool) -> OpenedRepository:
     """Open or create it, and read the ledgers of these swarms. Raises SwarmError."""
     is_created = catalog.prepare(check_mode=check_mode)
     listed = catalog.listed() if cluster_ids and not (is_created and check_mode) else []
-    opened = OpenedRepository(is_created)
+    opened = OpenedRepository(is_created, place=Place.of(catalog.repository))
     for cluster_id in cluster_ids:
         opened.ledgers[cluster_id], problems = read_ledger(
             catalog, [each for each in listed if each.cluster_id == cluster_id]
@@ -32,7 +32,7 @@ def open_repository(catalog: Catalog, cluster_ids: t.Sequence[str], *, check_mod
 
 
 def store(
-    catalog: Catalog, point: Point, archive: Path | None, staging: Path, *, takes_all: bool = False
+    catalog: Catalog, point: Point, archive: Path | None, staging: Path, *, sheet: str = "", takes_all: bool = False
 ) -> StoredPoint:
     """Write a point, last of all that belongs to it, and apply retention. `staging` is an empty, temporary directory.
 
@@ -42,7 +42,8 @@ def store(
     inventory = catalog.inventory(point.cluster_id)
     point = with_full_ids(point, inventory.snapshots.data.get(point.id, []))
     point = _without_removed_data(catalog, inventory, point)
-    new = catalog.write(point, archive, staging)
+    catalog.place_sheet(point.cluster_id, sheet)
+    new = catalog.write(point, archive, staging, sheet)
     try:
         pruned = apply_retention(catalog, inventory, point, new, takes_all=takes_all)
     except SwarmError as error:

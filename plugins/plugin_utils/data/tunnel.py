@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Let a node reach a directory of the controller as a restic repository, while one task runs.
+"""Let a node reach a directory of the controller, or a copy, as a restic repository while one task runs.
 
-rclone serves it on the controller's loopback, with a random password. ssh forwards a loopback port of the node to it.
+It is served on the controller's loopback, with a random password. ssh forwards a loopback port of the node to it.
 """
 
 from __future__ import annotations
@@ -23,8 +23,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.damaged_files i
     without_damaged_index,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.forward import forwarded
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import VOLUMES
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.server import ATTEMPTED, USER, serving
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.relay import relaying
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import VOLUMES, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.server import ATTEMPTED, Server, address_of, serving
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
 
 #: Runs the task's module with this address of the repository, and returns its result.
@@ -42,25 +43,38 @@ def upload(path: Path, connection: t.Any, transfer: Transfer) -> Json:
 
 
 def download(path: Path, connection: t.Any, transfer: Transfer) -> Json:
-    """Let a module read from the directory of swarm_data_repository, which may be read-only. Raises SwarmError."""
+    """Let a module read from a directory, which may be read-only. Raises SwarmError."""
     with contextlib.ExitStack() as stack:
         with _errors_named(path):
             served = stack.enter_context(without_damaged_index(path / VOLUMES))
         return _run(path, served, connection, transfer)
 
 
-def _run(path: Path, served: Path, connection: t.Any, transfer: Transfer) -> Json:
-    """The module is ended as soon as the disk refuses a file: restic would retry each copy for up to 15 minutes."""
+def relay(repository: Repository, connection: t.Any, transfer: Transfer) -> Json:
+    """Let a module read from a backend whose credentials stay on the controller. Raises SwarmError."""
+    password = secrets.token_hex(16)
+    with relaying(repository, password) as server, _port_on_node(connection, server) as port:
+        result = transfer(address_of(port, password))
+    if result.get("failed") and server.last_error:
+        return {**result, "msg": f"{result.get('msg', '')} The relay to {repository} logged: {server.last_error}"}
+    return result
+
+
+def _port_on_node(connection: t.Any, server: Server) -> t.ContextManager[int]:
     transport = connection.transport.rpartition(".")[2]
     if transport not in ("ssh", "local"):
         remedy = "Use the connection ssh, or a repository that the nodes reach by themselves"
         raise Refused(ATTEMPTED, f"the connection {transport} cannot forward a port", remedy)
+    return contextlib.nullcontext(server.port) if transport == "local" else forwarded(connection, server.port)
+
+
+def _run(path: Path, served: Path, connection: t.Any, transfer: Transfer) -> Json:
+    """The module is ended as soon as the disk refuses a file: restic would retry each copy for up to 15 minutes."""
     password, earlier_locks = secrets.token_hex(16), _locks(served)
-    with serving(served, password) as server, contextlib.ExitStack() as forward:
-        port = server.port if transport == "local" else forward.enter_context(forwarded(connection, server.port))
+    with serving(served, password) as server, _port_on_node(connection, server) as port:
         try:
             with ansible_internals.interrupted_when(lambda: bool(server.write_failure)):
-                result = transfer(f"rest:http://{USER}:{password}@127.0.0.1:{port}/")
+                result = transfer(address_of(port, password))
         except ansible_internals.ConnectionInterrupted:
             error = _write_failure(path, server.write_failure)
             _wait_for_unlock(served, earlier_locks)

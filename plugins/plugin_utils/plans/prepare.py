@@ -10,7 +10,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.requirements import RequirementsResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import described
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import names_directory
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import needs_tunnel
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.swarm import SwarmOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
@@ -69,7 +69,7 @@ def _programs_of_data(site: SwarmOptions, nodes: list[str]) -> t.Iterator[tuple[
     if not site.swarm_data_repository:
         return
     yield from ((host, "restic") for host in ("localhost", *nodes))
-    if names_directory(site.swarm_data_repository):
+    if needs_tunnel(site.swarm_data_repository):
         yield "localhost", "rclone"
 
 

@@ -18,11 +18,15 @@ swarm_accepted_findings: []
 swarm_prune_all_series: false
 swarm_metrics_directory: ""
 swarm_metrics_host: localhost
+swarm_persistent_paths: []
 swarm_unrelated_variables: []
 swarm_copies: []
 swarm_archive_restic: {}
 swarm_archive_age_identity: ""
 swarm_data_repository: ""
+swarm_data_copies: []
+swarm_data_use_copy: ""
+swarm_heartbeat_url: ""
 swarm_data_select: []
 swarm_data_bind_mounts: false
 swarm_data_images: []

@@ -147,6 +147,14 @@ argument_specs:
             Ansible.
         type: str
         default: localhost
+      swarm_persistent_paths:
+        description:
+          - Directories of the controller that outlive a job in an execution environment. There, a copy, repository or
+            escrow on the controller is refused unless it is in one of them.
+        type: list
+        elements: str
+        default: []
+        version_added: 1.1.0
       swarm_unrelated_variables:
         description: Your own variables that should not be reported as misspelt.
         type: list
@@ -182,8 +190,8 @@ argument_specs:
   repository:
     short_description: The repository of data backups
     description:
-      - It may be in a vault, so it is read only by the steps that open the repository.
-      - This entry point only documents the variable, and cannot be called.
+      - They may be in a vault, so they are read only by the steps that open the repository.
+      - This entry point only documents the variables, and cannot be called.
     options:
       swarm_data_repository:
         description:
@@ -192,8 +200,37 @@ argument_specs:
           - Otherwise a dictionary with one of C(directory), C(repository) and C(repository_file), and with C(password)
             or C(password_file), C(environment), C(initialize), C(timeout) and retention rules such as C(keep_daily).
             Files are read on the controller.
+          - C(node_repository) and C(node_environment) give the nodes their own credentials for a backend.
+            C(limit_upload) and C(limit_download) limit each transfer, in KiB/s.
         type: raw
         default: ""
+      swarm_data_copies:
+        description:
+          - Further repositories to which the controller copies each recovery point. Write each like
+            O(swarm_data_repository), with its own password and retention rules, and optionally a C(name).
+        type: list
+        elements: raw
+        default: []
+        version_added: 1.1.0
+      swarm_data_use_copy:
+        description:
+          - Name or number of the entry of C(swarm_data_copies) to use in place of the repository. Numbers count from
+            1. Set it with C(-e) for a single run. Backups ignore it.
+        type: str
+        default: ""
+        version_added: 1.1.0
+  heartbeat:
+    short_description: The heartbeat of backups and verifications
+    description:
+      - This entry point only documents the variable, and cannot be called.
+    options:
+      swarm_heartbeat_url:
+        description:
+          - URL that the controller requests after each backup and verification. Keep it in a vault.
+        type: str
+        no_log: true
+        default: ""
+        version_added: 1.1.0
   data:
     short_description: Settings of data backups
     description:

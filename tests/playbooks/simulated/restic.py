@@ -17,7 +17,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data import reposito
 class Restic:
     """What the catalog uses of ResticProgram. The address of the repository is C(local:PATH)."""
 
-    def __init__(self, environment, *, timeout=0):
+    def __init__(self, environment, *, timeout=0, options=()):
         self.folder = Path(environment["RESTIC_REPOSITORY"].removeprefix("local:"))
         self.key = hashlib.sha256(environment["RESTIC_PASSWORD"].encode()).hexdigest()
 

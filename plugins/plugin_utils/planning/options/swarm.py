@@ -32,11 +32,14 @@ class SwarmOptions:
     swarm_prune_all_series: bool = False
     swarm_metrics_directory: str = ""
     swarm_metrics_host: str = "localhost"
+    swarm_persistent_paths: list[str] = dataclasses.field(default_factory=list)
     swarm_unrelated_variables: list[str] = dataclasses.field(default_factory=list)
     swarm_copies: list[t.Any] = dataclasses.field(default_factory=list)
     swarm_archive_restic: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     swarm_archive_age_identity: str = ""
     swarm_data_repository: t.Any = ""
+    swarm_data_copies: list[t.Any] = dataclasses.field(default_factory=list)
+    swarm_data_use_copy: str = ""
     swarm_data_select: list[str] = dataclasses.field(default_factory=list)
     swarm_data_bind_mounts: bool = False
     swarm_data_images: list[str] = dataclasses.field(default_factory=list)

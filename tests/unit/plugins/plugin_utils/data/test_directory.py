@@ -192,7 +192,7 @@ def test_the_reserve_is_a_sixteenth_of_a_small_disk_and_check_mode_makes_none(sm
 def test_a_backup_is_refused_at_once_on_a_full_disk(small):
     directory.require_room(small.path)
     fill(small)
-    expected = rf"write to {small.path} on the controller: its disk is full \(0 kB free.*quorate.swarm.remove_points"
+    expected = rf"write to {small.path} on the controller: its disk is full \(0 B free.*quorate.swarm.remove_points"
     with pytest.raises(RepositoryFull, match=expected):
         directory.require_room(small.path)
     with pytest.raises(RepositoryFull, match=expected):

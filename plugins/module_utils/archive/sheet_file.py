@@ -1,0 +1,23 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The file with the recovery sheet of a swarm, which lies beside its copies."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from ..host.disk import replace_file
+
+
+def sheet_name(cluster_id: str) -> str:
+    return f"RECOVERY-{cluster_id}.txt"
+
+
+def write_sheet(directory: Path, cluster_id: str, sheet: str) -> bool:
+    """Write it unless it is unchanged, so that its time says when to print it again. Returns whether it was written."""
+    path = directory / sheet_name(cluster_id)
+    if path.exists() and path.read_bytes() == sheet.encode():
+        return False
+    replace_file(path, sheet.encode())
+    return True

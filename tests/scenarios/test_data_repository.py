@@ -62,7 +62,7 @@ def test_a_full_disk_is_named_keeps_the_old_point_readable_and_has_a_way_out(sit
     large.unlink()
 
     (disk / "filler").write_bytes(bytes(shutil.disk_usage(disk).free))
-    assert "its disk is full (0 kB free" in failure_of(site.run("backup_data", check_rc=False))
+    assert "its disk is full (0 B free" in failure_of(site.run("backup_data", check_rc=False))
     site.run("restore_data", *RESTORE)
     assert markers.tasks(site.lab, 1)["app.1"].identity == original
     assert paused(host) == []

@@ -108,7 +108,7 @@ def test_nodes_get_the_derived_password_only():
     """
     environment = {"RESTIC_PASSWORD": "correct horse", "AWS_ACCESS_KEY_ID": 7}
     found = Repository.parse({"repository": "s3:host/bucket", "environment": environment})
-    assert found.node_options(found.address(VOLUMES)) == {
+    assert found.node_options() == {
         "password": "4bd4fae70f4d998e1a028bb3ab0e08cf7e99b14b3e7051a20288f12efd2917cf",
         "environment": ["AWS_ACCESS_KEY_ID=7", "RESTIC_REPOSITORY=s3:host/bucket/volumes"],
         "transfer_timeout": 21600,

@@ -9,7 +9,6 @@ import collections
 import dataclasses
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import BACKUP
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
@@ -19,14 +18,17 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases 
     ApplicationsPlan,
     add_application_check,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.data_snapshots import DATA_TAG, SEALING_TAG
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import (
-    Copy,
     Point,
     size_text,
-    tags_of,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.new_point import NewPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.node_steps import (
+    NodeStep,
+    copy_line,
+    node_steps,
+    plan_lines,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import OpenedRepository, StoredPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.runs import Run, overlap, this_run
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import Selector
@@ -49,34 +51,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms impo
 )
 
 PLANNER = Planner(settings=["data"])
-_METHODS = {"pause": "paused copy", "dump": "dump", "live": "LIVE copy, which may be inconsistent"}
-
-
-@dataclasses.dataclass(frozen=True)
-class DataStep:
-    kind: str
-    source: str
-    lineage: str
-    chosen: bool
-
-
-@dataclasses.dataclass(frozen=True)
-class GroupStep:
-    method: str
-    data: list[DataStep]
-    task: str
-    dump: str
-    targets: list[str]
-
-
-@dataclasses.dataclass(frozen=True)
-class NodeStep:
-    """The options of swarm_data_backup on one host."""
-
-    tags: list[str]
-    groups: list[GroupStep]
-    images: list[str]
-    private_paths: list[str]
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -164,19 +138,8 @@ def plan(play: Play) -> BackupDataPlan:
         raise Refused("back up data", f"no data is selected{f' ({reasons})' if reasons else ''}", remedy)
     decided = BackupDataPlan(managers={}, directory=point_directory(play.shared.swarm_backup_directory), run=run)
     for point in (each for each in points if not each.is_empty):
-        swarm = point.selection.swarm
         decided.managers[point.manager] = point.cluster_id
-        for node_id in point.busy_nodes:
-            groups = point.selection.groups.get(node_id, [])
-            decided.lines += [
-                f"{swarm.hosts[node_id]}: will back up {', '.join(map(str, group.data))} ({_METHODS[group.method]})"
-                for group in groups
-            ]
-        for image in point.images.images.values():
-            decided.lines.append(
-                f"{swarm.hosts[image.node_ids[0]]}: will save the image of {', '.join(image.services)}"
-            )
-            decided.lines += [f"WARNING: {image.limitation}"] if image.limitation else []
+        decided.lines += plan_lines(point)
     return decided
 
 
@@ -201,21 +164,8 @@ def transfers(play: Play) -> TransfersPlan:
     """Give each node its work, now that the repository tells which data continues which."""
     decided = TransfersPlan()
     for point in _opened_points(play):
-        swarm = point.selection.swarm
-        tags = [DATA_TAG, SEALING_TAG, *tags_of(point.cluster_id, point.id)]
-        for node_id in point.busy_nodes:
-            host, groups = swarm.hosts[node_id], list(_group_steps(point, node_id))
-            decided.steps[host] = NodeStep(tags, groups, point.images_from(node_id), swarm.archive_directories(host))
+        decided.steps.update(node_steps(point))
     return decided
-
-
-def _group_steps(point: NewPoint, node_id: str) -> t.Iterator[GroupStep]:
-    for group in point.selection.groups.get(node_id, ()):
-        lineages, chosen = point.comparison.lineages, point.comparison.chosen
-        data = [
-            DataStep(each.kind, each.source, lineages[node_id, each], (node_id, each) in chosen) for each in group.data
-        ]
-        yield GroupStep(group.method, data, group.task, group.dump, group.targets)
 
 
 @PLANNER.phase(
@@ -299,10 +249,10 @@ def _report_point(play: Play, new: NewPoint, summary: Plan) -> PointStats:
         summary.failures.append(f"{subject}: FAILED, no recovery point was stored: {cause}.")
         return PointStats(new.cluster_id, "", complete=False)
     stored, point = outcome.value, outcome.value.point
-    size, paused = _size(point), max((result.paused for result in results), default=0.0)
+    size, paused = point.size, max((result.paused for result in results), default=0.0)
     if not play.check:
         summary.lines.append(f"{subject}: {_headline(point, size, results)}")
-        summary.lines += [_copy_line(point, copy) for copy in point.copies]
+        summary.lines += [copy_line(point, copy) for copy in point.copies]
         summary.lines += [
             f"image {each.id.removeprefix('sha256:')[:12]} of {', '.join(each.services)}: {size_text(each.size)}"
             for each in point.images
@@ -331,18 +281,9 @@ def _report_point(play: Play, new: NewPoint, summary: Plan) -> PointStats:
     return PointStats(new.cluster_id, identifier, point.is_complete, len(point.copies), len(point.images), size, paused)
 
 
-def _size(point: Point) -> int:
-    sizes: Json = {each.snapshot: each.size for each in point.copies}
-    return sum(sizes.values()) + sum(image.size for image in point.images)
-
-
 def _headline(point: Point, size: int, results: t.Collection[DataBackupResult]) -> str:
     added, paused = sum(each.added for each in results), max((each.paused for each in results), default=0.0)
     parts = [f"{size_text(size)} of data, {size_text(added)} of it new"]
     if paused:
         parts.append(f"longest pause {paused:.1f} s")
     return f"{'complete' if point.is_complete else 'INCOMPLETE'} recovery point {point.id}: {', '.join(parts)}"
-
-
-def _copy_line(point: Point, copy: Copy) -> str:
-    return f"{point.describe(copy)}: {size_text(copy.size)}, {_METHODS[copy.method]}"

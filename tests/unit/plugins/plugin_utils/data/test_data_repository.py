@@ -9,7 +9,7 @@ import stat
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import POINTS, VOLUMES, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import POINTS, Repository
 
 S3 = {"repository": "s3:https://s3.example.org/bucket", "password": "correct horse"}
 

@@ -1,0 +1,81 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The work of each node for a new recovery point: as options of swarm_data_backup, and in words. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.data_snapshots import DATA_TAG, SEALING_TAG
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import (
+    Copy,
+    Point,
+    size_text,
+    tags_of,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.new_point import NewPoint
+
+_METHODS = {"pause": "paused copy", "dump": "dump", "live": "LIVE copy, which may be inconsistent"}
+
+
+@dataclasses.dataclass(frozen=True)
+class DataStep:
+    kind: str
+    source: str
+    lineage: str
+    chosen: bool
+
+
+@dataclasses.dataclass(frozen=True)
+class GroupStep:
+    method: str
+    data: list[DataStep]
+    task: str
+    dump: str
+    targets: list[str]
+
+
+@dataclasses.dataclass(frozen=True)
+class NodeStep:
+    """The options of swarm_data_backup on one host."""
+
+    tags: list[str]
+    groups: list[GroupStep]
+    images: list[str]
+    private_paths: list[str]
+
+
+def node_steps(point: NewPoint) -> dict[str, NodeStep]:
+    """By host."""
+    swarm, steps = point.selection.swarm, {}
+    tags = [DATA_TAG, SEALING_TAG, *tags_of(point.cluster_id, point.id)]
+    for node_id in point.busy_nodes:
+        host, groups = swarm.hosts[node_id], list(_group_steps(point, node_id))
+        steps[host] = NodeStep(tags, groups, point.images_from(node_id), swarm.archive_directories(host))
+    return steps
+
+
+def _group_steps(point: NewPoint, node_id: str) -> t.Iterator[GroupStep]:
+    for group in point.selection.groups.get(node_id, ()):
+        lineages, chosen = point.comparison.lineages, point.comparison.chosen
+        data = [
+            DataStep(each.kind, each.source, lineages[node_id, each], (node_id, each) in chosen) for each in group.data
+        ]
+        yield GroupStep(group.method, data, group.task, group.dump, group.targets)
+
+
+def plan_lines(point: NewPoint) -> t.Iterator[str]:
+    hosts = point.selection.swarm.hosts
+    for node_id in point.busy_nodes:
+        for group in point.selection.groups.get(node_id, []):
+            yield f"{hosts[node_id]}: will back up {', '.join(map(str, group.data))} ({_METHODS[group.method]})"
+    for image in point.images.images.values():
+        yield f"{hosts[image.node_ids[0]]}: will save the image of {', '.join(image.services)}"
+        if image.limitation:
+            yield f"WARNING: {image.limitation}"
+
+
+def copy_line(point: Point, copy: Copy) -> str:
+    return f"{point.describe(copy)}: {size_text(copy.size)}, {_METHODS[copy.method]}"

@@ -44,6 +44,8 @@ class Copy(StoredData):
     is_proven: bool = False  #: whether the producer of a dump has confirmed its length
     point: str = ""  #: the ID of its recovery point, if it was taken over from an older one
     is_retired: bool = False  #: whether it was taken over although the swarm no longer has or needs that data
+    excludes: list[str] = dataclasses.field(default_factory=list)  #: the patterns of the paths that it lacks
+    is_network: bool = False  #: whether it is of network storage, which `node_id` has read for all nodes
 
     @property
     def data(self) -> LocalData:

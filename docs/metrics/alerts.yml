@@ -116,6 +116,13 @@ groups:
         annotations:
           summary: The last data backup of swarm {{ $labels.cluster_id }} stored no complete recovery point
           description: Correct what the run reported, and run quorate.swarm.backup_data.
+      - alert: SwarmDataCopyFailed
+        expr: quorate_swarm_data_backup_copied == 0
+        labels:
+          severity: warning
+        annotations:
+          summary: Recovery points of swarm {{ $labels.cluster_id }} were not copied to {{ $labels.target }}
+          description: Correct what the run reported. The next run of quorate.swarm.backup_data catches up.
       - alert: SwarmRecoveryPointIsOld
         expr: time() - quorate_swarm_recovery_point_timestamp_seconds > 26 * 3600
         labels:

@@ -17,7 +17,13 @@ from ansible_collections.quorate.swarm.plugins.module_utils.archive.places impor
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_copy import ArchiveCopyResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import allows_become, entry_at, place_options
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import (
+    allows_become,
+    entry_at,
+    local_path,
+    place_options,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.page import recovery_sheet
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import guarded
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ansible_internals import (
@@ -25,6 +31,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ansible_inte
     keep_remote_tmp,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.become import disable_become_on_controller
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.persistence import volatile_refusal
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import temporary_directory
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import module_options
 
@@ -49,6 +56,11 @@ class ActionModule(QuickPackingAction):
             if not allows_become(copy):  # the task keyword alone would lose against ansible_become
                 self._connection.set_become_plugin(None)
         kept = names_place(options)
+        is_controller = here == "localhost" or self._connection.transport.rpartition(".")[2] == "local"
+        if is_controller and (refusal := volatile_refusal(settings, local_path(options))):
+            return {**result, **failure(refusal)}
+        if facts := options.pop("sheet_facts", None):
+            options["sheet"] = recovery_sheet(facts, settings)
         if archive.endswith(ENCRYPTED) and not kept:
             try:
                 archive = decrypted(archive, identity)

@@ -13,16 +13,27 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, failure
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.page import recovery_sheet
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import guarded
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data import evidence, history, points, pruning, storing
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data import (
+    copying,
+    evidence,
+    history,
+    points,
+    pruning,
+    reading,
+    storing,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import Catalog
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repositories import main_repository, repository_in_use
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint, StoredPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import VerificationRecord
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.persistence import require_persistent
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import temporary_directory
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
@@ -30,12 +41,14 @@ ARGUMENTS: Json = {
     "step": {
         "type": "str",
         "required": True,
-        "choices": ["prepare", "store", "read", "read_each", "record", "status", "remove"],
+        "choices": ["prepare", "store", "copy", "read", "read_each", "read_part", "record", "status", "remove"],
     },
     "ids": {"type": "list", "elements": "str", "default": []},
     "with_retired": {"type": "bool", "default": False},
     "records": {"type": "list", "elements": "dict", "default": []},
     "manifest": {"type": "dict"},
+    "sheet": {"type": "dict"},
+    "parts": {"type": "int", "default": 1},
     "archive": {"type": "str", "default": ""},
     "cluster_ids": {"type": "list", "elements": "str", "default": []},
     "with_archive": {"type": "bool", "default": False},
@@ -43,21 +56,21 @@ ARGUMENTS: Json = {
 
 
 class ActionModule(ActionBase):
-    """Uses swarm_data_repository as the host of the task has it."""
+    """Uses swarm_data_repository and its copies as the host of the task has them."""
 
     _requires_connection = False
 
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:
         result: Json = super().run(tmp, task_vars)
-        dummy, args = self.validate_argument_spec(ARGUMENTS, required_if=[("step", "store", ["manifest"])])
+        dummy, args = self.validate_argument_spec(
+            ARGUMENTS, required_if=[("step", step, ["manifest"]) for step in ("store", "copy")]
+        )
         settings = CompatSettings.of(self, task_vars)
         return {**result, **guarded(self._task, settings, lambda: self._result_of(args, settings))}
 
     def _result_of(self, args: Json, settings: Settings) -> Json:
         try:
-            catalog = Catalog(
-                (main_repository if args["step"] in ("prepare", "store") else repository_in_use)(settings)
-            )
+            catalog = Catalog(_repository_for(args["step"], settings))
             for warning in () if self._task.check_mode else catalog.tidy():
                 self._display.warning(printable(warning))
             return t.cast(Json, encode(self._run_step(catalog, args, settings)))
@@ -81,6 +94,9 @@ class ActionModule(ActionBase):
             )
         if step == "read_each":
             return evidence.read_each(catalog, wanted, cluster_ids)
+        if step == "read_part":
+            directory = Path(temporary_directory())
+            return reading.read_next_part(catalog.repository, args["parts"], directory, check_mode=check_mode)
         if step == "status":
             return evidence.status(catalog, args["cluster_ids"])
         if step == "record":
@@ -89,13 +105,28 @@ class ActionModule(ActionBase):
             for problem in recorded.problems:
                 self._display.warning(printable(problem))
             return recorded
-        point, archive = decode(Point, args["manifest"], "manifest"), args["archive"]
-        if check_mode:
-            return StoredPoint(point, [])
-        takes_all = boolean(settings.get("swarm_prune_all_series"))
-        return storing.store(
-            catalog, point, Path(archive) if archive else None, Path(temporary_directory()), takes_all=takes_all
-        )
+        return _write(catalog, args, settings, check_mode=check_mode)
+
+
+def _repository_for(step: str, settings: Settings) -> Repository:
+    if step not in ("prepare", "store", "copy"):
+        return repository_in_use(settings)
+    repository = main_repository(settings)
+    require_persistent(settings, repository.local_path)
+    return repository
+
+
+def _write(catalog: Catalog, args: Json, settings: Settings, *, check_mode: bool) -> object:
+    """The steps store and copy."""
+    point, sheet = decode(Point, args["manifest"], "manifest"), recovery_sheet(args["sheet"], settings)
+    takes_all = boolean(settings.get("swarm_prune_all_series"))
+    if args["step"] == "copy":
+        source = copying.Source(catalog, point.cluster_id, sheet, temporary_directory)
+        return copying.update_copies(source, settings, takes_all=takes_all, check_mode=check_mode)
+    if check_mode:
+        return StoredPoint(point, [])
+    archive = Path(args["archive"]) if args["archive"] else None
+    return storing.store(catalog, point, archive, Path(temporary_directory()), sheet=sheet, takes_all=takes_all)
 
 
 def _read(

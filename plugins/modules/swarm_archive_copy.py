@@ -41,6 +41,16 @@ options:
     description:
       - Take the destination from this entry of C(swarm_copies), counted from 0, instead of from the options.
     type: int
+  sheet:
+    description:
+      - Text of the recovery sheet to store with a new archive. It becomes C(RECOVERY-CLUSTER_ID.txt) in a directory, and
+        C(RECOVERY.txt) in a snapshot.
+    type: str
+    version_added: 1.1.0
+  sheet_facts:
+    description: Internal. The facts of the swarm from which O(sheet) is written for P(quorate.swarm.backup#role).
+    type: dict
+    version_added: 1.1.0
   checksum:
     description: Expected SHA-256 of the archive, in hexadecimal.
     type: str
@@ -135,6 +145,8 @@ ARGUMENTS: dict[str, t.Any] = {
     "remote_src": {"type": "bool", "default": False},
     "age_identity": {"type": "path"},
     "place": {"type": "int"},
+    "sheet_facts": {"type": "dict"},
+    "sheet": {"type": "str"},
     "checksum": {"type": "str"},
     "initialize": {"type": "bool", "default": False},
     **{name: {"type": "int"} for name in KEEP},

@@ -9,12 +9,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_recovery_point
-short_description: "Internal: store, read or remove recovery points"
+short_description: "Internal: store, copy, read or remove recovery points"
 version_added: 1.0.0
 description:
   - Internal. This module is a step of the roles of this collection, and is not meant for your own playbooks.
   - A recovery point is a manifest that ties the snapshots of volumes, dumps and images to a raft archive.
   - The repository is C(swarm_data_repository), and the point to read is C(swarm_recovery_point), by default the latest complete one.
+  - With C(swarm_data_use_copy), all steps but V(prepare), V(store) and V(copy) use that copy instead.
 requirements:
   - restic 0.14 or newer, on the controller
 extends_documentation_fragment:
@@ -33,15 +34,18 @@ options:
       - V(prepare) opens the repository, removes the locks of dead processes, and creates the repository if that is allowed.
         It returns the ledgers of O(cluster_ids).
       - V(store) writes O(manifest) and O(archive), and applies retention.
+      - V(copy) brings each entry of C(swarm_data_copies) up to date with the swarm of O(manifest). If one fails, the task
+        returns its problems and succeeds.
       - V(read) returns a point and the list of all points of its swarm. Unless it is named by its ID, the point also has the
         newest complete copies of the data that it did not select.
       - V(read_each) returns a point of each swarm, with its raft archive.
+      - V(read_part) reads the next of O(parts) of the whole repository.
       - V(record) adds O(records) to the verification records. If that fails, the task returns RV(problems) and succeeds.
       - V(status) returns the newest points and the last verifications of O(cluster_ids).
       - V(remove) removes the points O(ids) with their data.
     type: str
     required: true
-    choices: [prepare, store, read, read_each, record, status, remove]
+    choices: [prepare, store, copy, read, read_each, read_part, record, status, remove]
   ids:
     description: The points to remove. An ID may also be that of data whose point is missing.
     type: list
@@ -61,6 +65,15 @@ options:
   manifest:
     description: The manifest to store.
     type: dict
+  sheet:
+    description: The facts of the swarm for the recovery sheet, which V(store) and V(copy) then write.
+    type: dict
+    version_added: 1.1.0
+  parts:
+    description: Number of runs of V(read_part) that together read the repository once.
+    type: int
+    default: 1
+    version_added: 1.1.0
   archive:
     description: Path of the raft archive to store, as M(quorate.swarm.swarm_archive_fetch) returns it.
     type: str
@@ -110,6 +123,19 @@ swarms:
       verification record. C(problem) and C(record_problem) say why either could not be read.
   returned: with V(status)
   type: dict
+copies:
+  description: For each copy, its C(place), C(is_created), the IDs C(copied) and C(removed), C(lines) and C(problems).
+  returned: with V(copy)
+  type: list
+  elements: dict
+  version_added: 1.1.0
+place: {description: "The repository, for reports.", returned: with V(prepare), type: dict, version_added: 1.1.0}
+sheet_line: {description: Where the recovery sheet is., returned: with V(store), type: str, version_added: 1.1.0}
+repository: {description: The repository that was read., returned: with V(read_part), type: str, version_added: 1.1.0}
+part: {description: "The part that was read, from 1.", returned: with V(read_part), type: int, version_added: 1.1.0}
+parts: {description: The number of parts., returned: with V(read_part), type: int, version_added: 1.1.0}
+problem: {description: The damage that was found., returned: with V(read_part), type: str, version_added: 1.1.0}
+warning: {description: Why the part was not recorded., returned: with V(read_part), type: str, version_added: 1.1.0}
 ledgers: {description: "By cluster ID, the data that the points of a swarm have together.", returned: with V(prepare), type: dict}
 notes: {description: Warnings on points that could not be read., returned: with V(prepare), type: list, elements: str}
 removed: {description: IDs of the points that were removed., returned: with V(store) and V(remove), type: list, elements: str}

@@ -121,7 +121,7 @@ class Backup(Operation):
     modules = ("operations/backups/backup", "operations/backups/state_copy", "operations/backups/resumption")
     last = "wait until reachable"
     worst = "copy"
-    roles = ("backup/tasks/main.yml",)
+    roles = ("backup/tasks/steps.yml",)
     unreached: ClassVar[dict[str, str]] = {
         "step: hand over the leadership": "only with peer_docker_host, which the role does not use",
         "step: copy while running": "only of a hot backup, which stops nothing",

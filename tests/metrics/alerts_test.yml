@@ -125,6 +125,10 @@ tests:
   - name: the data backups are in a bad state
     interval: 10m
     input_series:
+      - series: 'quorate_swarm_data_backup_copied{cluster_id="blue",target="offsite"}'
+        values: "0x6000"
+      - series: 'quorate_swarm_data_backup_copied{cluster_id="blue",target="nas"}'
+        values: "1x6000"
       - series: 'quorate_swarm_data_backup_complete{cluster_id="blue"}'
         values: "0x6000"
       - series: 'quorate_swarm_recovery_point_timestamp_seconds{cluster_id="blue"}'
@@ -144,6 +148,7 @@ tests:
         eval_time: 864h
         exp_samples:
           - {labels: '{alertname="SwarmDataBackupFailed"}', value: 1}
+          - {labels: '{alertname="SwarmDataCopyFailed"}', value: 1}
           - {labels: '{alertname="SwarmRecoveryPointIsOld"}', value: 1}
           - {labels: '{alertname="SwarmVolumeFailedVerification", source="db"}', value: 1}
           - {labels: '{alertname="SwarmVolumeHasNoBackup", source="new"}', value: 1}

@@ -29,7 +29,7 @@ from quorate_lab import Host, Lab
 from quorate_lab.cgroup import processes
 from quorate_lab.process import wait_until
 
-ROLE = Path(__file__).resolve().parents[2] / "roles/backup_data/tasks/main.yml"
+ROLE = Path(__file__).resolve().parents[2] / "roles/backup_data/tasks/steps.yml"
 #: The tasks of a backup that come after the first change, up to the one that stores the point.
 TASKS = [task["name"] for task in yaml.safe_load(ROLE.read_text())]
 TASKS = TASKS[TASKS.index("Open the repository") : TASKS.index("Store the recovery point, and apply retention") + 1]

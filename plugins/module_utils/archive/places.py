@@ -21,6 +21,7 @@ from .restic import Restic
 from .restic_program import environment_of
 from .retention import UNRECORDED, archive_copies
 from .series_record import SeriesRecord
+from .sheet_file import write_sheet
 
 #: doc_fragments/place.py. Ansible masks a value with no_log wherever it sees it, also where `20` is a part of a path;
 #: `GOGC=20` is in no path.
@@ -63,7 +64,9 @@ class Directory:
     def has(self, name: str, checksum: str) -> bool:
         return (self._path / name).exists() and self.read(name) == checksum
 
-    def store(self, archive: Path, series: str) -> None:
+    def store(self, archive: Path, series: str, sheet: str = "") -> None:
+        if sheet:  # first, so that the archive is the newest file
+            write_sheet(self._path, cluster_of_name(archive.name), sheet)
         is_new = not (self._path / archive.name).exists()
         with archive.open("rb") as source, new_file(self._path / archive.name) as target:
             shutil.copyfileobj(source, target)

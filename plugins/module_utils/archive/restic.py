@@ -5,14 +5,17 @@
 
 from __future__ import annotations
 
+import contextlib
 import posixpath
 import typing as t
 from pathlib import Path
 
 from ..errors import CopyFailed
+from ..host.disk import replace_file
 from .manifest import cluster_of_name, time_of_name
 from .restic_program import ResticProgram
 from .retention import UNRECORDED, archive_copies
+from .sheet_file import STORED_SHEET
 
 #: The tag of every snapshot of an archive.
 TAG = "quorate-swarm"
@@ -75,14 +78,14 @@ class Restic:
         """Whether it has an archive of that name. The caller verifies its content by reading it back."""
         return name in self.archives()
 
-    def store(self, archive: Path, series: str) -> None:
-        """Store an archive that has the name of one, and record its series."""
+    def store(self, archive: Path, series: str, sheet: str = "") -> None:
+        """Store an archive that has the name of one, with any recovery sheet, and record its series."""
         created = time_of_name(archive.name).replace("T", " ").rstrip("Z")
         tags = f"{TAG},swarm={cluster_of_name(archive.name)},{_SERIES}{series}"
         # By a relative path the archive lies at the top of the snapshot, wherever it was on this host.
-        self._restic.run(
-            ["backup", "--quiet", "--time", created, "--tag", tags, archive.name], directory=archive.parent
-        )
+        with _beside(archive, sheet) as names:
+            command = ["backup", "--quiet", "--time", created, "--tag", tags, *names, archive.name]
+            self._restic.run(command, directory=archive.parent)
         self.stored.add(archive.name)
 
     def read(self, name: str, target: t.IO[bytes] | None = None) -> str:
@@ -94,6 +97,20 @@ class Restic:
     def remove(self, names: t.Sequence[str]) -> None:
         """Forget archives, and free their room. restic is told which ones: its rules would count those of a clock that was ahead."""
         self._restic.forget([snapshot for name in names for snapshot in self._snapshots[name]], prune=self._prune)
+
+
+@contextlib.contextmanager
+def _beside(archive: Path, sheet: str) -> t.Iterator[list[str]]:
+    """Put the sheet, if there is one, into the directory of an archive for the block. Yields the names of the new files."""
+    if not sheet:
+        yield []
+        return
+    path = archive.with_name(STORED_SHEET)
+    replace_file(path, sheet.encode())
+    try:
+        yield [path.name]
+    finally:
+        path.unlink(missing_ok=True)
 
 
 def _series_in(tags: t.Iterable[str]) -> str:

@@ -96,6 +96,12 @@ def bandwidth_options(*, upload: int, download: int) -> list[str]:
     return [f"--limit-{direction}={limit}" for direction, limit in limits.items() if limit]
 
 
+def secrets_in(address: str, environment: t.Mapping[str, str]) -> set[str]:
+    """The credentials in the address and the environment of a backend."""
+    logins = re.findall(r"://([^/]*:[^/]*)@", address)
+    return {*logins, *(value for name, value in environment.items() if value and _SECRET.search(name))}
+
+
 def _masked(message: str, environment: t.Mapping[str, str]) -> str:
     """A message of restic on one line, without the secrets of its environment."""
     for name, value in environment.items():

@@ -9,15 +9,16 @@ from pathlib import Path
 
 from ..host.disk import replace_file
 
+#: Its name in a snapshot of restic.
+STORED_SHEET = "RECOVERY.txt"
+
 
 def sheet_name(cluster_id: str) -> str:
     return f"RECOVERY-{cluster_id}.txt"
 
 
-def write_sheet(directory: Path, cluster_id: str, sheet: str) -> bool:
-    """Write it unless it is unchanged, so that its time says when to print it again. Returns whether it was written."""
+def write_sheet(directory: Path, cluster_id: str, sheet: str) -> None:
+    """Write it unless it is unchanged, so that its time says when to print it again."""
     path = directory / sheet_name(cluster_id)
-    if path.exists() and path.read_bytes() == sheet.encode():
-        return False
-    replace_file(path, sheet.encode())
-    return True
+    if not path.exists() or path.read_bytes() != sheet.encode():
+        replace_file(path, sheet.encode())

@@ -23,7 +23,7 @@ from .text import trimmed, unquoted
 LOCATIONS = ("directory", "repository", "repository_file")
 #: How many backups a destination keeps that is only a path.
 _KEEP_LAST = 14
-_CREDENTIALS = re.compile(r"(\w[\w+.-]*://[^/\s:@]*):[^/\s@]+@")
+_CREDENTIALS = re.compile(r"(\w[\w+.-]*://[^/\s:]*):[^/\s]+@")
 #: What -e makes of a dictionary or of quotes that were typed wrongly.
 _FRAGMENT = re.compile(r"""[{"'`\u2018-\u201f]|(host|directory|repository|password)(_file)?=""")
 _SWITCHES = ("true", "false", "yes", "no", "on", "off", "none", "null")
@@ -32,6 +32,13 @@ _SWITCHES = ("true", "false", "yes", "no", "on", "off", "none", "null")
 def without_credentials(text: str) -> str:
     """The text with the password taken out of every address of the form `https://user:password@host`."""
     return _CREDENTIALS.sub(r"\1:***@", text)
+
+
+def public_address(address: str) -> str:
+    """The address of a repository for reports. Besides a password, a query or an inline remote of rclone may be secret."""
+    if address.startswith(("rclone:", "rest:")):
+        return re.sub(r"=.*", "=***", without_credentials(address))
+    return without_credentials(address)
 
 
 def parse_destination(value: object, attempted: str, *, host_of_path: str = "") -> dict[str, t.Any]:

@@ -5,9 +5,12 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
+import os
 import re
 import typing as t
+from pathlib import Path
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
@@ -16,6 +19,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.archive.retention im
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import OMIT_NONE, Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations import (
+    is_address,
     location_keys,
     parse_destination,
     password_keys,
@@ -82,6 +86,19 @@ def place_options(copy: t.Any, attempted: str = "use swarm_copies") -> Json:
 def source_options(source: t.Any, attempted: str = "use swarm_copies") -> Json:
     """The options of swarm_archive_fetch for a place that is described like an entry of swarm_copies."""
     return {name: value for name, value in place_options(source, attempted).items() if name in PLACE_ARGUMENTS}
+
+
+def local_path(options: t.Mapping[str, t.Any]) -> str:
+    """The directory to which swarm_archive_copy writes if it runs on the controller; empty for a remote backend."""
+    if options.get("directory"):
+        return str(options["directory"])
+    environment = dict(str(each).partition("=")[::2] for each in options.get("environment") or ())
+    address = options.get("repository") or environment.get("RESTIC_REPOSITORY", "")
+    if file := options.get("repository_file") or environment.get("RESTIC_REPOSITORY_FILE"):
+        with contextlib.suppress(OSError, ValueError):  # restic reports it
+            address = Path(os.path.expanduser(file)).read_text(encoding="utf-8-sig").strip()
+    path = str(address).removeprefix("local:")
+    return "" if is_address(path) else path
 
 
 def copy_plan(play: Play) -> list[Destination]:

@@ -23,7 +23,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_progr
     ResticProgram,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.retention import series_of
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.sheet_file import write_sheet
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.sheet_file import STORED_SHEET
 from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import OPEN_TIMEOUT
 from ansible_collections.quorate.swarm.plugins.module_utils.data.restic_version import require_restic
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
@@ -44,7 +44,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.retention impor
 
 #: Tags of the snapshot of a recovery point.
 POINT_TAG, COMPLETE_TAG = "quorate-swarm-point", "complete"
-MANIFEST, SHEET = "manifest.json", "RECOVERY.txt"
+MANIFEST = "manifest.json"
 _SEAL = "seal"
 #: Characters of the ID of a snapshot that every version of restic reports.
 _SHORTEST_ID = 4
@@ -117,7 +117,7 @@ class Catalog:
 
     def listed(self) -> list[ListedPoint]:
         """All recovery points, newest first."""
-        return _listed(self._points.with_timeout(OPEN_TIMEOUT).snapshots("--no-lock", "--tag", POINT_TAG))
+        return listed_points(self._points.with_timeout(OPEN_TIMEOUT).snapshots("--no-lock", "--tag", POINT_TAG))
 
     def inventory(self, cluster_id: str) -> Inventory:
         tag = f"swarm={cluster_id}"
@@ -126,7 +126,7 @@ class Catalog:
             lambda: self._volumes.listing("--no-lock", "--tag", tag),
         )
         unreadable = [*_skipped_files(POINTS, of_points), *_skipped_files(VOLUMES, of_data)]
-        return Inventory(_listed(of_points.snapshots), DataSnapshots(of_data.snapshots), unreadable)
+        return Inventory(listed_points(of_points.snapshots), DataSnapshots(of_data.snapshots), unreadable)
 
     def read(self, listed: ListedPoint) -> Point:
         if listed.snapshot not in self._manifests:
@@ -144,10 +144,6 @@ class Catalog:
             raise BadArchive(f"read the archive of recovery point {listed.id}", cause, "Choose another recovery point")
         return path
 
-    def read_sheet(self, listed: ListedPoint) -> str:
-        """The recovery sheet that was stored with a point."""
-        return self._points.read(["dump", "--no-lock", listed.snapshot, f"/{SHEET}"]).decode()
-
     def write(self, point: Point, archive: Path | None, staging: Path, sheet: str = "") -> ListedPoint:
         """Seal the data of a point, and then write its manifest. `staging` is an empty, temporary directory."""
         contents, tags = digest_of(contents_of(point)), tags_of(point.cluster_id, point.id)
@@ -160,8 +156,8 @@ class Catalog:
             shutil.copyfile(archive, staging / point.archive.name)
             names.append(point.archive.name)
         if sheet:
-            (staging / SHEET).write_text(sheet, encoding="utf-8")
-            names.append(SHEET)
+            (staging / STORED_SHEET).write_text(sheet, encoding="utf-8")
+            names.append(STORED_SHEET)
         (staging / _SEAL).write_text(f"{point.id}\n", encoding="utf-8")
         with self._room():
             _back_up(self._volumes, point, [SEAL_TAG, *tags], staging, [_SEAL])
@@ -169,11 +165,6 @@ class Catalog:
                 sync_tree(self._directory / VOLUMES)  # the server does not
             _back_up(self._points, point, [*point_tags, *([COMPLETE_TAG] if point.is_complete else [])], staging, names)
         return ListedPoint(point.id, point.cluster_id, point.is_complete, "", series, contents, count, point.size)
-
-    def place_sheet(self, cluster_id: str, sheet: str) -> None:
-        """Put the recovery sheet of a swarm beside the points, if they are in a directory. Raises OSError."""
-        if sheet and self.repository.local_path:
-            write_sheet(Path(self.repository.local_path), cluster_id, sheet)
 
     def forget(self, inventory: Inventory, ids: t.Collection[str], *, wait: bool) -> None:
         """Remove the points with these IDs, and their data. Without `wait`, a lock raises RepositoryInUse.
@@ -203,7 +194,7 @@ class Catalog:
         return directory.room_for_removal(self._directory) if self._directory else contextlib.nullcontext()
 
 
-def _listed(snapshots: t.Iterable[t.Mapping[str, t.Any]]) -> list[ListedPoint]:
+def listed_points(snapshots: t.Iterable[t.Mapping[str, t.Any]]) -> list[ListedPoint]:
     found = []
     for each in snapshots:
         count, size = tag_value(each, "snapshots"), tag_value(each, "size")

@@ -6,10 +6,13 @@
 from __future__ import annotations
 
 import dataclasses
+import os
+import re
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import MAIN, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.persistence import is_execution_environment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 COPIES, USE_COPY = "swarm_data_copies", "swarm_data_use_copy"
@@ -53,11 +56,16 @@ def copies_of(entries: t.Iterable[t.Any], main: Repository | None = None) -> lis
 
 
 def _identities(repository: Repository) -> set[str]:
-    return {(repository.local_path or str(repository)).rstrip("/"), repository.name} - {""}
+    path = repository.local_path
+    place = os.path.realpath(path) if path else re.sub(r"://[^/]*@", "://", repository.location).rstrip("/")
+    return {place, repository.name} - {""}
 
 
 def main_repository(settings: Settings) -> Repository:
     """The one that backups write. Raises Refused."""
+    if not settings.get(MAIN) and is_execution_environment(settings):
+        remedy = "Set it to a dictionary with repository, such as s3:HOST/BUCKET, and password"
+        raise Refused(f"use {MAIN}", "it is not set", remedy)
     return Repository.parse(settings.get(MAIN))
 
 

@@ -32,7 +32,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations
     parse_destination,
     parse_repository,
     password_keys,
-    without_credentials,
+    public_address,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 
@@ -114,7 +114,16 @@ class Repository:
         )
 
     def __str__(self) -> str:
-        return without_credentials(self.location)
+        return public_address(self.location)
+
+    @property
+    def is_copy(self) -> bool:
+        return self.variable != MAIN
+
+    @property
+    def backend(self) -> str:
+        """As restic names it, such as s3."""
+        return "local" if self.is_directory else self.location.partition(":")[0]
 
     @property
     def label(self) -> str:
@@ -124,8 +133,7 @@ class Repository:
     @property
     def local_path(self) -> str:
         """Its directory on the controller; empty for a remote backend."""
-        is_local = self.is_directory or self.location.startswith("local:")
-        return self.location.removeprefix("local:") if is_local else ""
+        return self.location.removeprefix("local:") if self.backend == "local" else ""
 
     @property
     def generated_password_file(self) -> str:
@@ -175,7 +183,7 @@ class Repository:
     def restic_with_source(self, source: Repository, address: str, credentials: t.Mapping[str, str]) -> ResticProgram:
         """restic for copies into VOLUMES, from the VOLUMES of another repository at this address."""
         of_source = {"RESTIC_FROM_REPOSITORY": address, "RESTIC_FROM_PASSWORD": source.node_password}
-        environment = {**credentials, **self._restic_environment(VOLUMES), **of_source}
+        environment = {**self._restic_environment(VOLUMES), **credentials, **self.environment, **of_source}
         download = 0 if source.is_directory else source.limit_download
         limits = bandwidth_options(upload=self.limit_upload, download=download)
         return ResticProgram(environment, timeout=self.timeout, options=limits)
@@ -203,10 +211,9 @@ class Repository:
         }
 
 
-def needs_tunnel(value: t.Any, variable: str = MAIN) -> bool:
-    """Whether the nodes reach a repository only through the controller. It reads no file. Raises Refused."""
-    given = _parsed(value, f"use {variable}")
-    return "directory" in given or (variable != MAIN and given.keys().isdisjoint(_OF_NODES))
+def names_directory(value: t.Any) -> bool:
+    """Whether swarm_data_repository is a directory on the controller. It reads no file. Raises Refused."""
+    return "directory" in _parsed(value, f"use {MAIN}")
 
 
 def _address(location: str, part: str) -> str:
@@ -239,7 +246,7 @@ def _node_access(given: t.Mapping[str, t.Any], location: str, attempted: str, *,
         raise Refused(attempted, "the nodes reach a directory through the controller, without credentials", remedy)
     environment = given.get("node_environment", {})
     address = given.get("node_repository") or environment.get("RESTIC_REPOSITORY")
-    if not address and without_credentials(location) != location:
+    if not address and public_address(location) != location:
         raise Refused(attempted, "the nodes would get the password in its address", "Set node_repository too")
     return NodeAccess(address or location, _credentials(environment))
 

@@ -30,9 +30,9 @@ _TIMEOUT = 120
 
 
 @contextlib.contextmanager
-def serving(url: str, password: str, environment: t.Mapping[str, str]) -> t.Iterator[Server]:
-    """Relay the repository at a URL. `environment` has the variables with which restic would reach it."""
-    with _Relay(url, password, environment) as relay:
+def serving(address: str, password: str, environment: t.Mapping[str, str]) -> t.Iterator[Server]:
+    """Relay the repository at rest:URL. `environment` has the variables with which restic would reach it."""
+    with _Relay(address.removeprefix("rest:"), password, environment) as relay:
         thread = threading.Thread(target=relay.serve_forever, kwargs={"poll_interval": 0.05}, daemon=True)
         thread.start()
         try:
@@ -47,6 +47,8 @@ def _basic(user: str, password: str) -> str:
 
 
 class _Relay(http.server.ThreadingHTTPServer):
+    request_queue_size = 64  # restic opens several connections at once
+
     def __init__(self, url: str, password: str, environment: t.Mapping[str, str]) -> None:
         parts = urllib.parse.urlsplit(url)
         self.url = f"{parts.scheme}://{parts.netloc.rpartition('@')[2]}{parts.path.rstrip('/')}"
@@ -56,11 +58,12 @@ class _Relay(http.server.ThreadingHTTPServer):
             login = environment.get("RESTIC_REST_USERNAME", ""), environment.get("RESTIC_REST_PASSWORD", "")
         self.login = _basic(*login) if any(login) else ""
         self.expected = _basic(USER, password)
-        self.tls = ssl.create_default_context(
-            cafile=environment.get("RESTIC_CACERT") or environment.get("SSL_CERT_FILE")
-        )
+        tls = ssl.create_default_context(cafile=environment.get("RESTIC_CACERT") or environment.get("SSL_CERT_FILE"))
         if certificate := environment.get("RESTIC_TLS_CLIENT_CERT"):
-            self.tls.load_cert_chain(certificate)
+            tls.load_cert_chain(certificate)
+        is_loopback = parts.hostname in ("127.0.0.1", "::1", "localhost")  # restic uses no proxy for these
+        proxy = urllib.request.ProxyHandler({} if is_loopback else None)
+        self.opener = urllib.request.build_opener(proxy, urllib.request.HTTPSHandler(context=tls))
         super().__init__(("127.0.0.1", 0), _Handler)
         self.status = Server(self.server_port)
 
@@ -91,7 +94,7 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         if relay.login:
             request.add_unredirected_header("Authorization", relay.login)
         try:
-            answer = urllib.request.urlopen(request, timeout=_TIMEOUT, context=relay.tls)
+            answer = relay.opener.open(request, timeout=_TIMEOUT)
         except urllib.error.HTTPError as error:
             answer = error
         except (OSError, http.client.HTTPException) as error:

@@ -57,6 +57,7 @@ class StoredPoint:
     retention_problem: str = ""  #: why retention failed
     is_retention_postponed: bool = False  #: whether that is only because another restic was at work
     retention_lines: list[str] = dataclasses.field(default_factory=list)  #: what else it has removed, or has kept
+    sheet_line: str = ""  #: where the recovery sheet is
     changed: bool = True
 
 
@@ -68,7 +69,7 @@ class CopyOutcome:
     is_created: bool = False
     copied: list[str] = dataclasses.field(default_factory=list)  #: IDs of points, newest first
     removed: list[str] = dataclasses.field(default_factory=list)
-    lines: list[str] = dataclasses.field(default_factory=list)  #: what else retention has done
+    lines: list[str] = dataclasses.field(default_factory=list)  #: on retention, the sheet and risks
     problems: list[str] = dataclasses.field(default_factory=list)
 
 

@@ -16,6 +16,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.history import 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.pruning import SoundPoints, apply_retention
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import OpenedRepository, Place, StoredPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sheet_storage import place_sheet
 
 
 def open_repository(catalog: Catalog, cluster_ids: t.Sequence[str], *, check_mode: bool) -> OpenedRepository:
@@ -42,13 +43,13 @@ def store(
     inventory = catalog.inventory(point.cluster_id)
     point = with_full_ids(point, inventory.snapshots.data.get(point.id, []))
     point = _without_removed_data(catalog, inventory, point)
-    catalog.place_sheet(point.cluster_id, sheet)
     new = catalog.write(point, archive, staging, sheet)
+    sheet_line = place_sheet(catalog.repository, point.cluster_id, sheet) if sheet else ""
     try:
         pruned = apply_retention(catalog, inventory, point, new, takes_all=takes_all)
     except SwarmError as error:
-        return StoredPoint(point, [], str(error), isinstance(error, RepositoryInUse))
-    return StoredPoint(point, pruned.removed, retention_lines=pruned.lines)
+        return StoredPoint(point, [], str(error), isinstance(error, RepositoryInUse), sheet_line=sheet_line)
+    return StoredPoint(point, pruned.removed, retention_lines=pruned.lines, sheet_line=sheet_line)
 
 
 def _without_removed_data(catalog: Catalog, inventory: Inventory, point: Point) -> Point:

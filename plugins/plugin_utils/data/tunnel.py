@@ -51,9 +51,12 @@ def download(path: Path, connection: t.Any, transfer: Transfer) -> Json:
 
 
 def relay(repository: Repository, connection: t.Any, transfer: Transfer) -> Json:
-    """Let a module read from a backend whose credentials stay on the controller. Raises SwarmError."""
+    """Let a module read from a copy, whose credentials stay on the controller. Raises SwarmError."""
     password = secrets.token_hex(16)
-    with relaying(repository, password) as server, _port_on_node(connection, server) as port:
+    with contextlib.ExitStack() as stack:
+        with _errors_named(Path(repository.label)):
+            server = stack.enter_context(relaying(repository, password))
+        port = stack.enter_context(_port_on_node(connection, server))
         result = transfer(address_of(port, password))
     if result.get("failed") and server.last_error:
         return {**result, "msg": f"{result.get('msg', '')} The relay to {repository} logged: {server.last_error}"}

@@ -54,6 +54,7 @@ HELP = {
     "volume_verification_timestamp_seconds": "When a backup of this volume was last verified, in seconds since 1970.",
     "data_backup_run_timestamp_seconds": "When the last data backup ended, complete or not, in seconds since 1970.",
     "data_backup_complete": "Whether the last data backup stored a complete recovery point.",
+    "data_backup_copied": "Whether the last data backup brought this copy up to date (label target).",
     "recovery_point_timestamp_seconds": "When the last complete recovery point was made, in seconds since 1970.",
     "recovery_point_size_bytes": "Size of the data in the last complete recovery point, before deduplication.",
     "recovery_point_pause_seconds": "Longest pause of a container for the last complete recovery point.",
@@ -101,9 +102,12 @@ def backup_metrics(
     return render("backup", cluster_id, samples)
 
 
-def data_run_metrics(cluster_id: str, is_complete: bool, now: float) -> MetricsFile:
+def data_run_metrics(
+    cluster_id: str, is_complete: bool, now: float, copied: t.Iterable[tuple[str, bool]] = ()
+) -> MetricsFile:
     """Return the metrics that every run of backup_data writes."""
     samples: list[Sample] = [("data_backup_run_timestamp_seconds", {}, now), ("data_backup_complete", {}, is_complete)]
+    samples += [("data_backup_copied", {"target": name}, is_good) for name, is_good in copied]
     return render("backup_data", cluster_id, samples)
 
 

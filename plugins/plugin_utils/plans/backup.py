@@ -28,12 +28,17 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.manager_choi
     choose,
     possible_managers,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.restore_needs import (
+    archive_copy_lines,
+    unlock_key_lines,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.results import (
     BackupReport,
     BackupStats,
     CopyResult,
     SwarmBackup,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.facts import facts_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics import MetricsFile, backup_metrics
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.backup import BackupOptions
@@ -107,6 +112,17 @@ def _announcement(choice: Choice) -> str:
     return line
 
 
+@PLANNER.phase(required=["__backup_info", "__backup_made"])
+def sheets(play: Play) -> Plan:
+    """Give each archived manager the facts for the recovery sheet of its swarm."""
+    decided = Plan()
+    for swarm in (choice.swarm for choice in _choices(play)):
+        made = play.outcome("made", BackupResult, swarm.host or "").value
+        if swarm.host and made and made.manifest:
+            decided.steps[swarm.host] = facts_of(play, swarm, made.manifest)
+    return decided
+
+
 def expected_applications(play: Play) -> Expected:
     """Only the swarms in which an engine was stopped are checked."""
     planned = play.required("plan", BackupPlan)
@@ -142,6 +158,9 @@ def report(play: Play) -> BackupReport:
         if not entry.good:
             result.failures.append(line)
     result.lines += retention_notes(_other_series(play, backups))
+    result.lines += [line for backup in backups.values() for line in unlock_key_lines(play, backup.manifest)]
+    if backups and not play.check:
+        result.lines += archive_copy_lines(play, copy_plan(play))
     result.retry += [host for host, problem in strays(infos, swarms).items() if problem]
     result.failures += _unusable_named_hosts(play.options_for(BackupOptions).hosts, play.infos, swarms)
     if any(choice.method == "cold" for choice in choices):  # else the verdict is that of an earlier role

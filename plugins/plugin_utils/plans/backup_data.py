@@ -12,12 +12,17 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import BACKUP
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
+from ansible_collections.quorate.swarm.plugins.module_utils.results.backup import BackupResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_backup import DataBackupResult
+from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest import Manifest
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import (
     ApplicationsPlan,
     add_application_check,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.point_copies import CopyStats, report_copies
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.restore_needs import password_line, unlock_key_lines
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.facts import SwarmFacts, facts_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import (
     Point,
     size_text,
@@ -29,7 +34,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.node_steps impo
     node_steps,
     plan_lines,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import OpenedRepository, StoredPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import (
+    CopiedPoints,
+    OpenedRepository,
+    StoredPoint,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.runs import Run, overlap, this_run
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import Selector
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import point_directory
@@ -68,6 +77,7 @@ class BackupDataPlan(Plan):
 @dataclasses.dataclass(kw_only=True)
 class ManifestsPlan(Plan):
     steps: dict[str, Point] = dataclasses.field(default_factory=dict)  #: by the manager that stands for each swarm
+    sheets: dict[str, SwarmFacts] = dataclasses.field(default_factory=dict)  #: likewise, if it was archived
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -92,6 +102,7 @@ class BackupDataStats:
 
     good: bool
     swarms: list[PointStats]
+    copies: list[CopyStats]
 
 
 def _swarms(infos: HostInfos, run: Run) -> list[Swarm]:
@@ -181,7 +192,17 @@ def transfers(play: Play) -> TransfersPlan:
 )
 def manifests(play: Play) -> ManifestsPlan:
     """Tie what the nodes have stored to the archive of their swarm."""
-    return ManifestsPlan(steps={point.manager: point.manifest() for point in _opened_points(play)})
+    decided = ManifestsPlan()
+    for point in _opened_points(play):
+        decided.steps[point.manager] = point.manifest()
+        if archived := _archive_manifest(play, point):
+            decided.sheets[point.manager] = facts_of(play, point.selection.swarm.swarm, archived)
+    return decided
+
+
+def _archive_manifest(play: Play, point: NewPoint) -> Manifest | None:
+    made = play.outcome("archived", BackupResult, point.manager).value
+    return made.manifest if made else None
 
 
 def expected_applications(play: Play) -> Expected:
@@ -198,8 +219,10 @@ add_application_check(PLANNER, expected_applications, required=["__backup_data_i
         "__backup_data_settings",
         "__backup_data_plan",
         "__backup_data_opened",
+        "__backup_data_archived",
         "__backup_data_saved",
         "__backup_data_stored",
+        "__backup_data_copied",
         "__swarm_applications",
     ]
 )
@@ -207,12 +230,14 @@ def report(play: Play) -> BackupDataReport:
     """Report the recovery point of each swarm. Anything that is selected and not in it fails the run."""
     planned = play.required("plan", BackupDataPlan)
     points = _new_points(play, planned.run, planned.decided_at)
-    summary, stats = BackupDataReport(), []
+    summary, stats, copies = BackupDataReport(), [], []
     for point in points:
         if point.is_empty:
             summary.lines.append(f"swarm {point.cluster_id}: no data is selected")
         else:
             stats.append(_report_point(play, point, summary))
+            copied = play.outcome("copied", CopiedPoints, point.manager)
+            copies += report_copies(point.cluster_id, copied, summary, check=play.check)
     swarms = _swarms(play.infos, planned.run)
     for swarm in (each for each in swarms if each.problem or not each.host):
         summary.failures.append(f"swarm {swarm.cluster_id}: FAILED: {swarm.problem}")
@@ -224,19 +249,23 @@ def report(play: Play) -> BackupDataReport:
     summary.failures += [f"{problem}. Correct or remove it." for problem in _unmatched(points)]
     checked = play.outcome("applications", ApplicationsPlan).value
     summary.failures += checked.failures if checked else []
-    summary.stats = BackupDataStats(not summary.failures, stats)
+    summary.stats = BackupDataStats(not summary.failures, stats, copies)
     if play.shared.swarm_metrics_directory and not play.check:
-        summary.metrics = list(_metrics(play.outcomes("stored", StoredPoint), play.now, stats))
+        summary.metrics = list(_metrics(play.outcomes("stored", StoredPoint), play.now, stats, copies))
     return summary
 
 
 def _metrics(
-    outcomes: t.Mapping[str, Outcome[StoredPoint]], now: float, stats: t.Iterable[PointStats]
+    outcomes: t.Mapping[str, Outcome[StoredPoint]],
+    now: float,
+    stats: t.Iterable[PointStats],
+    copies: t.Sequence[CopyStats],
 ) -> t.Iterator[MetricsFile]:
     stored = (outcome.value for outcome in outcomes.values())
     points = {each.point.cluster_id: each.point for each in stored if each}
     for swarm in stats:
-        yield data_run_metrics(swarm.cluster_id, swarm.complete, now)
+        copied = {copy.name: copy.good for copy in copies if copy.cluster_id == swarm.cluster_id}
+        yield data_run_metrics(swarm.cluster_id, swarm.complete, now, copied.items())
         if swarm.complete:
             yield point_metrics(points[swarm.cluster_id], swarm.size, swarm.paused)
 
@@ -275,6 +304,10 @@ def _report_point(play: Play, new: NewPoint, summary: Plan) -> PointStats:
         summary.lines.append(f"WARNING: retention is left to the next backup. {stored.retention_problem}")
     elif stored.retention_problem:
         summary.failures.append(f"{subject}: the recovery point is stored, but: {stored.retention_problem}")
+    if not play.check:
+        summary.lines += [*unlock_key_lines(play, _archive_manifest(play, new)), password_line(opened.place)]
+    if stored.sheet_line:
+        summary.lines.append(stored.sheet_line)
     verdict = "would be INCOMPLETE" if play.check else f"{point.id} is INCOMPLETE"
     summary.failures += [f"{subject}: the recovery point {verdict}. {failure}" for failure in point.failures]
     identifier = "" if play.check else point.id

@@ -10,7 +10,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.requirements import RequirementsResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import described
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import needs_tunnel
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import names_directory
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.swarm import SwarmOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
@@ -42,9 +42,8 @@ def plan(play: Play) -> PreparePlan:
     programs = {*_programs_of_copies(play.shared, managers), *_programs_of_data(play.shared, [*managers, *workers])}
     for host, program in sorted(programs):
         if program == "rclone":
-            decided.lines.append(
-                "The controller needs rclone for the directory of swarm_data_repository; it will not be checked"
-            )
+            use = "swarm_data_copies" if play.shared.swarm_data_copies else "the directory of swarm_data_repository"
+            decided.lines.append(f"The controller needs rclone for {use}; it will not be checked")
         elif host in decided.steps:
             decided.steps[host].append(program)
         else:
@@ -66,10 +65,10 @@ def _programs_of_copies(site: SwarmOptions, managers: list[str]) -> t.Iterator[t
 
 def _programs_of_data(site: SwarmOptions, nodes: list[str]) -> t.Iterator[tuple[str, str]]:
     """Pairs of a host and a program that it runs to back up or restore data. A task may move to any node."""
-    if not site.swarm_data_repository:
+    if not site.swarm_data_repository and not site.swarm_data_copies:
         return
     yield from ((host, "restic") for host in ("localhost", *nodes))
-    if needs_tunnel(site.swarm_data_repository):
+    if site.swarm_data_copies or names_directory(site.swarm_data_repository):
         yield "localhost", "rclone"
 
 

@@ -43,6 +43,14 @@
   ignore_errors: true # noqa ignore-errors -- likewise
   when: inventory_hostname in __backup_plan.steps
 
+- name: Describe each swarm for its recovery sheet
+  quorate.swarm.swarm_plan:
+    operation: backup
+    phase: sheets
+  register: __backup_sheets
+  run_once: true
+  when: __backup_plan.copies | length > 0
+
 - name: Copy the archives to their destinations
   ansible.builtin.include_role:
     name: quorate.swarm.swarm
@@ -50,6 +58,7 @@
   vars:
     swarm_copied: "{{ __backup_made.archive }}"
     __swarm_copied_checksum: "{{ __backup_made.checksum | default('') }}"
+    __swarm_copied_sheet: "{{ __backup_sheets.steps[inventory_hostname] | default({}) }}"
     swarm_copy_plan: "{{ __backup_plan.copies }}"
   when:
     - __backup_plan.copies | length > 0

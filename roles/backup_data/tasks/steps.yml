@@ -85,6 +85,7 @@
     step: store
     manifest: "{{ __backup_data_manifests.steps[inventory_hostname] }}"
     archive: "{{ __backup_data_fetched.path | default('') }}"
+    sheet: "{{ __backup_data_manifests.sheets[inventory_hostname] | default(omit) }}"
   register: __backup_data_stored
   throttle: 1
   ignore_errors: true # noqa ignore-errors -- likewise
@@ -97,6 +98,16 @@
   vars:
     swarm_operation: backup_data
     swarm_first_info: __backup_data_info
+
+- name: Bring the copies of the repository up to date
+  quorate.swarm.swarm_recovery_point:
+    step: copy
+    manifest: "{{ __backup_data_manifests.steps[inventory_hostname] }}"
+    sheet: "{{ __backup_data_manifests.sheets[inventory_hostname] | default(omit) }}"
+  register: __backup_data_copied
+  throttle: 1
+  ignore_errors: true # noqa ignore-errors -- reported at the end, with the other swarms
+  when: inventory_hostname in __backup_data_manifests.steps
 
 - name: Report the recovery point of each swarm
   quorate.swarm.swarm_plan:

@@ -17,6 +17,7 @@
     checksum: "{{ item.checksum if item.item.recipients else __swarm_copied_checksum | default(item.checksum, true) }}"
     remote_src: "{{ item.remote_src }}"
     place: "{{ item.item.place }}"
+    sheet_facts: "{{ __swarm_copied_sheet | default(omit) }}"
   loop: "{{ swarm_copies_taken.results }}"
   loop_control:
     label: "{{ item.item.target }}"

@@ -20,6 +20,7 @@ class Restic:
     def __init__(self, environment, *, timeout=0, options=()):
         self.folder = Path(environment["RESTIC_REPOSITORY"].removeprefix("local:"))
         self.key = hashlib.sha256(environment["RESTIC_PASSWORD"].encode()).hexdigest()
+        self.environment = environment
 
     def with_timeout(self, seconds):
         return self
@@ -42,11 +43,11 @@ class Restic:
     def listing(self, *options):
         return Listing(self.snapshots(*options), is_whole=True, unreadable=())
 
-    def add(self, tags, files):
+    def add(self, tags, files, **fields):
         """Store a snapshot, and return its ID."""
-        identifier = hashlib.sha256(repr([tags, files, self.snapshots()]).encode()).hexdigest()
+        identifier = hashlib.sha256(repr([tags, files, fields, self.snapshots()]).encode()).hexdigest()
         temporary = self.folder / f"{identifier}.new"
-        temporary.write_text(json.dumps({"id": identifier, "tags": tags, "files": files}))
+        temporary.write_text(json.dumps({"id": identifier, "tags": tags, "files": files, **fields}))
         temporary.rename(temporary.with_suffix(".json"))
         return identifier
 
@@ -62,8 +63,10 @@ class Restic:
             self.folder.mkdir(parents=True, exist_ok=True)
             (self.folder / "key").write_text(self.key)
             return ""
-        if words[0] == "prune":
+        if words[0] in ("prune", "check"):
             return ""
+        if words[0] == "copy":
+            return self._copy(words)
         if words[0] == "dump":
             content = self.read(words)
             output.write(content)
@@ -72,6 +75,18 @@ class Restic:
         return self.add(words[words.index("--tag") + 1].split(","), files)
 
     run_once = run
+
+    def _copy(self, words):
+        """As cmd/restic/cmd_copy.go: a copy has a new ID and records the first one. Unknown and copied IDs are skipped."""
+        source = Restic(
+            {f"RESTIC_{name}": self.environment[f"RESTIC_FROM_{name}"] for name in ("REPOSITORY", "PASSWORD")}
+        )
+        present = {each.get("original", each["id"]) for each in self.snapshots()}
+        for each in source.snapshots():
+            original = each.get("original", each["id"])
+            if each["id"] in words and original not in present:
+                self.add(each["tags"], each["files"], original=original)
+        return ""
 
     def forget(self, snapshots, *, prune=True, wait=True):
         for identifier in snapshots:

@@ -1,0 +1,47 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The lines of a backup's report on what a restore needs that is not in the backup. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest import Manifest
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import Destination, described
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.facts import needed_key
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import Place
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
+
+
+def unlock_key_lines(play: Play, manifest: Manifest | None) -> t.Iterator[str]:
+    if manifest is None or not needed_key(manifest):
+        return
+    if play.shared.swarm_escrow_file:
+        advice = f"Keep a current copy of {play.shared.swarm_escrow_file} and its vault password outside the controller"
+    elif play.shared.swarm_escrow_program:
+        advice = "Make sure that the escrow can be read without the controller"
+    else:
+        advice = "Keep the output of docker swarm unlock-key outside the swarm and the controller"
+    yield (
+        f"A restore of swarm {manifest.cluster.id} needs the unlock key {needed_key(manifest)}, which is not in the "
+        f"backup. {advice}"
+    )
+
+
+def password_line(place: Place) -> str:
+    if place.generated_password_file:
+        return (
+            f"A restore from {place.label} needs the generated password in {place.generated_password_file}. "
+            "Keep a copy outside the controller"
+        )
+    secrets = "password" if place.directory else "password and its credentials"
+    return f"A restore from {place.label} needs its {secrets}. Keep a copy outside the controller"
+
+
+def archive_copy_lines(play: Play, destinations: t.Iterable[Destination]) -> t.Iterator[str]:
+    for destination in destinations:
+        if destination.recipients:
+            yield f"A restore from {destination.target} needs the age identity of a recipient"
+        elif "directory" not in described(play.shared.swarm_copies[destination.place]):
+            yield f"A restore from {destination.target} needs its password"

@@ -11,7 +11,7 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.choice import newest_first
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import cluster_of_name
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, WrongKey
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import ArchiveListing
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import (
     ArchiveInfo,
@@ -20,7 +20,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info 
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.results.steps import total_seconds
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import verifying
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoints
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoints, ReadPart
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.trials import VerifySteps
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import VerificationRecord
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verifying import CopyVerdict, PointVerification
@@ -33,6 +33,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.ver
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Scope
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import with_variable_names
 
 PLANNER = Planner(settings=["data"])
 
@@ -162,7 +163,9 @@ def host_keys(play: Play) -> KeysPlan:
     return KeysPlan(escrow_cluster_id=manifest.cluster.id if manifest else "any")
 
 
-@PLANNER.phase(required=["__verify_backup_points", "__verify_backup_found", "__verify_backup_tried"])
+@PLANNER.phase(
+    required=["__verify_backup_points", "__verify_backup_found", "__verify_backup_tried", "__verify_backup_part"]
+)
 def report(play: Play) -> VerifyReport:
     """Report which archives are good, and what each test restore produced."""
     level = play.options_for(VerifyBackupOptions).level
@@ -181,7 +184,29 @@ def report(play: Play) -> VerifyReport:
     summary = VerifyReport(
         lines=lines, failures=failures, stats=stats, good=stats.good, level=level, archives=results, metrics=metrics
     )
-    return _with_data(summary, stats, points, play.now) if points else summary
+    if points is None:
+        return summary
+    _add_part(summary, play.outcome("part", ReadPart), check=play.check)
+    return _with_data(summary, stats, points, play.now)
+
+
+def _add_part(summary: Plan, outcome: Outcome[ReadPart], *, check: bool) -> None:
+    """Report the part of the whole repository that was read, if any."""
+    read = outcome.value
+    if read is None:
+        if outcome.cause:
+            summary.failures.append(f"The whole repository: NOT VERIFIED: {outcome.cause}.")
+        return
+    subject = f"Part {read.part} of {read.parts} of {read.repository}"
+    if read.problem:
+        remedy = (
+            "If a backup ran meanwhile, verify again. Otherwise rely on another copy, and repair this one with restic."
+        )
+        summary.failures.append(f"{subject}: NOT GOOD: {read.problem} {remedy}")
+    else:
+        summary.lines.append(f"{subject}: {'would be read' if check else 'read, and intact'}")
+    if read.warning:
+        summary.lines.append(f"Warning: {read.warning}")
 
 
 def _with_data(summary: VerifyReport, stats: VerifyStats, points: PointVerification, now: float) -> VerifyReport:
@@ -203,6 +228,8 @@ def _verifications(found: t.Mapping[str, Outcome[BackupInfo]]) -> t.Iterator[Ver
     for host, outcome in found.items():
         for item in outcome.items:
             info = item.value.archives[0] if item.value else None
+            if info and info.problem:
+                info = dataclasses.replace(info, problem=with_variable_names(info.problem, "verify_backup"))
             yield Verification(host, item.loop_item(str), info.problem if info else item.message, info)
 
 
@@ -211,6 +238,8 @@ def headline(results: t.Sequence[Verification], level: str) -> str:
 
 
 def verdict(result: Verification) -> str:
+    if result.info and result.info.error == WrongKey.kind:  # the archive may well be sound
+        return f"NOT VERIFIED: {result.problem}"
     if not result.good:
         return f"NOT GOOD: {result.problem}"
     return _describe_drill(result.info.boot) if result.info and result.info.boot else "good"

@@ -71,3 +71,10 @@ argument_specs:
         type: list
         elements: str
         default: []
+      verify_backup_read_parts:
+        description:
+          - Also read one of this many parts of the whole repository, the next one in each run. With V(30), daily runs
+            read the data of all points once a month. At most V(256). Implies O(verify_backup_data).
+        type: int
+        default: 0
+        version_added: 1.1.0

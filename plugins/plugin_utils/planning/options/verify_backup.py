@@ -16,3 +16,4 @@ class VerifyBackupOptions:
     at: str = ""
     data: bool = False
     data_select: list[str] = dataclasses.field(default_factory=list)
+    read_parts: int = 0

@@ -13,6 +13,7 @@ import ast
 import contextlib
 import functools
 import hashlib
+import importlib
 import json
 import shutil
 import tempfile
@@ -408,8 +409,8 @@ class Run:
         check = self.check if "check_mode" not in task else bool(task["check_mode"])
         if name == "swarm_plan":
             return self._plan(options, variables)
-        if name == "swarm_recovery_point":
-            return self._recovery_point(options, variables, check)
+        if name in ("swarm_recovery_point", "swarm_recovery_point_info"):
+            return self._recovery_point(name, options, variables, check)
         if name in ("debug", "set_fact", "set_stats", "assert", "fail", "wait_for"):
             return self._controller(name, options, variables, host)
         if not name.startswith("swarm_") or name in ("swarm_archive_fetch", "swarm_archive_copy"):
@@ -437,7 +438,7 @@ class Run:
             if name.startswith("swarm_"):
                 options = module_options(name.removeprefix("swarm_"), options, settings_of(variables))
             is_transfer = options.get("state", "restored") in ("restored", "downloaded")
-            if name in ("swarm_data_backup", "swarm_data_restore") and is_transfer:
+            if name.startswith("swarm_data_") and "transfer_timeout" in defaults_of(name) and is_transfer:
                 options = {**main_repository(settings_of(variables)).node_options(), **options}
             answer = self._module(name, options, target, check)
         except Failed as error:
@@ -467,10 +468,11 @@ class Run:
     def _stage(self) -> str:
         return tempfile.mkdtemp(dir=self.world.folder)
 
-    def _recovery_point(self, options: Json, variables: Json, check: bool) -> Json:
+    def _recovery_point(self, name: str, options: Json, variables: Json, check: bool) -> Json:
         """The real action plugin, with the simulated restic."""
-        plugin = swarm_recovery_point.ActionModule.__new__(swarm_recovery_point.ActionModule)
-        plugin._task = SimpleNamespace(name="", action="swarm_recovery_point", args=options, check_mode=check)
+        action = importlib.import_module(f"ansible_collections.quorate.swarm.plugins.action.{name}").ActionModule
+        plugin = action.__new__(action)
+        plugin._task = SimpleNamespace(name="", action=name, args=options, check_mode=check)
         plugin._templar, plugin._loader = SimpleNamespace(template=lambda value: value), None
         with mock.patch.object(swarm_recovery_point, "temporary_directory", self._stage):
             answer: Json = plugin.run(task_vars=variables)

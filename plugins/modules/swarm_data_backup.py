@@ -60,6 +60,14 @@ options:
             type: bool
             default: false
             version_added: 1.1.0
+          excludes:
+            description:
+              - Patterns of the paths to leave out, with the wildcards C(*), C(?), C([a-z]) and C(**). A dump cannot have any.
+              - A pattern with a leading slash starts at the root of the data. Any other matches at any depth.
+            type: list
+            elements: str
+            default: []
+            version_added: 1.1.0
       task: {description: ID of the task in whose container the dump runs., type: str, default: ""}
       dump: {description: Shell script that writes the dump to standard output., type: str, default: ""}
       targets:
@@ -142,7 +150,7 @@ stored:
     snapshot: {description: "The ID of its snapshot, or the beginning of it.", type: str}
     entry: {description: The file or directory at the top of the snapshot., type: str}
     size: {description: Bytes in the snapshot., type: int}
-    allocated: {description: Bytes that it takes on this host., type: int}
+    allocated: {description: Bytes that it takes on this host without the excluded paths., type: int}
     owner: {description: C(UID:GID) of its root., type: str}
     mode: {description: Permissions of its root., type: int}
     options: {description: Driver options of the volume., type: dict}
@@ -171,6 +179,7 @@ DATA: dict[str, t.Any] = {
     **DATA_OPTIONS,
     "lineage": {"type": "str", "default": ""},
     "chosen": {"type": "bool", "default": False},
+    "excludes": {"type": "list", "elements": "str", "default": []},
 }
 GROUP: dict[str, t.Any] = {
     "method": {"type": "str", "choices": ["pause", "dump", "live"], "default": "pause"},

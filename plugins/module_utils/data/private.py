@@ -85,7 +85,7 @@ class PrivatePlaces:
         return places
 
 
-def stray_secret(tree: Path, *, timeout: float) -> str:
+def stray_secret(tree: Path, *, timeout: float, excluded: t.Container[str] = ()) -> str:
     """Like PrivatePlaces.reason(), for files that their names give away: copies lie in places that no option names."""
     names = ["-name", "swarm_*Z.tar.gz", "-o", "-name", _NODE_KEY, "-o", "-path", "*/points/config"]
     argv, found = ["find", str(tree), "-type", "f", "(", *names, ")", "-print0"], b""
@@ -97,6 +97,9 @@ def stray_secret(tree: Path, *, timeout: float) -> str:
             raise
     for file in (Path(os.fsdecode(name)) for name in found.split(b"\0") if name):
         password = file.parent.parent / "password"
+        secret = password if file.name == "config" else file
+        if tree in secret.parents and str(secret.relative_to(tree)) in excluded:
+            continue
         if file.name == _NODE_KEY:
             return f"it contains the node key {file}"
         if cluster_of_name(file.name):

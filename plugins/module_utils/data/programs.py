@@ -12,6 +12,7 @@ import subprocess
 import tempfile
 import threading
 import typing as t
+from pathlib import Path
 
 from ..errors import CopyFailed
 from ..host.children import ending_with_parent
@@ -74,6 +75,7 @@ def started(
     pipes: t.Collection[t.Literal["stdin", "stdout"]],
     environment: t.Mapping[str, str] | None = None,
     grace: float = 0,
+    directory: Path | None = None,
 ) -> t.Iterator[Program]:
     """Start a program with pipes to its input or from its output. It has ended when the block is left.
 
@@ -88,6 +90,7 @@ def started(
             # run_command() cannot stream, and expands variables in arguments.
             process = subprocess.Popen(  # pylint: disable=ansible-bad-function
                 argv,
+                cwd=directory,
                 env={**os.environ, "LC_ALL": "C", **(environment or {})},
                 stdin=subprocess.PIPE if "stdin" in pipes else subprocess.DEVNULL,
                 stdout=subprocess.PIPE if "stdout" in pipes else messages,

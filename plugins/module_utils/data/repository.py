@@ -10,7 +10,6 @@ import functools
 import io
 import json
 import os
-import re
 import typing as t
 from pathlib import Path
 
@@ -18,6 +17,7 @@ from ansible.module_utils.common.warnings import warn
 
 from ..archive.restic_program import FilesVanished, ResticFailed, ResticProgram, bandwidth_options, environment_of
 from ..errors import CopyFailed, Refused
+from ..parsing.excludes import NOTHING, Excludes, literal
 from . import links, selinux
 from .restic_version import version_of
 from .trees import OWN_PREFIX
@@ -95,14 +95,16 @@ class DataRepository:
             cause = f"the repository lacks {', '.join(missing)}"
             raise Refused("restore data", cause, "Choose another recovery point with swarm_recovery_point")
 
-    def store_tree(self, path: Path, *, is_live: bool = False) -> Snapshot:
+    def store_tree(self, path: Path, *, is_live: bool = False, excludes: Excludes = NOTHING) -> Snapshot:
         """Store a file or a directory, with the owner and mode of its root. Files of a live tree may vanish meanwhile.
 
         Every file is read: a write through mmap changes no timestamp, so restic could not tell that it has changed.
         """
-        self._require_storable_links(path)
+        self._require_storable_links(path, excludes)
         printed = io.BytesIO()
-        command = [*self._backup, "--force", f"--exclude={_literal(path)}/**/{OWN_PREFIX}*", "--", path.name]
+        patterns = [f"{literal(str(path))}/**/{OWN_PREFIX}*"]
+        patterns += [text for pattern in excludes.patterns for text in pattern.for_restic(str(path))]
+        command = [*self._backup, "--force", *(f"--exclude={text}" for text in patterns), "--", path.name]
         try:
             self._restic.run(command, directory=path.parent, output=printed)
         except FilesVanished:
@@ -110,8 +112,9 @@ class DataRepository:
                 raise
         return _summary(printed)
 
-    def _require_storable_links(self, path: Path) -> None:
+    def _require_storable_links(self, path: Path, excludes: Excludes) -> None:
         endangered = links.links_not_utf8(path) if self._version < _ANY_LINK_TARGET else []
+        endangered = [link for link in endangered if link not in excludes]
         if endangered:
             version = ".".join(map(str, self._version))
             cause = (
@@ -155,11 +158,6 @@ class DataRepository:
     @property
     def _backup(self) -> list[str]:
         return ["backup", "--json", "--quiet", *([f"--tag={self._tags}"] if self._tags else [])]
-
-
-def _literal(path: Path) -> str:
-    """A path as a pattern of restic."""
-    return re.sub(r"([*?\[\\])", r"\\\1", str(path))
 
 
 def _summary(printed: io.BytesIO) -> Snapshot:

@@ -15,10 +15,12 @@ from pathlib import Path
 
 from ..errors import CopyFailed
 from ..host import mounts as mount_table
-from .programs import output_of, running
+from .programs import output_of, running, started
 
 #: Begins the names of our own entries in a directory that is a mount point.
 OWN_PREFIX = ".quorate-swarm-"
+DISK_REMEDY = "Check the disk and its free space"
+_COPY = ("cp", "--archive", "--reflink=auto")
 #: Seconds for reading the metadata of a tree, or for flushing a file system.
 _PATIENCE = 3600
 #: The end of a name of aside_suffix(), with the number that a name gets if it is taken.
@@ -139,8 +141,15 @@ def can_clone(source: Path, directory: Path) -> bool:
 
 def copy_tree(source: Path, target: Path, *, attempted: str, timeout: float) -> None:
     """Copy a file or a tree with all metadata, by reflink where that is possible. Raises CopyFailed."""
-    argv = ["cp", "--archive", "--reflink=auto", "--no-target-directory", "--", str(source), str(target)]
-    output_of(argv, attempted=attempted, remedy="Check the disk and its free space", timeout=timeout)
+    argv = [*_COPY, "--no-target-directory", "--", str(source), str(target)]
+    output_of(argv, attempted=attempted, remedy=DISK_REMEDY, timeout=timeout)
+
+
+def copy_entries(source: Path, paths: t.Iterable[str], target: Path, *, attempted: str, timeout: float) -> None:
+    """Like copy_tree(), for some relative paths of a tree. The target has the directories above them."""
+    argv = [*_COPY, "--parents", f"--target-directory={target}", "--", *paths]
+    with started(argv, attempted=attempted, remedy=DISK_REMEDY, timeout=timeout, pipes=(), directory=source) as program:
+        program.wait()
 
 
 def remove_tree(path: Path) -> None:

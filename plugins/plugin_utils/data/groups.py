@@ -16,6 +16,7 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import BACKUP, LocalData
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import Replica
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.commands import dumped_targets
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.exclusion import Exclusion
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.path_index import PathIndex
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import ServiceSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import DataItem, SwarmData
@@ -59,6 +60,13 @@ class NodeGroups:
         if live:
             self.groups.append(Group("live", live))
         self.groups += _pause_groups([each for each in rest if not self._is_live(each)])
+
+    def excludes(self, item: DataItem, exclusion: Exclusion) -> list[str]:
+        """The patterns of the paths that the copy of a wanted item leaves out."""
+        if item.data in self._dumped:
+            exclusion.note_dump(item)
+            return []
+        return exclusion.patterns(item, self._parts(item), self._standalone_writers(item))
 
     def _is_live(self, item: DataItem) -> bool:
         writers = [use for each in (item, *self._paths.at(item.path)) for use in each.writers]
@@ -111,17 +119,25 @@ class NodeGroups:
         subpaths = [use.subpath for use in item.writers if use.service == name and use.subpath]
         if subpaths:
             return f"that service mounts only its subpath {subpaths[0]}"
-        uncopied = [each for each in self._paths.below(item.path) if each.data not in self._wanted]
-        parts = [item, *self._paths.at(item.path), *uncopied]
-        others = {f"service {use.service}" for each in parts for use in each.writers if use.service != name}
-        volumes = {each.data.source for each in parts if each.data.kind == "volume"}
-        for writer in self._swarm.facts[self._node_id].writers:
-            is_inside = bool(item.path) and f"{writer.path}/".startswith(f"{item.path}/")
-            if writer.volume in volumes or is_inside:
-                others.add(f"container {writer.container}")
+        others = {f"service {use.service}" for each in self._parts(item) for use in each.writers}
+        others.update(f"container {each}" for each in self._standalone_writers(item))
+        others.discard(f"service {name}")
         return (
             f"{', '.join(sorted(others))} can write to it too. A read-only mount would allow the dump" if others else ""
         )
+
+    def _parts(self, item: DataItem) -> list[DataItem]:
+        """The items whose files a restore takes from the copy of this one."""
+        uncopied = [each for each in self._paths.below(item.path) if each.data not in self._wanted]
+        return [item, *self._paths.at(item.path), *uncopied]
+
+    def _standalone_writers(self, item: DataItem) -> set[str]:
+        volumes = {each.data.source for each in self._parts(item) if each.data.kind == "volume"}
+        return {
+            writer.container
+            for writer in self._swarm.facts[self._node_id].writers
+            if writer.volume in volumes or (item.path and f"{writer.path}/".startswith(f"{item.path}/"))
+        }
 
 
 def _pause_groups(items: t.Sequence[DataItem]) -> list[Group]:

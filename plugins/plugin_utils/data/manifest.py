@@ -196,6 +196,16 @@ class Point:
                 found[name].append(image)
         return dict(found)
 
+    def is_stale(self, copy: Copy) -> bool:
+        """Whether no task used a copy, while tasks of its services used other data for that mount."""
+        return not any(use.slots for use in copy.uses) and any(
+            (use.service, use.template) in self._served_mounts for use in copy.uses
+        )
+
+    @functools.cached_property
+    def _served_mounts(self) -> set[tuple[str, str]]:
+        return {(use.service, use.template) for copy in self.copies for use in copy.uses if use.slots}
+
     def hostname(self, node_id: str) -> str:
         return next((node.hostname for node in self.nodes if node.id == node_id), node_id)
 
@@ -239,6 +249,11 @@ def tags_of(cluster_id: str, identifier: str) -> list[str]:
 def tag_value(snapshot: t.Mapping[str, t.Any], name: str) -> str:
     """The value of a tag NAME=VALUE in an entry of restic snapshots; empty without one."""
     return next((tag.partition("=")[2] for tag in snapshot.get("tags") or () if tag.startswith(f"{name}=")), "")
+
+
+def excluding(patterns: t.Sequence[str]) -> str:
+    """Continues the description of a copy; empty without patterns."""
+    return f", excluding {', '.join(patterns)}" if patterns else ""
 
 
 def size_text(size: int) -> str:

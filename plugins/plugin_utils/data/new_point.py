@@ -135,6 +135,7 @@ class NewPoint:
                     lineage=lineage,
                     path=item.path,
                     is_proven=True,
+                    excludes=self.selection.excludes[item.key],
                 )
 
     def _bind_sources(self) -> t.Iterator[BindSource]:

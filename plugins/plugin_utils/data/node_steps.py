@@ -8,10 +8,12 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.data_snapshots import DATA_TAG, SEALING_TAG
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import (
     Copy,
     Point,
+    excluding,
     size_text,
     tags_of,
 )
@@ -26,6 +28,7 @@ class DataStep:
     source: str
     lineage: str
     chosen: bool
+    excludes: list[str]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -59,11 +62,19 @@ def node_steps(point: NewPoint) -> dict[str, NodeStep]:
 
 def _group_steps(point: NewPoint, node_id: str) -> t.Iterator[GroupStep]:
     for group in point.selection.groups.get(node_id, ()):
-        lineages, chosen = point.comparison.lineages, point.comparison.chosen
-        data = [
-            DataStep(each.kind, each.source, lineages[node_id, each], (node_id, each) in chosen) for each in group.data
-        ]
+        data = [_data_step(point, node_id, each) for each in group.data]
         yield GroupStep(group.method, data, group.task, group.dump, group.targets)
+
+
+def _data_step(point: NewPoint, node_id: str, data: LocalData) -> DataStep:
+    key = node_id, data
+    return DataStep(
+        kind=data.kind,
+        source=data.source,
+        lineage=point.comparison.lineages[key],
+        chosen=key in point.comparison.chosen,
+        excludes=point.selection.excludes[key],
+    )
 
 
 def plan_lines(point: NewPoint) -> t.Iterator[str]:
@@ -71,6 +82,9 @@ def plan_lines(point: NewPoint) -> t.Iterator[str]:
     for node_id in point.busy_nodes:
         for group in point.selection.groups.get(node_id, []):
             yield f"{hosts[node_id]}: will back up {', '.join(map(str, group.data))} ({_METHODS[group.method]})"
+            for data in group.data:
+                if patterns := point.selection.excludes[node_id, data]:
+                    yield f"{hosts[node_id]}: will exclude {', '.join(patterns)} from {data}"
     for image in point.images.images.values():
         yield f"{hosts[image.node_ids[0]]}: will save the image of {', '.join(image.services)}"
         if image.limitation:
@@ -78,4 +92,7 @@ def plan_lines(point: NewPoint) -> t.Iterator[str]:
 
 
 def copy_line(point: Point, copy: Copy) -> str:
-    return f"{point.describe(copy)}: {size_text(copy.size)}, {_METHODS[copy.method]}"
+    line = f"{point.describe(copy)}: {size_text(copy.size)}, {_METHODS[copy.method]}{excluding(copy.excludes)}"
+    if point.is_stale(copy):
+        line += "; STALE: it is not the current data of any task"
+    return line

@@ -20,7 +20,13 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage impor
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore import DataRestoreResult, RestoredData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.commands import has_restore_command, restore_command
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Point, SavedImage, size_text
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import (
+    Copy,
+    Point,
+    SavedImage,
+    excluding,
+    size_text,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import listing
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
@@ -92,6 +98,7 @@ class HostSteps:
     hostname: str = ""
     users: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: the services that mount it, likewise
     required_paths: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: the services that bind each
+    partial: list[str] = dataclasses.field(default_factory=list)  #: the names of the data whose copy excludes paths
 
 
 def name_on(point: Point, copy: Copy, node_id: str, hostname: str, service_ids: t.Mapping[str, str]) -> str:
@@ -133,6 +140,9 @@ def host_steps(
             details += ", which may be inconsistent"
         if path := bound_path(copy.options):
             details += f", bound to {path}"
+        if copy.excludes:
+            details += excluding(copy.excludes)
+            steps[target.host].partial.append(str(target.data))
         steps[target.host].origins[str(target.data)] = f"from {point.hostname(copy.node_id)} ({details})"
         steps[target.host].users[str(target.data)] = sorted({use.service for use in copy.uses})
     for (host, dummy), own in by_snapshot.items():
@@ -281,4 +291,6 @@ def _data_line(data: RestoredData, steps: HostSteps, is_done: bool) -> str:
     line = f"{'restored' if is_done else 'will restore'} {name} {steps.origins.get(name, '')}"
     if data.action == "replaced":
         line += f"; its previous data is in {data.set_aside}" if is_done else ", and set its current data aside"
+        if name in steps.partial:
+            line += f". The excluded paths {'are' if is_done else 'will be'} ONLY in the data that is set aside"
     return line

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import collections
 import dataclasses
+import functools
 import hashlib
 import typing as t
 
@@ -20,18 +21,37 @@ from ansible_collections.quorate.swarm.plugins.module_utils.archive.retention im
     series_of,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point, created_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Point, created_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import ListedPoint
 
 #: What a point has: the lineages of its copies, and the following.
 Contents = t.FrozenSet[str]
 _POINT, _ARCHIVE, _IMAGE = "point", "archive", "image:"
+#: Begins an entry `LINEAGE:PATTERN` for paths that a copy lacks.
+_EXCLUDED = "excluded:"
 #: Seconds after which a backup that has stored no point is taken for dead.
 _ABANDONED = 86400
 
 
 def contents_of(point: Point) -> Contents:
-    return frozenset({_POINT, *other_contents(point), *(copy.lineage for copy in point.copies)})
+    omissions = (f"{_EXCLUDED}{copy.lineage}:{pattern}" for copy in point.copies for pattern in copy.excludes)
+    return frozenset({_POINT, *other_contents(point), *(copy.lineage for copy in point.copies), *omissions})
+
+
+def covers(contents: Contents, copy: Copy) -> bool:
+    """Whether a point has the data of a copy, and excludes no other paths from it."""
+    return copy.lineage in contents and _excludes(contents).get(copy.lineage, set()) <= set(copy.excludes)
+
+
+@functools.lru_cache(maxsize=None)
+def _excludes(contents: Contents) -> t.Mapping[str, t.AbstractSet[str]]:
+    """The patterns of each lineage that has any."""
+    found: dict[str, set[str]] = {}
+    for item in contents:
+        if item.startswith(_EXCLUDED):
+            lineage, pattern = item.removeprefix(_EXCLUDED).split(":", 1)
+            found.setdefault(lineage, set()).add(pattern)
+    return found
 
 
 def other_contents(point: Point) -> dict[str, str]:
@@ -76,7 +96,7 @@ class Verdict:
 def judge(points: t.Mapping[ListedPoint, Contents], new: Point, rules: t.Mapping[str, int]) -> Verdict:
     """Apply the rules to the points of one series, including the new one.
 
-    Of data that no longer exists, and of the images of existing services, only the newest copies stay.
+    Of data that no longer exists, of paths that are now excluded, and of the images of existing services, only the newest copies stay.
     """
     ledger = new.ledger
     retired = {each.lineage for each in ledger.data if each.is_retired} if ledger else set()
@@ -84,7 +104,8 @@ def judge(points: t.Mapping[ListedPoint, Contents], new: Point, rules: t.Mapping
     holders = collections.defaultdict(list)
     for point in sorted(points, key=lambda each: each.id, reverse=True):
         for item in points[point]:
-            holders[item].append(point)
+            if not item.startswith(_EXCLUDED):
+                holders[item].append(point)
     ruled = {tuple(own) for item, own in holders.items() if item not in retired and not item.startswith(_IMAGE)}
     kept = {identifier for own in ruled for identifier in _kept(own, rules)}
     kept.update(identifier for item in images for identifier in _kept(holders[item], {"keep_last": 1}))
@@ -92,9 +113,28 @@ def judge(points: t.Mapping[ListedPoint, Contents], new: Point, rules: t.Mapping
     for item in sorted(retired):
         for identifier in _kept(holders[item], {"keep_last": 1}) - kept:
             last_copies[identifier].append(item)
-    superseded = [point for point in holders[_POINT] if point.id not in kept and point.id not in last_copies]
+    staying = kept.union(last_copies)
+    for lineage in sorted({each for contents in points.values() for each in _excludes(contents)}):
+        patterns = {point: _excludes(points[point]).get(lineage, set()) for point in holders[lineage]}
+        fuller = _fuller(patterns, staying)
+        staying |= fuller
+        kept |= fuller
+    superseded = [point for point in holders[_POINT] if point.id not in staying]
     beyond_rules = kept - _kept(holders[_POINT], rules)
     return Verdict(superseded, dict(last_copies), [point for point in holders[_POINT] if point.id in beyond_rules])
+
+
+def _fuller(newest_first: t.Mapping[ListedPoint, t.AbstractSet[str]], staying: t.Container[str]) -> set[str]:
+    """The further points that stay for paths that all newer copies exclude, given the patterns of each copy."""
+    found: set[str] = set()
+    newer: set[tuple[bool, frozenset[str]]] = set()
+    for point, own in newest_first.items():
+        if point.id not in staying:
+            if any(other <= own and (is_complete or not point.is_complete) for is_complete, other in newer):
+                continue
+            found.add(point.id)
+        newer.add((point.is_complete, frozenset(own)))
+    return found
 
 
 def _kept(newest_first: t.Sequence[ListedPoint], rules: t.Mapping[str, int]) -> set[str]:

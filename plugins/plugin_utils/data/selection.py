@@ -18,6 +18,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage impor
     is_system_path,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import RESTORING
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.exclusion import Exclusion
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.groups import Group, NodeGroups
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Use
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.services import Service
@@ -40,6 +41,7 @@ class Selection:
 
     Attributes:
         settings: By service name.
+        excludes: The patterns of the paths that each copy leaves out, by the key of its item.
         notes: Where the backup deviates from the settings.
         failures: What is selected and cannot be backed up.
     """
@@ -57,6 +59,7 @@ class Selection:
         }
         self.notes = [each.note for name, each in self.settings.items() if each.note and self.is_service_selected(name)]
         self.failures = [*self._service_problems(), *self._unseen_nodes(), *self._private_data()]
+        self.excludes: dict[tuple[str, LocalData], list[str]] = {}
         self.groups = self._groups()
 
     def is_service_selected(self, name: str) -> bool:
@@ -193,13 +196,16 @@ class Selection:
 
     def _groups(self) -> dict[str, list[Group]]:
         items, wanted = _by_node(self.swarm.items), _by_node(self.wanted)
-        groups = {}
+        groups, exclusion = {}, Exclusion(self.swarm, self.settings, self._site.swarm_data_exclude)
         for node_id in self.swarm.facts:
             if wanted[node_id]:
                 found = NodeGroups(self.swarm, self.settings, items[node_id], wanted[node_id])
                 groups[node_id] = found.groups
                 self.notes += found.notes
                 self.failures += found.failures
+                self.excludes.update((item.key, found.excludes(item, exclusion)) for item in wanted[node_id])
+        self.notes += exclusion.notes
+        self.failures += exclusion.failures
         return groups
 
 

@@ -19,7 +19,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data import pasted_e
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.recipes import RECIPES
 
 _METHODS = ("pause", "dump", "live")
-_SETTINGS = ("recipe", "method", "dump", "dumped", "restore", "check", "image")
+_SETTINGS = ("recipe", "method", "dump", "dumped", "restore", "check", "image", "exclude")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -74,6 +74,7 @@ class ServiceSettings:
     restore: str = ""  #: its own command only, as is check
     check: str = ""
     image: bool | None = None  #: None if it is not given
+    exclude: tuple[str, ...] = ()  #: patterns as given, for the paths in its containers
     note: str = ""  #: where the backup deviates from these settings, or may not do what the user expects
     problem: str = ""  #: why it cannot be backed up as configured
 
@@ -116,6 +117,7 @@ class ServiceSettings:
             restore=restore,
             check=check,
             image=_boolean(given.get("image")),
+            exclude=tuple(map(str, parse_list(given.get("exclude")))),
             note=note,
             problem=str(problem) if problems else "",
         )

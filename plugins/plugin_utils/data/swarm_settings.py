@@ -19,6 +19,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms impo
 _OF_SWARM = (
     "swarm_data_select",
     "swarm_data_bind_mounts",
+    "swarm_data_exclude",
     "swarm_data_images",
     "swarm_data_services",
     "swarm_disposable_volumes",

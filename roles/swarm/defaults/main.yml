@@ -29,6 +29,7 @@ swarm_data_use_copy: ""
 swarm_heartbeat_url: ""
 swarm_data_select: []
 swarm_data_bind_mounts: false
+swarm_data_exclude: []
 swarm_data_images: []
 swarm_data_services: {}
 swarm_data_from: {}

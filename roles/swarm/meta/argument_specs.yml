@@ -251,6 +251,15 @@ argument_specs:
         description: Also back up the writable bind mounts of the selected services.
         type: bool
         default: false
+      swarm_data_exclude:
+        description:
+          - Paths to leave out of data backups, in addition to those of the label C(quorate.swarm.backup.exclude).
+          - Each entry is a pattern for all data such as V(*.tmp), a pattern for some volumes such as
+            V(shop_data:/cache), or a host path inside a bind mount.
+        type: list
+        elements: str
+        default: []
+        version_added: 1.1.0
       swarm_data_images:
         description: The services whose images are saved too, as V(all), C(stack/NAME) or C(service/NAME).
         type: list
@@ -261,7 +270,7 @@ argument_specs:
           - Settings by service name, which override its labels C(quorate.swarm.backup.*). A service that is listed here
             is backed up.
           - The keys are C(method) (V(pause), V(dump) or V(live)), the commands C(dump), C(restore) and C(check),
-            C(dumped), C(recipe) and C(image).
+            C(dumped), C(exclude), C(recipe) and C(image).
         type: dict
         default: {}
       swarm_data_from:

@@ -14,7 +14,7 @@ import time
 import typing as t
 from pathlib import Path
 
-from ...data import trees
+from ...data import partial_trees, trees
 from ...data.docker_command import DockerCommand
 from ...data.lineage import write_lineage
 from ...data.locations import Location, Volumes
@@ -30,9 +30,10 @@ from ...host.critical import ended_with_controller
 from ...host.disk import require_room
 from ...module import Host
 from ...moment import moment_text
+from ...parsing.excludes import Excludes
 from ...results.data_backup import DataBackupResult, StoredData, StoredImage
 from ...results.steps import steps_taken
-from .pause import Pause
+from .pause import LocalCopy, Pause
 
 #: The share of a tree's size that must be free for a reflink copy: blocks that change during the upload exist twice.
 _CHANGING_SHARE = 0.1
@@ -48,6 +49,7 @@ class _Item:
     allocated: int
     lineage: str
     is_chosen: bool
+    excludes: Excludes
 
     def __str__(self) -> str:
         return str(self.location)
@@ -135,22 +137,31 @@ class DataBackup:
         locations = [self._volumes.locate(data) for data in group["data"]]
         private = PrivatePlaces(self._host.state.path, self._params["private_paths"])
         with _naming(locations):
-            for location in locations:
-                if not location.path.exists():
-                    cause = f"{location.path} does not exist"
-                    raise Refused(f"back up {location}", cause, "Check the service's mounts")
-                reason = private.reason(location.path)
-                if not reason and group["method"] != "dump":
-                    reason = stray_secret(location.path, timeout=self._seconds(location))
-                if reason:
-                    remedy = (
-                        "Keep these files elsewhere, list the data in swarm_disposable_volumes, or do not select it"
-                    )
-                    raise Refused(f"back up {location}", f"{reason}, and every node can read the repository", remedy)
             return [
-                _Item(location, trees.allocated_bytes(location.path), data["lineage"], data["chosen"])
+                self._item(location, data, private, is_dumped=group["method"] == "dump")
                 for location, data in zip(locations, group["data"])
             ]
+
+    def _item(self, location: Location, given: Json, private: PrivatePlaces, *, is_dumped: bool) -> _Item:
+        attempted = f"back up {location}"
+        if not location.path.exists():
+            raise Refused(attempted, f"{location.path} does not exist", "Check the service's mounts")
+        if is_dumped and given["excludes"]:
+            raise Refused(attempted, "a dump cannot exclude paths", "Omit excludes, or use another method")
+        excludes = Excludes(given["excludes"])
+        reason = private.reason(location.path)
+        if not reason and not is_dumped:
+            reason = stray_secret(location.path, timeout=self._seconds(location), excluded=excludes)
+        if reason:
+            remedy = "Keep these files elsewhere, list the data in swarm_disposable_volumes, or do not select it"
+            raise Refused(attempted, f"{reason}, and every node can read the repository", remedy)
+        measured = partial_trees.measure(location.path, excludes)
+        if measured.has_lost_all:
+            self._result.notes.append(
+                f"The copy of {location} has NO FILES, because it excludes {', '.join(given['excludes'])}. "
+                "Check these patterns"
+            )
+        return _Item(location, measured.allocated, given["lineage"], given["chosen"], excludes)
 
     def _store_files(self, method: str, items: t.Sequence[_Item]) -> None:
         with _naming(items):
@@ -174,7 +185,7 @@ class DataBackup:
                 _prepare_copies(items, paths)
             created = moment_text()
             with self._steps.step("pause and copy"):
-                targets = [(item.location, path) for item, path in zip(items, paths)]
+                targets = [LocalCopy(item.location, path, item.excludes) for item, path in zip(items, paths)]
                 self._pause.copy(targets, clear=clear, timeout=self._seconds(_names(items)))
             for item, path in zip(items, paths):
                 with self._steps.step(f"store {item}"):
@@ -184,7 +195,7 @@ class DataBackup:
         for item in items:
             created, path = moment_text(), item.location.path
             with self._steps.step(f"store {item}"):
-                snapshot = self._repository(item).store_tree(path, is_live=True)
+                snapshot = self._repository(item).store_tree(path, is_live=True, excludes=item.excludes)
             self._record([item], "live", created, snapshot, path.name)
 
     def _store_dump(self, group: Json, items: t.Sequence[_Item], *, share: float) -> None:

@@ -14,14 +14,15 @@ import time
 import typing as t
 from pathlib import Path
 
+from ...data import partial_trees
 from ...data.docker_command import DockerCommand
 from ...data.freezer import Freezer
 from ...data.locations import Location, containers_using, name_of
-from ...data.trees import copy_tree
 from ...encoding import Json
 from ...errors import CopyFailed, DaemonFailed, EngineError, SwarmError, Unsettled
 from ...host.critical import uninterrupted
 from ...module import Host
+from ...parsing.excludes import Excludes
 from ...wait import watch
 
 _ATTEMPTS = 3
@@ -29,6 +30,12 @@ _ATTEMPTS = 3
 _FROZEN_AFTER = 15
 #: Seconds after which an engine that does not describe a paused container is taken for deadlocked, for each attempt.
 _PATIENCE = (1, 1, 1, 1, 2, 2, 4, 8)
+
+
+class LocalCopy(t.NamedTuple):
+    location: Location
+    path: Path  #: of the copy
+    excludes: Excludes
 
 
 class _Disturbed(CopyFailed):
@@ -48,7 +55,7 @@ class Pause:
         self._freezers: dict[str, Freezer | None] = {}
         self.longest = 0.0
 
-    def copy(self, targets: t.Sequence[tuple[Location, Path]], *, clear: t.Callable[[], None], timeout: float) -> None:
+    def copy(self, targets: t.Sequence[LocalCopy], *, clear: t.Callable[[], None], timeout: float) -> None:
         """Copy each location to its path, all at one moment. `clear` removes the result of a failed attempt.
 
         `timeout` has the seconds for a copy during which nothing is paused.
@@ -75,8 +82,8 @@ class Pause:
 
         return watch(look, lambda names: not names, first=[], timeout=timeout)
 
-    def _attempt(self, targets: t.Sequence[tuple[Location, Path]], timeout: float) -> None:
-        locations = [location for location, dummy in targets]
+    def _attempt(self, targets: t.Sequence[LocalCopy], timeout: float) -> None:
+        locations = [target.location for target in targets]
         attempted = f"copy {', '.join(map(str, locations))}"
         writers = containers_using(self._engine, locations, writers=True)
         running = [each for each in writers if each["State"] == "running"]
@@ -85,8 +92,9 @@ class Pause:
             if any(status in ("running", "restarting") for status, dummy in before.values()):
                 raise _disturbed(attempted)
             try:
-                for location, path in targets:
-                    copy_tree(location.path, path, attempted=attempted, timeout=deadline - time.monotonic())
+                for location, path, excludes in targets:
+                    left = deadline - time.monotonic()
+                    partial_trees.copy(location.path, path, excludes, attempted=attempted, timeout=left)
             except CopyFailed as error:
                 if error.details.get("expired") and running:
                     remedy = "Raise pause_limit, use a dump command, or use a file system with reflinks, such as XFS"

@@ -42,6 +42,7 @@ class SwarmOptions:
     swarm_data_use_copy: str = ""
     swarm_data_select: list[str] = dataclasses.field(default_factory=list)
     swarm_data_bind_mounts: bool = False
+    swarm_data_exclude: list[str] = dataclasses.field(default_factory=list)
     swarm_data_images: list[str] = dataclasses.field(default_factory=list)
     swarm_data_services: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     swarm_data_from: dict[str, t.Any] = dataclasses.field(default_factory=dict)

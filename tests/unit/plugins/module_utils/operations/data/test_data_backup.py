@@ -14,6 +14,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.data.docker_command 
 from ansible_collections.quorate.swarm.plugins.module_utils.data.lineage import read_lineages
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.data import backup, pause
 from ansible_collections.quorate.swarm.plugins.modules import swarm_data_backup
+from ansible_collections.quorate.swarm.tests.unit import data_node
 from ansible_collections.quorate.swarm.tests.unit.backup_node import Node, Repository
 from ansible_collections.quorate.swarm.tests.unit.fake_docker import Image
 
@@ -188,11 +189,11 @@ class TestPause:
         ]
 
     def test_a_writer_that_is_resumed_during_every_copy_fails_it(self, back_up, node, monkeypatch):
-        def copy_tree(*paths, copy=pause.copy_tree, **options):
+        def copy_tree(*paths, copy=pause.partial_trees.copy, **options):
             copy(*paths, **options)
             node.containers["writer"]["State"].update(Status="running", Paused=False)
 
-        monkeypatch.setattr(pause, "copy_tree", copy_tree)
+        monkeypatch.setattr(pause.partial_trees, "copy", copy_tree)
         result = back_up(group("files"))
         assert "during each of 3 attempts" in result["msg"] and not result["stored"]
 
@@ -204,3 +205,59 @@ class TestPause:
     def test_a_container_that_stays_unhealthy_is_named(self, back_up, node):
         node.on_pause = lambda state: state.update(Health={"Status": "unhealthy"})
         assert "writer is still unhealthy" in json.dumps(back_up(group("files"), wait_timeout=0)["notes"])
+
+
+class TestExcludes:
+    FILES = (
+        "keep",
+        "cache/a",
+        "x/cache/.b",
+        "x/y/cache",
+        "x/a.log",
+        "a.log.1",
+        "a.log.x",
+        "[a]",
+        "é",
+        "$HOME",
+        "A.LOG",
+    )
+
+    @pytest.mark.parametrize(
+        ("patterns", "excluded"),
+        [
+            (["cache/"], {"cache/a", "x/cache/.b", "x/y/cache"}),
+            (["/cache", "*.log"], {"cache/a", "x/a.log"}),
+            (["cache/**"], {"cache/a", "x/cache/.b"}),
+            (["x/**/cache"], {"x/cache/.b", "x/y/cache"}),
+            (["x/**/a.log", "/*/cache"], {"x/a.log", "x/cache/.b"}),
+            (["*.log.[0-9]", r"\[a]", "$HOME"], {"a.log.1", "[a]", "$HOME"}),
+            (["a.log.[^0-9]", "/[^x]", "ke?"], {"a.log.x", "é"}),
+            (["data", "_data", "volumes", "files"], set()),
+        ],
+    )
+    def test_paused_and_live_copies_lack_the_same(self, back_up, node, repository, tmp_path, patterns, excluded):
+        data_node.write(node.volume("files"), dict.fromkeys(self.FILES, "text"))
+        data = [{"source": "files", "excludes": patterns}]
+        paused, live = back_up({"data": data}, {"data": data, "method": "live"})["stored"]
+        trees = []
+        for copy in (paused, live):
+            repository.restic("restore", copy["snapshot"], f"--target={tmp_path / copy['method']}")
+            root = tmp_path / copy["method"] / copy["entry"]
+            assert set(data_node.files(root)) == set(self.FILES) - excluded
+            trees.append({path.relative_to(root) for path in root.rglob("*")})
+        assert trees[0] == trees[1]
+
+    def test_a_copy_without_any_file_is_reported(self, back_up, node):
+        node.volume("files", **{"shop.db": "rows"})
+        (note,) = back_up({"data": [{"source": "files", "excludes": ["*.db"]}]})["notes"]
+        assert "volume files has NO FILES, because it excludes *.db" in note
+
+    @pytest.mark.parametrize(("pattern", "is_refused"), [("old", False), ("password", False), ("points", True)])
+    def test_only_a_secret_that_is_excluded_is_tolerated(self, back_up, node, pattern, is_refused):
+        data_node.write(node.volume("files", a="1"), {"old/points/config": "", "old/password": "secret"})
+        result = back_up({"data": [{"source": "files", "excludes": [pattern]}]})
+        assert bool(result.get("failed")) is is_refused
+
+    def test_a_dump_takes_no_patterns(self, back_up, node):
+        dump = {**dump_group(node, "db", "echo rows"), "data": [{"source": "db", "excludes": ["a"]}]}
+        assert "a dump cannot exclude paths" in back_up(dump)["msg"]

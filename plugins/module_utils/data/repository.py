@@ -129,9 +129,14 @@ class DataRepository:
         self._restic.run_once([*self._backup, "--stdin", f"--stdin-filename={STREAM}"], source=source, output=printed)
         return _summary(printed)
 
-    def restore_tree(self, snapshot: str, directory: Path) -> None:
-        """Restore a snapshot of store_tree() as an entry of this directory."""
+    def list_tree(self, snapshot: str, paths: t.Sequence[Path], output: t.IO[bytes]) -> None:
+        """Write a line of JSON for the snapshot, and one for each entry at or below these absolute paths in it."""
+        self._restic.run(["ls", "--json", "--no-lock", "--recursive", snapshot, *map(str, paths)], output=output)
+
+    def restore_tree(self, snapshot: str, directory: Path, paths: t.Sequence[Path] = ()) -> None:
+        """Restore a snapshot of store_tree() as an entry of this directory: all of it, or these absolute paths in it."""
         options = ["--sparse"] if self.restores_holes else []
+        options += [f"--include={literal(str(path))}" for path in paths]
         if self._lacks_the_labels_of(directory, snapshot):
             options.append(f"--exclude-xattr={selinux.LABEL}")  # instead of one error for each file
         try:

@@ -75,6 +75,25 @@ class CopyChoice:
             wanted.update(each.snapshot for each in parts if each.node_id == copy.node_id)
         return [copy for copy in point.copies if copy.snapshot in wanted]
 
+    def single(self, selector: Selector, attempted: str) -> Copy:
+        """The one copy that is named: the preferred one, else the one that was in use."""
+        point = self._point
+        found = _current(selector, [copy for copy in point.copies if _selects(selector, point, copy)])
+        found = [copy for copy in found if copy.source == selector.text] or found
+        if len({copy.data for copy in found}) != 1:
+            cause = (
+                f"recovery point {point.id} has {'several volumes or paths' if found else 'no data'} of {selector.text}"
+            )
+            names = sorted({copy.source for copy in found or point.copies})
+            raise Refused(attempted, cause, f"Name one of: {', '.join(names) or 'nothing'}")
+        if found[0].data in self._preferred:
+            return self._preferred[found[0].data]
+        current = list(self._without_stale(found))
+        if len(current) > 1:
+            options = " or ".join(map(self._option_for, current))
+            raise Refused(attempted, f"several nodes had {found[0].data}", f"Choose one with {options}")
+        return current[0]
+
     def _without_stale(self, copies: t.Sequence[Copy]) -> t.Iterator[Copy]:
         """A copy that no task used is restored only for lack of one that a task of its service did use."""
         served = {use.service for copy in copies for use in copy.uses if use.slots}

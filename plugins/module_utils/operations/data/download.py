@@ -130,13 +130,14 @@ class Downloader:
         """The name of an image here. A saved one may be named by its recorded ID."""
         return (self.present_id(self.saved[name]) if name in self.saved else "") or name
 
-    def download(self, snapshot: Json, workspaces: t.Sequence[Path]) -> None:
-        """Create CONTENT in the empty workspace of each volume of a snapshot."""
+    def download(self, snapshot: Json, workspaces: t.Sequence[Path], paths: t.Sequence[str] = ()) -> None:
+        """Create CONTENT in the empty workspace of each volume of a snapshot. `paths` limit any but a dump."""
         if snapshot["restore"]:
             self._from_dump(snapshot, [workspace / CONTENT for workspace in workspaces])
             return
         directory = workspaces[0] / "download"
-        self.repository.restore_tree(snapshot["snapshot"], directory)
+        included = [Path("/", snapshot["entry"], path) for path in paths]
+        self.repository.restore_tree(snapshot["snapshot"], directory, included)
         root = directory / snapshot["entry"]
         if os.listdir(directory) != [snapshot["entry"]] or root.is_symlink():
             cause = f"it does not contain only the file or directory {snapshot['entry']}"

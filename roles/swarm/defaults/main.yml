@@ -26,6 +26,7 @@ swarm_archive_age_identity: ""
 swarm_data_repository: ""
 swarm_data_copies: []
 swarm_data_use_copy: ""
+swarm_secrets_kept_in: ""
 swarm_heartbeat_url: ""
 swarm_data_select: []
 swarm_data_bind_mounts: false

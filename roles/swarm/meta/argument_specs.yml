@@ -219,6 +219,13 @@ argument_specs:
         type: str
         default: ""
         version_added: 1.1.0
+      swarm_secrets_kept_in:
+        description:
+          - Where you keep the secrets outside the controller, as text for the recovery sheet. A dictionary has a text
+            for each name on the sheet, and C(default) for the others.
+        type: raw
+        default: ""
+        version_added: 1.1.0
   heartbeat:
     short_description: The heartbeat of backups and verifications
     description:

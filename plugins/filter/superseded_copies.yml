@@ -28,7 +28,8 @@ DOCUMENTATION:
       required: true
     keep:
       description:
-        - C(keep_last), C(keep_hourly), C(keep_daily), C(keep_weekly), C(keep_monthly). Without a rule, all copies are
+        - C(keep_last), C(keep_hourly), C(keep_daily), C(keep_weekly), C(keep_monthly), C(keep_yearly).
+          Without a rule, all copies are
           kept.
       type: dict
       required: true

@@ -10,7 +10,7 @@ import shutil
 from pathlib import Path
 
 import pytest
-from cases import archives, two_swarms
+from cases import CASES, archives, two_swarms
 from conftest import Site
 
 pytestmark = pytest.mark.slow
@@ -119,3 +119,18 @@ def test_two_swarms_create_one_repository_once(site: Site, tmp_path: Path) -> No
     run = site.play("backup", backup_allow_control_plane_outage=True, swarm_copies=[place])
     assert (run.status, calls.read_text().split()) == (0, ["init"]), run.output
     assert len(list(site.controller.glob("shared/snapshots/*"))) == 2
+
+
+def test_a_copy_of_recovery_points_is_predicted_and_a_missing_secret_fails_only_the_copy(site: Site) -> None:
+    case = CASES["backup_data"](site)
+    copy = {
+        "name": "far",
+        "repository": f"local:{site.controller}/far",
+        "password": "{{ in_vault }}",
+        "initialize": True,
+    }
+    run = site.play("backup_data", "--check", "in_vault=secret", swarm_data_copies=[copy], **case.options)
+    assert run.status == 0 and "copy far: Would be created" in run.output, run.output
+    assert not (site.controller / "far").exists()
+    run = site.play("backup_data", swarm_data_copies=[copy], **case.options)
+    assert run.status == 2 and "the copy swarm_data_copies FAILED" in run.output and case.done(), run.output

@@ -21,6 +21,8 @@ from .text import trimmed, unquoted
 
 #: The keys that name a destination.
 LOCATIONS = ("directory", "repository", "repository_file")
+#: The keys that give the nodes their own access to a backend.
+NODE_KEYS = ("node_repository", "node_environment")
 #: How many backups a destination keeps that is only a path.
 _KEEP_LAST = 14
 _CREDENTIALS = re.compile(r"(\w[\w+.-]*://[^/\s:]*):[^/\s]+@")
@@ -37,7 +39,9 @@ def without_credentials(text: str) -> str:
 def public_address(address: str) -> str:
     """The address of a repository for reports. Besides a password, a query or an inline remote of rclone may be secret."""
     if address.startswith(("rclone:", "rest:")):
-        return re.sub(r"=.*", "=***", without_credentials(address))
+        # A login may be a token alone, or have characters that should have been escaped.
+        without_login = re.sub(r"(://(?:[^/:]*:)?).*@", r"\1***@", address)
+        return re.sub(r"=.*", "=***", without_login)
     return without_credentials(address)
 
 
@@ -134,6 +138,7 @@ def _as_dictionary(value: object, attempted: str, host_of_path: str) -> dict[str
             remedy = """Quote its keys and values, as in -e '{"VARIABLE": {"KEY": "VALUE"}}'"""
             raise Refused(attempted, "it begins like a dictionary, but is not valid JSON", remedy)
     if isinstance(value, t.Mapping):
+        _require_access_for_nodes(value, attempted)
         return {str(name): each for name, each in value.items() if each is not None and each not in ("", [], {})}
     if isinstance(value, (list, int, float)):
         raise Refused(attempted, "it is neither a path nor a dictionary", "Give one directory or repository")
@@ -144,6 +149,13 @@ def _as_dictionary(value: object, attempted: str, host_of_path: str) -> dict[str
         cause = "it is the address of a restic repository, but has no password"
         raise Refused(attempted, cause, "Give a dictionary with repository and password")
     return {**({"host": host_of_path} if host_of_path else {}), "directory": text, "keep_last": _KEEP_LAST}
+
+
+def _require_access_for_nodes(value: t.Mapping[str, t.Any], attempted: str) -> None:
+    """Other empty keys count as not set. Here that would give the nodes the credentials of the controller."""
+    named = [name for name in NODE_KEYS if name in value]
+    if named and not any(value[name] for name in named):
+        raise Refused(attempted, f"its {named[0]} is empty", "Set it, or remove that key")
 
 
 def _environment(value: object, key: str, attempted: str) -> dict[str, str]:

@@ -28,6 +28,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.module_utils.host.disk import replace_file
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations import (
     LOCATIONS,
+    NODE_KEYS,
     location_keys,
     parse_destination,
     parse_repository,
@@ -39,7 +40,6 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import
 POINTS, VOLUMES = "points", "volumes"
 #: What messages call the repository that the nodes write.
 MAIN = "swarm_data_repository"
-_OF_NODES = ("node_repository", "node_environment")
 _LIMITS = ("limit_upload", "limit_download")
 _KEYS = frozenset(
     {
@@ -50,7 +50,7 @@ _KEYS = frozenset(
         "environment",
         "initialize",
         "timeout",
-        *_OF_NODES,
+        *NODE_KEYS,
         *_LIMITS,
         *KEEP,
     }
@@ -238,11 +238,11 @@ def _credentials(environment: t.Mapping[str, str]) -> dict[str, str]:
 
 def _node_access(given: t.Mapping[str, t.Any], location: str, attempted: str, *, is_main: bool) -> NodeAccess | None:
     """With either key for the nodes, they get nothing of the controller's credentials. Those of a copy they never get."""
-    if given.keys().isdisjoint(_OF_NODES):
+    if given.keys().isdisjoint(NODE_KEYS):
         is_direct = is_main and "directory" not in given
         return NodeAccess(location, _credentials(given.get("environment", {}))) if is_direct else None
     if "directory" in given:
-        remedy = f"Remove {' and '.join(_OF_NODES)}"
+        remedy = f"Remove {' and '.join(NODE_KEYS)}"
         raise Refused(attempted, "the nodes reach a directory through the controller, without credentials", remedy)
     environment = given.get("node_environment", {})
     address = given.get("node_repository") or environment.get("RESTIC_REPOSITORY")

@@ -134,3 +134,31 @@ def test_no_password_is_generated_for_existing_points(tmp_path):
     found.create_directory()
     with pytest.raises(Refused, match="Give the password"):
         found.restic(POINTS)
+
+
+OF_CONTROLLER = {"repository": "s3:host/bucket", "password": "p", "environment": {"A_KEY": "mine", "B_TOKEN": "mine"}}
+
+
+@pytest.mark.parametrize(
+    ("keys", "given"),
+    [
+        ({"node_environment": {"A_KEY": "theirs"}}, ["A_KEY=theirs", "RESTIC_REPOSITORY=s3:host/bucket/volumes"]),
+        ({"node_repository": "rest:http://n:x@gate/"}, ["RESTIC_REPOSITORY=rest:http://n:x@gate/volumes"]),
+    ],
+)
+def test_nodes_with_their_own_access_get_nothing_of_the_controllers(keys, given):
+    assert Repository.parse({**OF_CONTROLLER, **keys}).node_options()["environment"] == given
+
+
+@pytest.mark.parametrize(
+    ("keys", "cause"),
+    [
+        ({"repository": "rest:http://me:mine@host/", "node_environment": {"A": "b"}}, "Set node_repository too"),
+        ({"repository": None, "directory": "/srv", "node_environment": {"A": "b"}}, "without credentials"),
+        ({"node_environment": {}}, "node_environment is empty"),
+        ({"node_repository": ""}, "node_repository is empty"),
+    ],
+)
+def test_access_for_nodes_that_would_not_keep_the_controllers_apart_is_refused(keys, cause):
+    with pytest.raises(Refused, match=cause):
+        Repository.parse({**OF_CONTROLLER, **keys})

@@ -126,3 +126,9 @@ def test_archives_are_counted_and_told() -> None:
         "problem": None,
     }
     assert [file.file for file in answer.metrics] == ["quorate_swarm_verify_boot_blue.prom"]
+
+
+def test_a_missing_key_names_the_variable_and_does_not_condemn_the_archive():
+    archive = {"good": False, "error": "wrong_key", "problem": "Add the key with fingerprint uk1:0 to unlock_keys."}
+    report = verify_backup.report(asked("found", {"m1": recorded({"/srv/a": archive})}))
+    assert report.failures == ["/srv/a on m1: NOT VERIFIED: Add the key with fingerprint uk1:0 to swarm_unlock_keys."]

@@ -260,3 +260,20 @@ def test_the_point_of_each_swarm(wanted, swarms, snapshots, lacking):
 def test_no_point_at_all_is_refused(listed, swarms, cause):
     with pytest.raises(Refused, match=cause):
         choose_each(listed, "latest", swarms)
+
+
+@pytest.mark.parametrize(
+    ("part", "is_good", "words"),
+    [
+        ({}, True, "Part 2 of 7 of far: read, and intact"),
+        ({"warning": "It is read-only."}, True, "Warning: It is read-only."),
+        ({"problem": "A pack is damaged."}, False, "Part 2 of 7 of far: NOT GOOD: A pack is damaged."),
+        ({"failed": True, "msg": "Timed out."}, False, "NOT VERIFIED: Timed out."),
+    ],
+)
+def test_the_part_of_the_whole_repository_counts_for_the_verdict(part, is_good, words):
+    tried = {"results": [{"item": "blue", "trials": [{"result": "checked", "problem": ""}] * 2}]}
+    results = {"found": GOOD_ARCHIVE, "tried": tried, "part": {"repository": "far", "part": 2, "parts": 7, **part}}
+    result = verify_backup.report(asked(SHOP, {name: {"m1": each} for name, each in results.items()}))
+    assert (result.good, result.stats.good) == (is_good, is_good)
+    assert words in " ".join(result.lines if is_good else result.failures)

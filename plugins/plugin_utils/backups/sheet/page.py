@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The text of the recovery sheet. Everything but the commands is a comment, so that any part can be pasted into a shell."""
+"""The text of the recovery sheet. Everything but the commands is a comment, and pasting all of it restores nothing."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ class _Page:
         self._namesakes = collections.Counter(node.host or node.hostname for node in facts.nodes)
         self._secrets = list(site.secrets)
         if facts.unlock_key:
-            origin = site.escrow or "no escrow; docker swarm unlock-key prints it while the swarm runs"
+            origin = site.escrow or "docker swarm unlock-key, only while the swarm runs"
             self._secrets.insert(0, Secret(_UNLOCK_KEY, origin))
         self._has_vault = any(secret.is_variable for secret in self._secrets)
 
@@ -125,25 +125,26 @@ class _Page:
         return {
             "swarm_archive_cluster_id": self._facts.cluster_id,
             **keys,
-            "restore_lost_managers": [node.address for node in self._managers],
-            "restore_move_address": True,
             **self._site.variables,
         }
 
     def _commands(self) -> t.Iterator[str]:
-        yield "# 4. Restore. Add your SSH options to the first line, such as -u USER -K. Read the plan before the last line."
+        yield "# 4. Restore. Add your SSH options to the first line, such as -u USER -K. The last line prints the plan."
         vault = " -e @secrets.yml --ask-vault-pass" if self._has_vault else ""
         yield f'play() {{ ansible-playbook -i inventory.yml{vault} "$@"; }}'
+        lost = _extra_variable("restore_lost_managers", ",".join(node.address for node in self._managers))
+        yield 'restore() { play quorate.swarm.restore "$@" -e restore_move_address=true \\'
+        yield f"  {lost}; }}"
         yield "play quorate.swarm.prepare"
         sources = list(self._archive_sources())
         if self._site.repositories:
             yield "play quorate.swarm.list_backups"
             sources.insert(0, "-e swarm_recovery_point=latest")
         for source in sources[:1]:
-            yield f"play quorate.swarm.restore {source}"
-            yield f"play quorate.swarm.restore {source} -e restore_confirmed=true"
+            yield f"restore {source}"
+            yield f"# If the plan is right: restore {source} -e restore_confirmed=true"
         for source in sources[1:]:
-            yield from _comment(f"Or, without volume data: play quorate.swarm.restore {source}")
+            yield from _comment(f"Or, without volume data: restore {source}")
         yield "# 5. Set up the escrow, the backups and their schedule again: docs/runbooks/controller_lost.md"
 
     def _archive_sources(self) -> t.Iterator[str]:

@@ -65,7 +65,8 @@ def test_no_secret_is_printed_and_each_one_that_is_used_is_named(tmp_path, varia
     inventory, runs = pasted(sheet, tmp_path)
     secrets = set(re.findall(r"{{ (\w+) }}", sheet)) - set(inventory["all"]["vars"])
     assert len(secrets) >= 2 and secrets <= set(re.findall(r"\w+", sheet.partition("# 3.")[0]))
-    assert "-e @secrets.yml" in runs[-1] and runs[-1].endswith("restore_confirmed=true")
+    assert "-e @secrets.yml" in runs[-1] and runs[-1].endswith("restore_lost_managers=10.0.0.1")
+    assert "confirmed" not in "".join(runs)
 
 
 def test_text_of_hosts_and_users_stays_text(tmp_path):
@@ -82,7 +83,6 @@ def test_the_commands_read_what_outlives_the_controller(tmp_path):
     sheet = sheet_of(swarm_data_repository="/srv/data", swarm_data_copies=copies)
     variables = pasted(sheet, tmp_path)[0]["all"]["vars"]
     assert (variables["swarm_data_copies"], variables["copy2"]["repository"]) == (["{{ copy2 }}"], "s3:host/bucket")
-    assert variables["restore_lost_managers"] == ["10.0.0.1"]
     assert "could not read it: entry 3 of swarm_data_copies" in sheet
 
     sheet = sheet_of(swarm_copies=["/srv/near", {"host": "store", "directory": "/srv/far", "recipients": ["age1x"]}])

@@ -102,8 +102,8 @@ def secrets_in(address: str, environment: t.Mapping[str, str]) -> set[str]:
     return {*logins, *(value for name, value in environment.items() if value and _SECRET.search(name))}
 
 
-def _masked(message: str, environment: t.Mapping[str, str]) -> str:
-    """A message of restic on one line, without the secrets of its environment."""
+def masked(message: str, environment: t.Mapping[str, str]) -> str:
+    """A message of restic or rclone on one line, without the secrets of its environment."""
     for name, value in environment.items():
         if value and _SECRET.search(name):
             message = message.replace(value, "***")
@@ -242,7 +242,7 @@ class ResticProgram:
                 status = process.wait()
             errors.seek(0)
             stderr = errors.read().decode(errors="replace")
-        text = _masked(stderr, self._environment)
+        text = masked(stderr, self._environment)
         if limit.has_expired:
             raise _timed_out(command[0], status, text, self._timeout)
         if status:

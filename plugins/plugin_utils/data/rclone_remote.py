@@ -36,6 +36,7 @@ def remote_of(repository: Repository, name: str) -> Remote:
         return Remote(place, environment)
     path, settings = _s3_remote(place, environment) if repository.backend == "s3" else _sftp_remote(place)
     variables = {f"RCLONE_CONFIG_{_REMOTE}_{key}".upper(): value for key, value in settings.items()}
+    environment.pop("AWS_CA_BUNDLE", None)  # restic ignores it, and rclone 1.60 does not start with it
     if authority := environment.get("RESTIC_CACERT"):
         variables["RCLONE_CA_CERT"] = authority
     return Remote(f"{_REMOTE}:{path}", {**without_rclone_settings(environment), **variables})

@@ -68,7 +68,9 @@ def serving(
 ) -> t.Iterator[Server]:
     """Serve a directory, or a remote of rclone that `environment` configures. Raises SwarmError."""
     if shutil.which("rclone") is None:
-        raise Refused(ATTEMPTED, "the controller has no rclone", "Install rclone there")
+        raise Refused(
+            ATTEMPTED, "the controller has no rclone", "Install rclone there, or add it to the execution environment"
+        )
     with socket.create_server(("127.0.0.1", 0)) as reserved:
         port = reserved.getsockname()[1]
     options = ["--append-only", "--copy-links", f"--addr=127.0.0.1:{port}"]

@@ -9,6 +9,7 @@ import shutil
 import subprocess
 from pathlib import Path
 
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import masked
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.sheet_file import (
     STORED_SHEET,
     sheet_name,
@@ -38,13 +39,15 @@ def place_sheet(repository: Repository, cluster_id: str, sheet: str) -> str:
 
 
 def _upload(remote: rclone_remote.Remote, sheet: str) -> None:
-    """Raises OSError, without rclone's message: it can quote the credentials of a remote."""
+    """Raises OSError."""
     command = ["rclone", "rcat", "--retries=1", "--low-level-retries=2", "--", remote.path]
     try:
         subprocess.run(
             command, input=sheet.encode(), env=remote.environment, capture_output=True, timeout=OPEN_TIMEOUT, check=True
         )
     except subprocess.CalledProcessError as error:
-        raise OSError(f"rclone rcat exited with status {error.returncode}") from None
+        message = masked(error.stderr.decode(errors="replace"), remote.environment)[-300:]
+        has_settings = "=" in remote.path  # which may be secret, and which the message may quote
+        raise OSError(f"rclone, which also relays copies, has failed{'' if has_settings else f': {message}'}") from None
     except subprocess.TimeoutExpired:
         raise OSError(f"rclone rcat did not finish within {OPEN_TIMEOUT} s") from None

@@ -168,7 +168,7 @@ def report(play: Play) -> BackupReport:
         result.failures += checked.failures if checked else []
     result.good = not result.failures
     result.stats = BackupStats(result.good, result.swarms, result.retry)
-    if result.retry:
+    if result.retry and set(result.retry) != set(infos):
         limit = ",".join(result.retry)
         result.failures.append(f"To back up these swarms only, run the same command with --limit '{limit}'")
     return result

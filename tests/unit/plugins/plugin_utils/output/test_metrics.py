@@ -180,7 +180,9 @@ def test_every_metric_is_written_by_some_run() -> None:
     )
     data = DataHealth([VolumeHealth("id-m1", "m1", "volume", "data", [], "", False, *last)], POINT, [], POINT, "", "")
     of_data = health_metrics(decode_partial(SwarmStats, {}), 100.0, data)
-    files += encode([of_data, data_run_metrics("blue", True, 100.0, [("offsite", True)]), point_metrics(point(copy()), 9, 0.5)])
+    files += encode(
+        [of_data, data_run_metrics("blue", True, 100.0, [("offsite", True)]), point_metrics(point(copy()), 9, 0.5)]
+    )
     assert {name.partition("{")[0] for name in samples(*files)} == set(HELP)
 
 

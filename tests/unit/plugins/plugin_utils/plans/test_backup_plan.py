@@ -199,6 +199,7 @@ def test_a_backup_that_failed_says_why(made: dict[str, Any], cause: str) -> None
     assert answer.failures[0] == f"swarm blue on m2: FAILED: {cause}"
     assert answer.stats
     assert (answer.stats.swarms[0].archive, answer.stats.retry) == (None, ["m1", "m2", "m3"])
+    assert "--limit" not in answer.failures[-1]
 
 
 def test_a_leadership_that_could_not_be_handed_over_is_the_cause() -> None:

@@ -47,6 +47,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repositories im
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import Escrow
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrowed_call import EscrowedCall
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.heartbeat_urls import is_wanted
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import module_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
@@ -97,7 +98,9 @@ def settings_of(variables: Json) -> Settings:
 
 
 @pass_context
-def lookup(context: Context, plugin: str, name: str, default: Any = None) -> Any:
+def lookup(context: Context, plugin: str, name: str = "", default: Any = None) -> Any:
+    if plugin == "quorate.swarm.heartbeat_wanted":
+        return is_wanted(settings_of(context.get_all()))
     if plugin != "quorate.swarm.setting":
         raise NotImplementedError(f"the lookup {plugin}")
     return settings_of(context.get_all()).get(name, default)

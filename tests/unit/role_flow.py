@@ -183,7 +183,7 @@ def _block(task: dict[str, Any], context: _Context) -> Iterator[_Task]:
 
 def _included(template: str, context: _Context) -> Iterator[_Task]:
     """The tasks of each file that a template names. It names none if the file is the user's."""
-    names = re.findall(r"([\w/]+\.yml)", template.replace("{{ role_path }}/tasks/", ""))
+    names = re.findall(r"([\w./]+\.yml)", template.replace("{{ role_path }}/tasks/", ""))
     for name in names:
         yield from _file(name, _only_if(f"the choice of {name}", context) if len(names) > 1 else context)
 

@@ -1,3 +1,17 @@
 ---
-- name: Run the steps
-  ansible.builtin.import_tasks: steps.yml
+- name: Run the steps, and report their outcome
+  block:
+    - name: Run the steps
+      ansible.builtin.import_tasks: steps.yml
+
+    - name: Record the end of the steps for the heartbeat
+      ansible.builtin.set_fact:
+        __swarm_heartbeat_state: finished
+      when: lookup('quorate.swarm.heartbeat_wanted')
+      run_once: "{{ not lookup('quorate.swarm.heartbeat_wanted') }}" # one host skips this for all
+  always:
+    # After a task with run_once has failed, ansible-core 2.16 would not run an import or a block here.
+    - name: Report to swarm_heartbeat_url
+      ansible.builtin.include_tasks: ../../swarm/tasks/send_heartbeat.yml
+      when: lookup('quorate.swarm.heartbeat_wanted')
+      run_once: "{{ not lookup('quorate.swarm.heartbeat_wanted') }}"

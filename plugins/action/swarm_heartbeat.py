@@ -1,0 +1,60 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reports the outcome of a role to a monitor; documented as the module of the same name."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible.plugins.action import ActionBase
+
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.heartbeat import Monitor, Signal
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.heartbeat_verdict import OPERATIONS, failure_reason
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.heartbeat_urls import (
+    VARIABLE,
+    host_variables,
+    urls_of,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+
+ARGUMENTS: Json = {"operation": {"type": "str", "required": True, "choices": list(OPERATIONS)}}
+_LINES = {
+    Signal.SUCCESS: "Heartbeat sent: success.",
+    Signal.FAILURE: "Heartbeat sent: failure.",
+    Signal.LOG: "The heartbeat in the inventory was not renewed, because that would hide a missing backup. "
+    f"To monitor verifications, give this job its own {VARIABLE}.",
+}
+
+
+class ActionModule(ActionBase):
+    """Runs without a connection. It warns instead of failing, so that a monitor cannot change the outcome of a run."""
+
+    _requires_connection = False
+
+    def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:
+        result: Json = {**super().run(tmp, task_vars), "changed": False}
+        dummy, args = self.validate_argument_spec(argument_spec=ARGUMENTS)
+        if self._task.check_mode:
+            return result
+        operation, settings = args["operation"], Settings.of(self, task_vars)
+        try:
+            found = urls_of(settings, self._loader)
+        except SwarmError as error:
+            return {**result, "warnings": [str(error)]}
+        signal, message = Signal.SUCCESS, f"{operation} succeeded"
+        if reason := failure_reason(operation, host_variables(settings), task_vars["ansible_play_hosts"]):
+            signal, message = Signal.FAILURE, f"{operation} failed: {reason}"
+        elif operation == "verify_backup" and found.are_shared:
+            signal = Signal.LOG
+        warnings = []
+        for url in found.urls:
+            try:
+                Monitor.parse(url).send(signal, message)
+            except SwarmError as error:
+                warnings.append(str(error))
+        if found.urls and not warnings:
+            self._display.display(f"  {_LINES[signal]}")
+        return {**result, "warnings": warnings}

@@ -1,0 +1,154 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Send a heartbeat to a monitor. The URL is a secret, so no error quotes it, or anything that the monitor answers.
+
+There are two conventions. Healthchecks reads the outcome from the end of the path, and the message from the body.
+Uptime Kuma reads both from the query, and before version 2 accepts only GET.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import enum
+import http.client
+import re
+import ssl
+import time
+from urllib.error import HTTPError, URLError
+from urllib.parse import SplitResult, parse_qsl, unquote, urlencode, urlsplit
+
+from ansible.module_utils import urls
+
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations import without_credentials
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import unquoted
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import without_keys
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.heartbeat_urls import VARIABLE
+
+TIMEOUT = 10  #: seconds for one attempt
+RETRY_DELAYS = (1, 4)  #: seconds before each further attempt
+_MESSAGE_LENGTH = 300
+_ANSWER_LENGTH = 4096
+_ATTEMPTED = "send the heartbeat"
+
+
+class Signal(enum.Enum):
+    """What the monitor is told. The value ends the path."""
+
+    SUCCESS = ""
+    FAILURE = "/fail"
+    LOG = "/log"  #: changes neither the monitor's state nor its deadline
+
+
+class HeartbeatRejected(SwarmError):
+    """The monitor has not recorded the heartbeat, and would not on another attempt."""
+
+    remedy = f"Set {VARIABLE} to the URL that the monitor shows"
+
+
+class MonitorUnavailable(SwarmError):
+    """Another attempt may succeed."""
+
+    remedy = f"Check {VARIABLE}, and that the controller can reach the monitor"
+
+
+@dataclasses.dataclass(frozen=True, repr=False)
+class Monitor:
+    """The receiver at one URL."""
+
+    url: SplitResult
+
+    @classmethod
+    def parse(cls, value: object) -> Monitor:
+        """Raises Refused."""
+        text = unquoted(value)
+        try:
+            url = urlsplit(text)
+            is_valid = url.scheme in ("http", "https") and bool(url.hostname) and url.port != 0
+        except ValueError:
+            is_valid = False
+        if not is_valid or not re.fullmatch(r"[!-~]+", text):
+            cause = "it is not an http or https URL in ASCII and without spaces"
+            raise Refused(f"use {VARIABLE}", cause, "Set it to the URL that the monitor shows")
+        return cls(url)
+
+    def send(self, signal: Signal, message: str) -> None:
+        """Raises HeartbeatRejected or MonitorUnavailable. A monitor that reads the query has no log, and gets none."""
+        if signal is Signal.LOG and self._reads_query:
+            return
+        address, body = self._request(signal, _shortened(message))
+        for delay in RETRY_DELAYS:
+            try:
+                self._attempt(address, body)
+                return
+            except MonitorUnavailable:
+                time.sleep(delay)
+        self._attempt(address, body)
+
+    @property
+    def _reads_query(self) -> bool:
+        return "/api/push/" in self.url.path or "status" in dict(parse_qsl(self.url.query))
+
+    def _request(self, signal: Signal, message: str) -> tuple[str, bytes | None]:
+        """The address, and the body if it is a POST."""
+        url = self.url._replace(netloc=self.url.netloc.rpartition("@")[2], fragment="")
+        if self._reads_query:
+            outcome = {"status": "up" if signal is Signal.SUCCESS else "down", "msg": message}
+            query = {**dict(parse_qsl(url.query, keep_blank_values=True)), **outcome}
+            return url._replace(query=urlencode(query, errors="replace")).geturl(), None
+        if signal is not Signal.SUCCESS:
+            url = url._replace(path=url.path.rstrip("/") + signal.value)
+        return url.geturl(), message.encode(errors="replace")
+
+    def _attempt(self, address: str, body: bytes | None) -> None:
+        try:
+            with urls.open_url(
+                address,
+                data=body,
+                headers={"Content-Type": "text/plain; charset=utf-8", "Cache-Control": "no-cache"},
+                http_agent="quorate.swarm",
+                url_username=unquote(self.url.username or ""),
+                url_password=unquote(self.url.password or ""),
+                force_basic_auth=True,
+                use_netrc=False,
+                follow_redirects="none",  # the new address may lack the part that reports a failure
+                timeout=TIMEOUT,
+            ) as response:
+                answer = response.read(_ANSWER_LENGTH)
+        except HTTPError as error:
+            error.close()
+            kind = MonitorUnavailable if error.code == 429 or error.code >= 500 else HeartbeatRejected
+            status = f"{error.code} {http.client.responses.get(error.code, '')}".strip()
+            raise kind(_ATTEMPTED, f"the monitor answered HTTP {status}") from None
+        except (OSError, ValueError, http.client.HTTPException, urls.ConnectionError) as error:
+            raise MonitorUnavailable(_ATTEMPTED, _connection_problem(error)) from None
+        _require_recorded(answer.decode(errors="replace").strip().lower())
+
+
+def _require_recorded(answer: str) -> None:
+    """Status 200 is no proof: healthchecks.io gives it for an unknown check, and Uptime Kuma for an unknown path."""
+    if answer == "ok (rate limited)":
+        raise MonitorUnavailable(_ATTEMPTED, "the monitor's rate limit is exceeded", "Send fewer heartbeats to it")
+    if answer == "ok (not found)" or re.search(r'"ok"\s*:\s*false', answer):
+        raise HeartbeatRejected(_ATTEMPTED, "the monitor has no active check with this URL")
+    if answer.startswith(("<!doctype html", "<html")):
+        raise HeartbeatRejected(_ATTEMPTED, "the answer is a web page, such as a login form")
+
+
+def _connection_problem(error: Exception) -> str:
+    """The system's words for an error. The text of the exception may quote the URL."""
+    cause = error.reason if isinstance(error, URLError) else error
+    if isinstance(cause, TimeoutError):
+        return f"no answer within {TIMEOUT} s"
+    if isinstance(cause, ssl.SSLError):
+        return f"TLS failed with {cause.reason}"
+    if isinstance(cause, OSError) and cause.strerror:
+        return cause.strerror
+    return "there was no valid HTTP response"
+
+
+def _shortened(message: str) -> str:
+    line = " ".join(printable(without_keys(without_credentials(message))).split())
+    return line if len(line) <= _MESSAGE_LENGTH else f"{line[: _MESSAGE_LENGTH - 3]}..."

@@ -27,13 +27,13 @@ def one_swarm(**options):
 #: By name: the role, its world, the number of tasks, and the calls of each module on all hosts together.
 EXPECTED = {
     "prepare": ("prepare", CASES["prepare"], 3, {"requirements": 3}),
-    "default backup": ("backup", one_swarm(), 15, {"backup": 1, "info": 6}),
-    "hot backup": ("backup", one_swarm(backup_method="hot"), 11, {"backup": 1, "info": 3}),
-    "cold backup": ("backup", one_swarm(backup_method="cold"), 15, {"backup": 1, "info": 6}),
+    "default backup": ("backup", one_swarm(), 17, {"backup": 1, "info": 6}),
+    "hot backup": ("backup", one_swarm(backup_method="hot"), 13, {"backup": 1, "info": 3}),
+    "cold backup": ("backup", one_swarm(backup_method="cold"), 17, {"backup": 1, "info": 6}),
     "backup_data": (
         "backup_data",
         CASES["backup_data"],
-        20,
+        22,
         {"archive_fetch": 1, "backup": 1, "data_backup": 2, "info": 8},
     ),
     "health": ("health", one_swarm(), 12, {"backup_info": 3, "info": 3}),

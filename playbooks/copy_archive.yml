@@ -1,6 +1,7 @@
 ---
 - name: Copy a host's newest archive to all destinations (quorate.swarm.copy_archive)
   hosts: "{{ lookup('quorate.swarm.play_hosts', 'copy_archive', named_by='copy_archive_host') }}"
+  strategy: linear
   gather_facts: false
   become: true
   roles:

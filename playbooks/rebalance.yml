@@ -1,6 +1,7 @@
 ---
 - name: Rebalance unevenly spread services (quorate.swarm.rebalance)
   hosts: "{{ lookup('quorate.swarm.play_hosts', 'rebalance') }}"
+  strategy: linear
   gather_facts: false
   become: true
   roles:

@@ -1,6 +1,7 @@
 ---
 - name: Unlock all locked managers of every swarm (quorate.swarm.unlock)
   hosts: "{{ lookup('quorate.swarm.play_hosts', 'unlock') }}"
+  strategy: linear
   gather_facts: false
   become: true
   roles:

@@ -65,7 +65,9 @@ class ActionModule(ActionBase):
         if not args["keys"] and not args["retire"] and not args.get("entries"):
             return False
         if escrow is None:
-            raise BadEscrow("write the escrow", "no escrow is configured", "Set swarm_escrow_file")
+            raise BadEscrow(
+                "write the escrow", "no escrow is configured", "Set swarm_escrow_file or swarm_escrow_program"
+            )
         check = bool(self._task.check_mode)
         entries = merge_entries([], args.get("entries", []))
         imported = bool(entries) and escrow.import_entries(entries, check=check)

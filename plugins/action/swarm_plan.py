@@ -28,6 +28,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import PlannerPhase, Scope, short_name
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.persistence import (
+    escrow_refusal,
+    warn_of_volatile_output,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import (
     HOST_VARIABLES,
@@ -67,6 +71,7 @@ class ActionModule(ActionBase):
         if args["seen"]:
             settings.warn("The option seen of swarm_plan is deprecated. Each phase declares the results that it reads.")
         try:
+            warn_of_volatile_output(settings, operation)
             play = self._play(args, phase, settings)
             plan = phase.decide(play)
         except SwarmError as error:
@@ -106,6 +111,7 @@ class ActionModule(ActionBase):
             variables={host: self._of_inventory(known, settings) for host, known in variables.items()},
             check=bool(self._task.check_mode),
             now=time.time(),
+            escrow_refusal=escrow_refusal(settings),
         )
 
     def _hosts(
@@ -114,6 +120,12 @@ class ActionModule(ActionBase):
         """The hosts whose results the phase reads."""
         if scope is not Scope.PLAY:
             return [task_vars["inventory_hostname"]]
+        strategy = ansible_internals.nonlinear_strategy(self)
+        if strategy and len(task_vars["ansible_play_hosts_all"]) > 1:
+            raise AnsibleActionFail(
+                f"Could not plan {operation}: a plan needs the results of all hosts, but with the strategy {strategy} "
+                "they do not wait for each other. Add 'strategy: linear' to this play."
+            )
         if has_delegates:
             return list(task_vars["ansible_play_batch"])
         if not self._task.run_once or len(task_vars["ansible_play_batch"]) < len(task_vars["ansible_play_hosts"]):

@@ -23,6 +23,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import E
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow_entries import merge_entries, stored_entries
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.vault_file import VaultFile
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ansible_internals import vault_secrets
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.persistence import escrow_refusal
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 ARGUMENTS: dict[str, t.Any] = {
     "path": {"type": "path"},
@@ -44,19 +46,19 @@ class ActionModule(ActionBase):
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> dict[str, t.Any]:
         result: dict[str, t.Any] = super().run(tmp, task_vars)
         settings = CompatSettings.of(self, task_vars)
-        return {**result, **guarded(self._task, settings, lambda: self._use_escrow(task_vars))}
+        return {**result, **guarded(self._task, settings, lambda: self._use_escrow(settings))}
 
-    def _use_escrow(self, task_vars: t.Any) -> dict[str, t.Any]:
+    def _use_escrow(self, settings: Settings) -> dict[str, t.Any]:
         stores = [["path", "held"]]
         dummy, args = self.validate_argument_spec(ARGUMENTS, mutually_exclusive=stores, required_one_of=stores)
-        if task_vars.get("ansible_collection_name") != "quorate.swarm":  # the role has its own warning
+        if settings.variables.get("ansible_collection_name") != "quorate.swarm":  # the role has its own warning
             Display().warning(
                 "quorate.swarm.swarm_unlock_key_escrow is deprecated. Use quorate.swarm.swarm_escrow instead."
             )
         if args["return_keys"] and not self._task.no_log:
             raise AnsibleActionFail("return_keys returns unlock keys: set no_log to true for this task")
         try:
-            before, after = self._merge(args)
+            before, after = self._merge(args, settings)
         except SwarmError as error:
             return failure(error)
         for entry in after:
@@ -69,7 +71,7 @@ class ActionModule(ActionBase):
         ]
         return encode(UnlockKeyEscrowResult(changed=bool(written), entries=selected, written=written))
 
-    def _merge(self, args: dict[str, t.Any]) -> tuple[list[Entry], list[Entry]]:
+    def _merge(self, args: dict[str, t.Any], settings: Settings) -> tuple[list[Entry], list[Entry]]:
         """Add the entries of the task. Returns the content of the store before and afterwards."""
         if args["held"] is not None:
             held = stored_entries(args["held"])
@@ -82,6 +84,8 @@ class ActionModule(ActionBase):
         with file.locked(timeout=args["lock_timeout"]):
             held = load(file.read())
             merged = merge_entries(held, args["entries"])
+            if merged != held and (refusal := escrow_refusal(settings, args["path"])):
+                raise refusal
             if merged != held and not self._task.check_mode:
                 file.replace(dump(merged))
         return held, merged

@@ -19,6 +19,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import (
     only_store,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.persistence import escrow_refusal
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 _TASK_FILE = "unlock_key_escrow_tasks"
@@ -29,7 +30,7 @@ def escrow_of_task(action: t.Any, settings: Settings) -> Escrow | None:
     """Return the escrow for an action plugin, or None. Raises BadEscrow if several are set, or a key would be lost."""
     variables = {**escrow_variables(settings), _TASK_FILE: settings.template(settings.variables.get(_TASK_FILE))}
     if only_store(variables, (*STORES, _TASK_FILE)) != _TASK_FILE:
-        return escrow_of(variables, ansible_internals.vault_secrets(action))
+        return escrow_of(variables, ansible_internals.vault_secrets(action), escrow_refusal(settings))
     _refuse_unsaved_write(action._task)
     return MirroredEscrow(Mirror(str(Path(parse_path(variables[_TASK_FILE])))))
 

@@ -17,7 +17,7 @@ from pathlib import Path
 from ansible import constants
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadEscrow, WrongKey
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadEscrow, Refused, WrongKey
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow import EscrowEntry
@@ -189,8 +189,14 @@ class Program:
 class Escrow:
     """The stored unlock keys of all swarms. No key is ever removed."""
 
-    def __init__(self, store: Store) -> None:
+    def __init__(self, store: Store, write_refusal: Refused | None = None) -> None:
         self._store = store
+        self._write_refusal = write_refusal
+
+    def require_writable(self) -> None:
+        """Raise Refused if the store would not keep a new key."""
+        if self._write_refusal:
+            raise self._write_refusal
 
     def entries(self, cluster_id: str = "") -> list[Entry]:
         """Return the entries of a swarm, or all of them. Raises BadEscrow."""
@@ -239,6 +245,7 @@ class Escrow:
                 after = change(before)
                 if after == before or check:
                     return after != before
+                self.require_writable()
                 try:
                     self._store.replace(dump(after, over=text))
                     return True
@@ -253,10 +260,12 @@ def _marked(held: t.Iterable[Entry], some: t.Container[Entry], retired: str | No
     return [dataclasses.replace(entry, retired=retired) if entry in some else entry for entry in held]
 
 
-def escrow_of(stores: t.Mapping[str, t.Any], vault_secrets: t.Sequence[tuple[str, t.Any]]) -> Escrow | None:
+def escrow_of(
+    stores: t.Mapping[str, t.Any], vault_secrets: t.Sequence[tuple[str, t.Any]], file_refusal: Refused | None = None
+) -> Escrow | None:
     """Return the escrow that these variables configure, or None. Raises BadEscrow if they configure two.
 
-    The vault secrets of the run are pairs of vault ID and secret.
+    The vault secrets of the run are pairs of vault ID and secret. With file_refusal, a file is read-only.
     """
     store = only_store(stores, STORES)
     if not store:
@@ -266,7 +275,7 @@ def escrow_of(stores: t.Mapping[str, t.Any], vault_secrets: t.Sequence[tuple[str
         return Escrow(Program(path))
     file = VaultFile(path, vault_secrets, str(stores.get(_VAULT_ID) or ""))
     file.warn_if_missing()
-    return Escrow(file)
+    return Escrow(file, file_refusal)
 
 
 def only_store(variables: t.Mapping[str, t.Any], names: t.Iterable[str]) -> str:

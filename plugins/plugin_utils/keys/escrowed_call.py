@@ -45,9 +45,10 @@ class EscrowedCall:
         """Escrow the current key before it is changed, so that none is lost."""
         attempted = "change the unlock key"
         if self.escrow is None:
-            raise Refused(attempted, "there is no escrow for it", "Set swarm_escrow_file")
+            raise Refused(attempted, "there is no escrow for it", "Set swarm_escrow_file or swarm_escrow_program")
         if self.is_async:
             raise Refused(attempted, "an asynchronous task cannot escrow the new key", "Remove async")
+        self.escrow.require_writable()
         current = options.get("current_fingerprint")
         if current not in [entry.fingerprint for entry in self.escrow.entries(self.cluster_id)]:
             read_only = {name: value for name, value in options.items() if name not in ("autolock", "rotate")}

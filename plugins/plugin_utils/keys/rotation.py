@@ -152,7 +152,7 @@ def _record_initial_key(rotation: Rotation, play: Play) -> str:
     if failures:
         return f"nothing was changed: {'; '.join(failures)}"
     if outcome.value.escrow is None:
-        return f"nothing was changed: {host}: no escrow is configured for this host. Set swarm_escrow_file"
+        return f"nothing was changed: {host}: no escrow is configured for this host. Set swarm_escrow_file or swarm_escrow_program"
     rotation.record_escrow(outcome.value.escrow)
     return ""
 

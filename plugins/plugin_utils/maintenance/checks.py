@@ -25,8 +25,8 @@ def health_problem(swarm: SwarmHealth, *, has_escrow: bool, allow_outage: bool) 
     """Why no node of a swarm may be taken out of service."""
     if swarm.autolock and not has_escrow:
         return (
-            "autolock is on, and there is no escrow with the key that its managers need after a restart. Set swarm_escrow_file, "
-            "and run quorate.swarm.rotate_unlock_key with rotate_unlock_key_policy=never"
+            "autolock is on, and there is no escrow with the key that its managers need after a restart. Set swarm_escrow_file "
+            "or swarm_escrow_program, and run quorate.swarm.rotate_unlock_key with rotate_unlock_key_policy=never"
         )
     if swarm.host and any(MaintenanceRecord.of(node.labels) for node in swarm.nodes):
         return ""  # the node that an earlier run left in maintenance may be the cause of the findings

@@ -9,7 +9,7 @@ import dataclasses
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import BadResult, decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.swarm import SwarmOptions
@@ -73,6 +73,7 @@ class Play:
     #: The results that are not given, but may be read as skipped. Reading any other is an error. None allows all.
     ignored: t.Collection[str] | None = None
     delegates: t.Sequence[str] = ()  #: those of the hosts that run no tasks, and are reached by delegation
+    escrow_refusal: Refused | None = None  #: why the escrow cannot take a new key, although it can be read
 
     def __post_init__(self) -> None:
         self._outcomes: dict[tuple[str, type], dict[str, Outcome[t.Any]]] = {}

@@ -178,6 +178,8 @@ def _problems(play: Play, hosts: t.Sequence[str]) -> t.Iterator[str]:
             yield f"{host}: its address {address} is not an address of this host"
     if play.options_for(BootstrapOptions).autolock and not play.has_escrow:
         yield "bootstrap_autolock is set, but no escrow is configured for the unlock key; set swarm_escrow_file or swarm_escrow_program"
+    if play.options_for(BootstrapOptions).autolock and (refusal := play.escrow_refusal):
+        yield f"bootstrap_autolock is set, but swarm_escrow_file would not keep the key: {refusal.cause}. {refusal.remedy}"
 
 
 def _limit_problems(play: Play) -> t.Iterator[str]:

@@ -82,7 +82,11 @@ def plan(play: Play) -> RenewalPlan:
         if cluster and cluster.autolock:
             result.unlock_keys[swarm.cluster_id] = ""
     if result.unlock_keys and not play.has_escrow:
-        raise Refused(_ATTEMPTED, "there is no escrow to store the unlock key", "Set swarm_escrow_file")
+        raise Refused(
+            _ATTEMPTED, "there is no escrow to store the unlock key", "Set swarm_escrow_file or swarm_escrow_program"
+        )
+    if result.unlock_keys and play.escrow_refusal:
+        raise play.escrow_refusal
     if renewed:
         result.intent = (
             f"Swarm {' and '.join(renewed)} will get a new root CA, new join tokens and, with autolock, a new unlock key. "

@@ -10,6 +10,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import (
     ArchivedSpecs,
     BackupInfo,
@@ -131,7 +132,8 @@ def _host_problem(host: str, infos: HostInfos, delegates: t.Container[str]) -> s
     if not host:
         return "no host is named"
     if host not in infos or host in delegates:
-        return f"{host} is not a manager or worker of this run"
+        hosts = [name for name in infos if name not in delegates]
+        return f"{host} is not a manager or worker of this run, which has {abridged(hosts, 20)}"
     return f"{host}: {infos[host].why}" if infos[host].is_silent else ""
 
 
@@ -221,6 +223,11 @@ def plan(play: Play) -> RestorePlan:
         tidy=comparison.tidy,
         rotate=_keys_to_rotate(restoration, comparison) if play.has_escrow and not play.check else {},
     )
+    if restore.rotate and (refusal := play.escrow_refusal):
+        restore.rotate = {}
+        restore.lines.append(
+            f"Will not rotate the unlock key, because swarm_escrow_file would not keep the new one: {refusal.cause}"
+        )
     if comparison.verify:
         checks = RestoreChecks(restoration, play.latest("swarm_managers_group"), play.latest("swarm_workers_group"))
         checked = play.outcome("checked", RestoreResult)

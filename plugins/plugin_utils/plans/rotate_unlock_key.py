@@ -91,7 +91,11 @@ class RotationReport(Plan):
 def plan(play: Play) -> RotationPlan:
     """Select the managers that take part."""
     if not play.has_escrow:
-        raise Refused("rotate the unlock key", "there is no escrow to store it", "Set swarm_escrow_file")
+        raise Refused(
+            "rotate the unlock key", "there is no escrow to store it", "Set swarm_escrow_file or swarm_escrow_program"
+        )
+    if play.escrow_refusal:
+        raise play.escrow_refusal
     result = RotationPlan(timeout=play.shared.swarm_wait_timeout or WAIT)
     for rotation in rotations_of(play):
         swarm = rotation.swarm

@@ -21,6 +21,7 @@ import typing as t
 from ansible.executor import module_common
 from ansible.plugins.action import ActionBase
 from ansible.plugins.connection import ConnectionBase
+from ansible.plugins.loader import strategy_loader
 from ansible.utils.unsafe_proxy import AnsibleUnsafeText, wrap_var
 from ansible.utils.vars import load_extra_vars
 
@@ -75,6 +76,16 @@ def play_handlers(task: t.Any) -> list[t.Any]:
     """Return the blocks of handlers of the task's play and of its roles."""
     play = task.get_play()
     return [*play.compile_roles_handlers(), *play.handlers]
+
+
+def nonlinear_strategy(plugin: t.Any) -> str:
+    """Return the strategy of the task's play; empty if it is linear or derived from it, such as debug."""
+    if getattr(plugin._task, "_parent", None) is None:  # a task outside any play
+        return ""
+    name = str(plugin._templar.template(plugin._task.get_play().strategy))
+    ancestors = strategy_loader.get(name, class_only=True).__mro__
+    # Not issubclass(): Ansible loads a plugin again for each spelling of its name.
+    return "" if any(ancestor.__module__.endswith(".strategy.linear") for ancestor in ancestors) else name
 
 
 def result_parts(result: t.Any) -> tuple[str, t.Any, t.Any]:

@@ -14,17 +14,32 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver im
 
 PERSISTENT_PATHS = "swarm_persistent_paths"
 
+_METRICS = ("swarm_metrics_directory", "swarm_metrics_host")
+#: For each operation that writes files for people or monitoring: the variables with their path and, if any, their host.
+_OUTPUTS = {
+    "backup": _METRICS,
+    "backup_data": _METRICS,
+    "health": _METRICS,
+    "history": ("history_file", ""),
+    "report": ("report_directory", "report_host"),
+    "verify_backup": _METRICS,
+}
+
 
 def is_execution_environment(settings: Settings) -> bool:
-    """AWX sets the first two in every job. ansible-runner mounts its directory at /runner in a container."""
+    """Whether this is a job of AWX, or one that ansible-runner has started in a container.
+
+    AWX 24.6.1 sets AWX_PRIVATE_DATA_DIR (BaseTask.build_env) and awx_job_id (UnifiedJob.awx_meta_vars) in every job.
+    ansible-runner 2.4 always sets AWX_ISOLATED_DATA_DIR, in a container to /runner/artifacts/ID (config/_base.py).
+    """
     return (
         "AWX_PRIVATE_DATA_DIR" in os.environ
         or settings.is_given("awx_job_id")
-        or os.environ.get("AWX_ISOLATED_DATA_DIR", "").startswith("/runner/")
+        or os.environ.get("AWX_ISOLATED_DATA_DIR", "").startswith("/runner/artifacts/")
     )
 
 
-def volatile_refusal(settings: Settings, path: str) -> Refused | None:
+def volatile_refusal(settings: Settings, path: str, instead: str = "Use storage on another host") -> Refused | None:
     """Why nothing may be stored at a path of the controller; None if it outlives the run, or is empty."""
     if not path or not is_execution_environment(settings):
         return None
@@ -36,7 +51,7 @@ def volatile_refusal(settings: Settings, path: str) -> Refused | None:
     if above:
         cause = f"{above[0]} is declared persistent, but this job has no such directory"
         return Refused(attempted, cause, "Mount it into the execution environment")
-    remedy = f"Use storage on another host, or mount a directory into the job and list it in {PERSISTENT_PATHS}"
+    remedy = f"{instead}, or mount a directory into the job and list it in {PERSISTENT_PATHS}"
     return Refused(attempted, "this job runs in an execution environment, whose disk is deleted when it ends", remedy)
 
 
@@ -44,3 +59,20 @@ def require_persistent(settings: Settings, path: str) -> None:
     """Raises the Refused of volatile_refusal()."""
     if refusal := volatile_refusal(settings, path):
         raise refusal
+
+
+def escrow_refusal(settings: Settings, path: str = "") -> Refused | None:
+    """Why no key may be written to an escrow file, by default swarm_escrow_file. Reading one is always allowed."""
+    return volatile_refusal(settings, path or settings.get("swarm_escrow_file"), "Use swarm_escrow_program instead")
+
+
+def warn_of_volatile_output(settings: Settings, operation: str) -> None:
+    """Warn if the operation's report or metrics will be deleted with the job. A later task may still collect them."""
+    if operation not in _OUTPUTS or not is_execution_environment(settings):
+        return
+    path, host = _OUTPUTS[operation]
+    if host and settings.get(host) != "localhost":
+        return
+    instead = f"Set {host} to another host" if host else "Collect the file in the same job"
+    if refusal := volatile_refusal(settings, settings.get(path), instead):
+        settings.warn(f"What is written to {path} will be lost: {refusal.cause}. {refusal.remedy}.")

@@ -368,6 +368,10 @@ def _target_swarm(play: Play, *, with_quorum: bool = True) -> Swarm:
         _seen_from_play(play, swarm) for swarm in swarms_of(play.everybody()) if not wanted or wanted in swarm.infos
     ]
     found = [swarm for swarm in swarms if swarm.host] or ([] if with_quorum else swarms)
+    if not swarms and (usable := [swarm.host for swarm in swarms_of(play.everybody()) if swarm.host]):
+        info = play.everybody().get(wanted)
+        cause = f"bring_nodes_back_host is {wanted}, but {info.why if info else 'it is not a host of this run'}"
+        raise Refused(attempted, cause, f"Set it to a manager of the target swarm: {' or '.join(usable)}")
     if not found:
         cause = f"no manager has a quorum ({describe_states(play.latest('swarm_managers_group'))})"
         raise Refused(attempted, cause, "Recover it with quorate.swarm.recover_quorum, or restore a backup")

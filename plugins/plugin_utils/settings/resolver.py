@@ -79,8 +79,12 @@ class Settings:
     def get(self, name: str, default: t.Any = None) -> t.Any:
         """Return a variable: templated, and with lists and controller paths parsed.
 
-        An undefined variable has its documented default, or else the given one.
+        An undefined variable has its documented default, or else the given one. A role that includes another passes its own
+        decisions as __NAME_fixed, because an extra variable that is meant for another operation would override NAME.
         """
+        fixed = f"__{name}_fixed"
+        if fixed in self.variables:
+            return self._parsed(name, self._read(fixed))
         documented = copy.copy(spec_of(name).get("default", default))
         value = self._value(name, documented)
         if name == "swarm_managers_group" and value == documented and self.single_host:

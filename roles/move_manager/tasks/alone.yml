@@ -24,8 +24,8 @@
     name: quorate.swarm.swarm
     tasks_from: bring_nodes_back
   vars: # noqa var-naming[no-role-prefix] -- options of the plan
-    bring_nodes_back_host: "{{ __move_manager_host }}"
-    bring_nodes_back_join: false
+    __bring_nodes_back_host_fixed: "{{ __move_manager_host }}"
+    __bring_nodes_back_join_fixed: false
     bring_nodes_back_worker_timeout: "{{ move_manager_worker_timeout }}"
 
 - name: Verify the move

@@ -54,9 +54,9 @@
     name: quorate.swarm.swarm
     tasks_from: preview_return
   vars: # noqa var-naming[no-role-prefix] -- options of the plan
-    bring_nodes_back_host: "{{ __recover_quorum_chosen.preview_on }}"
-    bring_nodes_back_join: "{{ recover_quorum_join }}"
-    bring_nodes_back_skip_start: "{{ __swarm_wake.skip_start }}"
+    __bring_nodes_back_host_fixed: "{{ __recover_quorum_chosen.preview_on }}"
+    __bring_nodes_back_join_fixed: "{{ recover_quorum_join }}"
+    __bring_nodes_back_skip_start_fixed: "{{ __swarm_wake.skip_start }}"
     bring_nodes_back_worker_timeout: "{{ recover_quorum_worker_timeout }}"
   when: __recover_quorum_chosen.preview_on | length > 0
 
@@ -118,9 +118,9 @@
     name: quorate.swarm.swarm
     tasks_from: bring_nodes_back
   vars: # noqa var-naming[no-role-prefix] -- options of the plan
-    bring_nodes_back_host: "{{ __recover_quorum_plan.through }}"
-    bring_nodes_back_join: "{{ recover_quorum_join }}"
-    bring_nodes_back_skip_start: "{{ __recover_quorum_plan.skip_start }}"
+    __bring_nodes_back_host_fixed: "{{ __recover_quorum_plan.through }}"
+    __bring_nodes_back_join_fixed: "{{ recover_quorum_join }}"
+    __bring_nodes_back_skip_start_fixed: "{{ __recover_quorum_plan.skip_start }}"
     bring_nodes_back_return_timeout: "{{ recover_quorum_return_timeout }}"
     bring_nodes_back_worker_timeout: "{{ recover_quorum_worker_timeout }}"
   when: __recover_quorum_plan.through | length > 0

@@ -14,6 +14,8 @@
 
 - name: Rejoin the manager
   when: __rejoin_manager_plan.joining | length > 0
+  vars:
+    __rejoin_manager_host: "{{ lookup('quorate.swarm.setting', 'rejoin_manager_host') }}"
   block:
     - name: Check that the host can reach a healthy manager
       ansible.builtin.wait_for:
@@ -21,10 +23,10 @@
         port: "{{ __rejoin_manager_plan.reach.port }}"
         timeout: 10
         msg: >-
-          Could not rejoin {{ rejoin_manager_host }}: it does not reach {{ __rejoin_manager_plan.through.host }} at
+          Could not rejoin {{ __rejoin_manager_host }}: it does not reach {{ __rejoin_manager_plan.through.host }} at
           {{ __rejoin_manager_plan.through.address }}, so it could not join again. Nothing was changed. Repair the
           network first.
-      delegate_to: "{{ rejoin_manager_host }}"
+      delegate_to: "{{ __rejoin_manager_host }}"
       run_once: true
       check_mode: false
 
@@ -63,7 +65,7 @@
         swarm_joining: "{{ __rejoin_manager_plan.joining }}"
         swarm_through: "{{ __rejoin_manager_plan.through }}"
       when:
-        - inventory_hostname == rejoin_manager_host
+        - inventory_hostname == __rejoin_manager_host
         - __rejoin_manager_demoted is not failed
 
     - name: Verify the rejoin
@@ -72,7 +74,7 @@
         tasks_from: finish.yml
       vars:
         swarm_operation: rejoin_manager
-        swarm_hosts: ["{{ rejoin_manager_host }}", "{{ __rejoin_manager_plan.through.host }}"]
+        swarm_hosts: ["{{ __rejoin_manager_host }}", "{{ __rejoin_manager_plan.through.host }}"]
       when: not ansible_check_mode
   always:
     - name: Release the held tasks if the host has not left

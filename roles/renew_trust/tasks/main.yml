@@ -21,7 +21,7 @@
         name: quorate.swarm.swarm
         tasks_from: rotate
       vars:
-        rotate_unlock_key_only: "{{ __renew_trust_plan.unlock_keys }}"
+        __rotate_unlock_key_only_fixed: "{{ __renew_trust_plan.unlock_keys }}"
       when: __renew_trust_plan.unlock_keys | length > 0
 
     - name: Rotate the root CA and the join tokens

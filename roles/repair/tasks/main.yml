@@ -18,8 +18,8 @@
         name: quorate.swarm.swarm
         tasks_from: bring_nodes_back
       vars: # noqa var-naming[no-role-prefix] -- options of the plan
-        bring_nodes_back_host: "{{ __repair_plan.home }}"
-        bring_nodes_back_lost_managers: "{{ repair_lost_managers }}"
+        __bring_nodes_back_host_fixed: "{{ __repair_plan.home }}"
+        __bring_nodes_back_lost_managers_fixed: "{{ repair_lost_managers }}"
 
     - name: Verify the rescued manager, and clean up after an interrupted run
       quorate.swarm.swarm_repair:
@@ -43,7 +43,7 @@
         name: quorate.swarm.backup
       vars:
         backup_method: hot
-        backup_cluster_id: "{{ __repair_plan.choice.cluster_id }}"
+        __backup_cluster_id_fixed: "{{ __repair_plan.choice.cluster_id }}"
 
     - name: Check the applications
       ansible.builtin.include_role:

@@ -42,18 +42,19 @@
   vars: # noqa var-naming[no-role-prefix] -- options of the plan
     swarm_operation: bring_nodes_back
     swarm_gather: [nodes, identity]
-    bring_nodes_back_host: "{{ __repair_plan.home }}"
-    bring_nodes_back_skip_start: "{{ __repair_plan.choice.rejoin }}"
-    bring_nodes_back_lost_managers: "{{ __repair_plan.choice.rejoin }}"
+    __bring_nodes_back_host_fixed: "{{ __repair_plan.home }}"
+    __bring_nodes_back_skip_start_fixed: "{{ __repair_plan.choice.rejoin }}"
+    __bring_nodes_back_lost_managers_fixed: "{{ __repair_plan.choice.rejoin }}"
   when: __repair_plan.choice.rejoin | length > 0
 
 - name: Rejoin each manager whose raft store is damaged
   ansible.builtin.include_role:
     name: quorate.swarm.rejoin_manager
   vars:
-    rejoin_manager_host: "{{ __repair_rejoined }}"
-    rejoin_manager_even_if_healthy: true
-    rejoin_manager_confirmed: true
+    rejoin_manager_host: "{{ __repair_rejoined }}" # the role requires it
+    __rejoin_manager_host_fixed: "{{ __repair_rejoined }}"
+    __rejoin_manager_even_if_healthy_fixed: true
+    __rejoin_manager_confirmed_fixed: true
   loop: "{{ __repair_plan.choice.rejoin }}"
   loop_control:
     loop_var: __repair_rejoined

@@ -3,7 +3,7 @@
   ansible.builtin.include_role:
     name: quorate.swarm.health
   vars:
-    health_fail_on: never
+    __health_fail_on_fixed: never
 
 - name: Read each swarm's changes of the last week
   quorate.swarm.swarm_history:

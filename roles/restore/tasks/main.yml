@@ -71,10 +71,10 @@
         name: quorate.swarm.swarm
         tasks_from: bring_nodes_back
       vars: # noqa var-naming[no-role-prefix] -- likewise
-        bring_nodes_back_host: "{{ __restore_begin.host }}"
-        bring_nodes_back_successors: "{{ __restore_compare.successors }}"
-        bring_nodes_back_settings: "{{ __restore_compare.merged }}"
-        bring_nodes_back_join: "{{ restore_join }}"
+        __bring_nodes_back_host_fixed: "{{ __restore_begin.host }}"
+        __bring_nodes_back_successors_fixed: "{{ __restore_compare.successors }}"
+        __bring_nodes_back_settings_fixed: "{{ __restore_compare.merged }}"
+        __bring_nodes_back_join_fixed: "{{ restore_join }}"
         bring_nodes_back_worker_timeout: "{{ restore_worker_timeout }}"
       when: __restore_plan.through | length > 0
 
@@ -128,7 +128,7 @@
         name: quorate.swarm.swarm
         tasks_from: rotate
       vars: # noqa var-naming[no-role-prefix] -- likewise
-        rotate_unlock_key_only: "{{ __restore_plan.rotate }}"
+        __rotate_unlock_key_only_fixed: "{{ __restore_plan.rotate }}"
       when:
         - __restore_report.rotate | default(false)
         - __swarm_delegates | length == 0
@@ -138,7 +138,7 @@
         name: quorate.swarm.rotate_unlock_key
         tasks_from: delegated
       vars:
-        rotate_unlock_key_only: "{{ __restore_plan.rotate }}"
+        __rotate_unlock_key_only_fixed: "{{ __restore_plan.rotate }}"
       when:
         - __restore_report.rotate | default(false)
         - __swarm_delegates | length > 0

@@ -72,10 +72,10 @@
     name: quorate.swarm.swarm
     tasks_from: preview_return
   vars: # noqa var-naming[no-role-prefix] -- options of the plan
-    bring_nodes_back_host: "{{ __restore_begin.host }}"
-    bring_nodes_back_successors: "{{ __restore_compare.successors }}"
-    bring_nodes_back_settings: "{{ __restore_compare.merged }}"
-    bring_nodes_back_join: "{{ restore_join }}"
+    __bring_nodes_back_host_fixed: "{{ __restore_begin.host }}"
+    __bring_nodes_back_successors_fixed: "{{ __restore_compare.successors }}"
+    __bring_nodes_back_settings_fixed: "{{ __restore_compare.merged }}"
+    __bring_nodes_back_join_fixed: "{{ restore_join }}"
     bring_nodes_back_worker_timeout: "{{ restore_worker_timeout }}"
   when: __restore_compare.preview
 

@@ -14,7 +14,7 @@
   check_mode: true
   changed_when: false
   register: __swarm_parked
-  delegate_to: "{{ bring_nodes_back_host }}"
+  delegate_to: "{{ __bring_nodes_back_host_fixed }}"
   run_once: true
   ignore_errors: true # noqa ignore-errors -- without a quorum, none can be listed
 
@@ -23,7 +23,7 @@
   check_mode: true
   changed_when: false
   register: __swarm_peers
-  delegate_to: "{{ bring_nodes_back_host }}"
+  delegate_to: "{{ __bring_nodes_back_host_fixed }}"
   run_once: true
   ignore_errors: true # noqa ignore-errors -- likewise
 

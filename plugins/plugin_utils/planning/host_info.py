@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import functools
+import re
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.address import host_of
@@ -21,6 +22,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome imp
 
 #: The states of a host that reported nothing about its swarm.
 SILENT_STATES = ("unreachable", "failed")
+#: What Ansible's ssh connection says, and what sudo itself says on a local one.
+_BECOME_PASSWORD = re.compile(r"(Missing|Incorrect) \w+ password|sudo: a password is required")
 _STATE_DESCRIPTIONS = {
     "unreachable": "the host cannot be reached",
     "daemon_down": "its engine is down",
@@ -39,6 +42,8 @@ _STATE_DESCRIPTIONS = {
 def describe_state(state: str, message: str = "") -> str:
     """Return a host's state as a phrase. The message is that of the task, if it failed."""
     if state == "failed":
+        if _BECOME_PASSWORD.search(message):
+            message = f"{message.rstrip('.')}; give it with -K, or in ansible_become_password"
         return f"its state could not be read ({message or 'no answer'})"
     return _STATE_DESCRIPTIONS.get(state, state)
 

@@ -75,7 +75,10 @@ def check_all_queried(context: Context) -> Findings:
     missing = [node.name for node in reachable if node.id not in context.hosts]
     if missing:
         what = f"{len(missing)} reachable manager(s) are not hosts of this play"
-        remedy = "Add them to the inventory: a partitioned manager reports a healthy swarm for some seconds"
+        play = context.play
+        is_limited = not set(play.groups.get(play.shared.swarm_managers_group, ())) <= set(play.hosts)
+        action = "Include them in the run, for example in --limit" if is_limited else "Add them to the inventory"
+        remedy = f"{action}: a partitioned manager reports a healthy swarm for some seconds"
         yield Finding("manager_not_in_play", "info", what, ", ".join(missing), remedy=remedy)
 
 

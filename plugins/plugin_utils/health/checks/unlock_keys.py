@@ -16,7 +16,7 @@ def check_escrowed(context: Context) -> Findings:
     key = context.key
     if key is None:
         what = "autolock is on, but without an escrow there is no way to check that the unlock key is stored"
-        remedy = "Set swarm_escrow_file, and run quorate.swarm.rotate_unlock_key"
+        remedy = "Set swarm_escrow_file or swarm_escrow_program, and run quorate.swarm.rotate_unlock_key"
         yield Finding("escrow_not_configured", "info", what, remedy=remedy)
     elif not key.unlock_key_fingerprint:
         what = f"could not check whether the unlock key is in the escrow: {key.msg or 'no answer'}"

@@ -134,7 +134,7 @@ def remove_points(
 
 def _last_copies(catalog: Catalog, inventory: Inventory, ids: t.Container[str]) -> t.Iterator[str]:
     remaining = SoundPoints(catalog, inventory, (each for each in inventory.points if each.id not in ids))
-    named = set().union(*remaining.contents.values())
+    others = set(remaining.contents.values())
     seen = {each.contents for each in remaining.contents}
     for each in (one for one in inventory.points if one.id in ids):
         if each.contents and each.contents in seen:
@@ -144,9 +144,10 @@ def _last_copies(catalog: Catalog, inventory: Inventory, ids: t.Container[str]) 
         except SwarmError as error:
             yield f"{each.id} may have last copies. {error}"
             continue
-        lost = [point.describe(copy) for copy in point.copies if copy.lineage not in named]
+        lost = [point.describe(copy) for copy in point.copies if not any(retention.covers(one, copy) for one in others)]
+        named = set().union(*others)
         lost += [what for item, what in retention.other_contents(point).items() if item not in named]
         if lost:
             yield f"{each.id} has the last copy of {', '.join(lost)}"
-        named.update(contents_of(point))
+        others.add(contents_of(point))
         seen.add(each.contents)

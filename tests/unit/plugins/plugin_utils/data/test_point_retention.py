@@ -233,3 +233,10 @@ def test_no_history_of_runs_removes_a_last_copy(swarm, seed):
             for name, (source, nodes) in swarm.services.items():
                 if select in ("all", name):
                     assert {swarm.data[node][source].content for node in nodes} <= contents[stored.point.id]
+
+
+def test_a_copy_with_excluded_paths_does_not_stand_for_a_whole_one(swarm):
+    whole, partial = swarm.back_up().point.id, swarm.back_up(swarm_data_exclude=["a"]).point.id
+    (warning,) = pruning.remove_points(swarm.catalog(), [whole], [], check_mode=True).last_copies
+    assert f"{whole} has the last copy of" in warning and "volume db of w1" in warning
+    assert not pruning.remove_points(swarm.catalog(), [partial], [], check_mode=True).last_copies

@@ -16,6 +16,7 @@ action_groups:
     - swarm_ca
     - swarm_data_adopt
     - swarm_data_backup
+    - swarm_data_extract
     - swarm_data_restore
     - swarm_data_services
     - swarm_data_verify
@@ -68,6 +69,10 @@ plugin_routing:
       action_plugin: quorate.swarm.swarm_info
     swarm_data_adopt:
       action_plugin: quorate.swarm.swarm_info
+    swarm_data_extract:
+      action_plugin: quorate.swarm.swarm_data_backup
+    swarm_data_files_info:
+      action_plugin: quorate.swarm.swarm_data_backup
     swarm_data_restore:
       action_plugin: quorate.swarm.swarm_data_backup # which adds the repository
     swarm_data_services:

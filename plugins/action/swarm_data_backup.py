@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import typing as t
 from pathlib import Path
 
@@ -13,7 +14,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.module_action import CompatModuleAction
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import tunnel
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repositories import main_repository, repository_in_use
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import NodeAccess, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.persistence import require_persistent
 
 
 class ActionModule(CompatModuleAction):
@@ -22,6 +24,8 @@ class ActionModule(CompatModuleAction):
     _supports_async = False
 
     def _execute(self, options: Json, task_vars: t.Any) -> Json:
+        if self._module == "data_extract" and self._task.delegate_to == "localhost":
+            require_persistent(self._settings(task_vars), options.get("directory", ""))
         if options.keys() & {"repository", "environment"} or self._needs_no_repository(options):
             result = super()._execute(options, task_vars)
         else:
@@ -43,9 +47,12 @@ class ActionModule(CompatModuleAction):
         def transfer(address: str) -> Json:
             return execute({**repository.node_options(address), **options}, task_vars)
 
+        if self._task.delegate_to == "localhost" and not repository.is_directory:  # the nodes' access may not work here
+            own = dataclasses.replace(repository, nodes=NodeAccess(repository.location, repository.environment))
+            return execute({**own.node_options(), **options}, task_vars)
         if repository.nodes:
             return transfer("")
-        if not repository.is_directory:
+        if repository.is_copy:
             return tunnel.relay(repository, self._connection, transfer)
         through_tunnel = tunnel.upload if self._module == "data_backup" else tunnel.download
         return through_tunnel(Path(repository.location), self._connection, transfer)

@@ -13,3 +13,8 @@ def abridged(items: t.Iterable[str], most: int = 5, separator: str = ", ") -> st
     texts = list(items)
     more = f" and {len(texts) - most} more" if len(texts) > most else ""
     return separator.join(texts[:most]) + more
+
+
+def counted(number: int, noun: str) -> str:
+    """A number with a noun whose plural is regular."""
+    return f"{number} {noun}{'' if number == 1 else 's'}"

@@ -11,7 +11,18 @@ from interpreter import COLLECTION, Run
 from test_plans import Site
 
 #: These neither stop an engine, nor pause or move a task, nor change nodes, keys or services. health only repairs on request.
-READ_ONLY = {"copy_archive", "health", "history", "prepare", "remove_points", "report", "schedule", "verify_backup"}
+READ_ONLY = {
+    "copy_archive",
+    "health",
+    "history",
+    "list_backups",
+    "prepare",
+    "remove_points",
+    "report",
+    "restore_files",
+    "schedule",
+    "verify_backup",
+}
 #: These start without a swarm or without its quorum, so nothing is known to have run before.
 WITHOUT_BEFORE = {"bootstrap", "recover_quorum", "repair", "unlock"}
 CHANGING = sorted({playbook.stem for playbook in COLLECTION.glob("playbooks/*.yml")} - READ_ONLY)

@@ -139,6 +139,28 @@ def restore_data(site: Site) -> Case:
     return Case(done, {**options, "restore_data": "service/queue", "restore_data_confirmed": True}, repeats=True)
 
 
+def restore_files(site: Site) -> Case:
+    options = swarm_with_data(site)
+    site.add_recovery_point(options)
+    site.world.hosts["w1"]["data"]["queue-2"] = "newer"
+
+    def done() -> bool:
+        restored = {file.read_text() for file in site.world.root("w1").glob("srv/out/queue-2.restored-*/content")}
+        return restored == {"second queue"} and data_of(site)["w1"]["queue-2"] == "newer"
+
+    return Case(
+        done, {**options, "restore_files_source": "queue-2", "restore_files_directory": "/srv/out"}, repeats=True
+    )
+
+
+def list_backups(site: Site) -> Case:
+    options = swarm_with_data(site)
+    site.add_recovery_point(options)
+    site.add_archive("m2")
+    expected = [f"Swarm {RED} has 1 recovery point", f"Swarm {RED} has 1 archive", "volume queue-2 of w1"]
+    return Case(lambda: all(each in (site.world.folder / "output").read_text() for each in expected), options)
+
+
 def remove_points(site: Site) -> Case:
     """No host answers."""
     options = swarm_with_data(site)
@@ -410,6 +432,6 @@ CASES: dict[str, Callable[[Site], Case]] = {
             schedule,
             unlock,
         ),
-        *(backup_data, remove_points, restore_data, verify_backup),
+        *(backup_data, list_backups, remove_points, restore_data, restore_files, verify_backup),
     )
 }

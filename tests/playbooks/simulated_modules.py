@@ -16,6 +16,7 @@ from simulated.bring_back import swarm_bring_back
 from simulated.call import Call
 from simulated.data import swarm_data_adopt, swarm_data_backup, swarm_data_restore, swarm_data_services
 from simulated.engine import swarm_engine
+from simulated.files import swarm_archive_info, swarm_data_extract, swarm_data_files_info
 from simulated.gossip import swarm_gossip
 from simulated.history import swarm_history
 from simulated.info import swarm_info, swarm_quorum
@@ -57,6 +58,7 @@ MODULES: dict[str, Callable[[Call], Json]] = {
             swarm_send_back,
         ),
         *(swarm_data_adopt, swarm_data_backup, swarm_data_restore, swarm_data_services),
+        *(swarm_archive_info, swarm_data_extract, swarm_data_files_info),
         *(swarm_rebalance, swarm_recover, swarm_restore, swarm_storage_info, swarm_unpark, swarm_unlock),
         *(swarm_repair, swarm_worker_identity, swarm_unlock_key, setup, systemd, cron, wait_for, package),
     )

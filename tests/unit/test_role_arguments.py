@@ -71,7 +71,7 @@ def test_variables_of_a_role_bear_its_name(role: str) -> None:
 def test_secrets_are_marked(role: str) -> None:
     marked = {name for name, option in options_of(role).items() if option.get("no_log")}
     texts = {name for name, option in options_of(role).items() if option["type"] != "bool"}
-    assert marked == {name for name in texts if re.search("_(key|token|password)s?$", name)}
+    assert marked == {name for name in texts if re.search("_(key|token|password|heartbeat_url)s?$", name)}
 
 
 @pytest.mark.parametrize("role", [role for role in ROLES if role != "swarm"])
@@ -92,6 +92,8 @@ def test_no_other_variable_is_used(role: str) -> None:
         "health_archives",
         "health_info",
         "health_result",
+        "list_backups_result",
+        "restore_files_result",
         "unlock_key_escrow",
         "unlock_key_escrow_action",
         "unlock_key_escrow_entries",

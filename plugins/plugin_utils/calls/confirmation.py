@@ -21,7 +21,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs impor
 #: These modules only read, or write a report. Any other one counts as changing a host, a swarm or a store.
 UNGUARDED = frozenset(
     {
+        "swarm_archive_info",
         "swarm_backup_info",
+        "swarm_data_files_info",
         "swarm_history",
         "swarm_info",
         "swarm_join_token_info",

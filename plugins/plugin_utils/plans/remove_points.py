@@ -10,10 +10,16 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import counted
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import created_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import ListedPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.overview import (
+    Overviews,
+    PointOverview,
+    RepositoryOverview,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import RemovedPoints
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.backup_lists import point_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.remove_points import RemovePointsOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
@@ -38,32 +44,42 @@ def begin(play: Play) -> Request:
     return Request(ids=ids)
 
 
-@PLANNER.phase(required=["__remove_points_preview"])
+@PLANNER.phase(required=["__remove_points_preview", "__remove_points_listed"])
 def plan(play: Play) -> Plan:
-    ids, preview = begin(play).ids, play.required("preview", RemovedPoints)
+    ids, preview, repository = begin(play).ids, play.required("preview", RemovedPoints), _repository(play)
+    warnings = [f"WARNING: {problem}" for problem in repository.problems]
     if not ids:
-        return Plan(lines=_listing(preview.points), stats=_stats([], preview.points))
+        lines = [*point_lines(repository.name, repository.points), *warnings]
+        if repository.points:
+            lines.append("To see the plan for removing some, add -e remove_points_ids=ID,ID")
+        return Plan(lines=lines, stats=_stats([], repository.points))
     doomed = [point for point in preview.points if point.id in preview.removed]
     lines = [f"Will remove recovery point {point} of swarm {point.cluster_id}" for point in doomed]
     lines += [f"Will remove the data of {each}, which has no manifest" for each in _without_manifest(preview)]
-    lines += _absent(ids, preview)
+    lines += [*_absent(ids, preview), *warnings]
     lines += [f"WARNING: {sentence}" for sentence in preview.last_copies]
-    restorable = {point.cluster_id for point in _remaining(preview) if point.is_complete}
+    restorable = {point.cluster_id for point in _remaining(repository, preview) if point.state == "complete"}
     for cluster_id in sorted({point.cluster_id for point in doomed if point.is_complete} - restorable):
         lines.append(f"WARNING: swarm {cluster_id} will have no complete recovery point")
     if not doomed:
-        return Plan(lines=lines, intent="Only unused data will be deleted.")
-    return Plan(lines=lines, intent=f"{_counted(len(doomed))} will be deleted, which cannot be undone.")
+        return Plan(lines=lines, intent=f"Only unused data will be deleted from {repository.name}.")
+    count = counted(len(doomed), "recovery point")
+    return Plan(lines=lines, intent=f"{count} will be deleted from {repository.name}, which cannot be undone.")
 
 
-@PLANNER.phase(required=["__remove_points_removed"])
+@PLANNER.phase(required=["__remove_points_removed", "__remove_points_listed"])
 def summary(play: Play) -> Plan:
-    result = play.required("removed", RemovedPoints)
+    result, repository = play.required("removed", RemovedPoints), _repository(play)
     lines = [f"Removed recovery point {identifier}" for identifier in result.removed]
     lines += _absent(begin(play).ids, result)
-    remaining = _remaining(result)
-    lines.append(f"The repository now has {_counted(len(remaining))}")
+    remaining = _remaining(repository, result)
+    lines.append(f"The repository {repository.name} now has {counted(len(remaining), 'recovery point')}")
     return Plan(lines=lines, stats=_stats(result.removed, remaining))
+
+
+def _repository(play: Play) -> RepositoryOverview:
+    """The repository before the removal."""
+    return play.required("listed", Overviews).repositories[0]
 
 
 def _absent(ids: t.Sequence[str], preview: RemovedPoints) -> list[str]:
@@ -76,25 +92,10 @@ def _without_manifest(preview: RemovedPoints) -> list[str]:
     return [identifier for identifier in preview.removed if identifier not in listed]
 
 
-def _remaining(result: RemovedPoints) -> list[ListedPoint]:
-    return [point for point in result.points if point.id not in result.removed]
+def _remaining(repository: RepositoryOverview, result: RemovedPoints) -> list[PointOverview]:
+    return [point for point in repository.points if point.id not in result.removed]
 
 
-def _listing(points: t.Sequence[ListedPoint]) -> list[str]:
-    if not points:
-        return ["The repository has no recovery points"]
-    lines = []
-    for cluster_id in dict.fromkeys(point.cluster_id for point in points):
-        own = [point for point in points if point.cluster_id == cluster_id]
-        lines.append(f"Swarm {cluster_id} has {_counted(len(own))}, newest first:")
-        lines += [f"  {point}" for point in own]
-    return [*lines, "To see the plan for removing some, add -e remove_points_ids=ID,ID"]
-
-
-def _counted(number: int) -> str:
-    return f"{number} recovery point{'' if number == 1 else 's'}"
-
-
-def _stats(removed: t.Sequence[str], points: t.Sequence[ListedPoint]) -> Json:
-    listed = [{"id": point.id, "cluster_id": point.cluster_id, "complete": point.is_complete} for point in points]
+def _stats(removed: t.Sequence[str], points: t.Sequence[PointOverview]) -> Json:
+    listed = [{"id": each.id, "cluster_id": each.cluster_id, "complete": each.state == "complete"} for each in points]
     return {"removed": list(removed), "points": listed}

@@ -6,13 +6,19 @@
   register: __remove_points_begin
   run_once: true
 
-- name: List the recovery points, and find the last copies among those to remove
+- name: Find the last copies among the recovery points to remove
   quorate.swarm.swarm_recovery_point: &removal
     step: remove
     ids: "{{ __remove_points_begin.ids }}"
   check_mode: true
   changed_when: false
   register: __remove_points_preview
+  run_once: true
+
+- name: List the recovery points
+  quorate.swarm.swarm_recovery_point_info:
+    with_copies: false
+  register: __remove_points_listed
   run_once: true
 
 - name: Show the recovery points, or the plan

@@ -170,7 +170,7 @@ def test_each_module_that_runs_on_a_host_has_this_plugin() -> None:
     assert (
         set(routing) | without_settings == {path.stem for path in COLLECTION.glob("plugins/modules/swarm_*.py")} - own
     )
-    for name in ("swarm_data_restore", "swarm_data_verify"):
+    for name in ("swarm_data_extract", "swarm_data_files_info", "swarm_data_restore", "swarm_data_verify"):
         assert routing.pop(name) == {"action_plugin": "quorate.swarm.swarm_data_backup"}
     assert {entry["action_plugin"] for entry in routing.values()} == {"quorate.swarm.swarm_info"}
 

@@ -21,17 +21,31 @@ POINTS = [
 
 def play(ids, removed=(), last_copies=()):
     result = {"m1": {"removed": list(removed), "last_copies": list(last_copies), "points": POINTS}}
-    return Play(["m1"], {}, {"ids": ids, "confirmed": False}, {"preview": result, "removed": result}, {})
+    points = [
+        {
+            **each,
+            "created": "TIME",
+            "state": "complete" if each["is_complete"] else "incomplete",
+            "size": 2000,
+            "content": ["db"],
+        }
+        for each in POINTS
+    ]
+    listed = {"m1": {"repositories": [{"name": "/srv/data", "points": points, "problems": []}]}}
+    return Play(
+        ["m1"], {}, {"ids": ids, "confirmed": False}, {"preview": result, "removed": result, "listed": listed}, {}
+    )
 
 
 def test_without_ids_it_lists_each_swarm_and_asks_for_nothing():
     plan = remove_points.plan(play([]))
-    assert plan.lines[:5] == [
-        "Swarm red has 2 recovery points, newest first:",
-        f"  {NEW} (incomplete)",
-        f"  {OLD}",
-        "Swarm blue has 1 recovery point, newest first:",
-        f"  {OTHER}",
+    assert plan.lines[:6] == [
+        "Swarm red has 2 recovery points in /srv/data, newest first:",
+        f"  {NEW}  TIME      2 kB  INCOMPLETE  no verification recorded",
+        "    Content: db",
+        f"  {OLD}  TIME      2 kB  complete    no verification recorded",
+        "Swarm blue has 1 recovery point in /srv/data, newest first:",
+        f"  {OTHER}  TIME      2 kB  complete    no verification recorded",
     ]
     assert (plan.intent, [point["complete"] for point in plan.stats["points"]]) == ("", [False, True, True])
 

@@ -1,0 +1,40 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Tells the module of the same name where the archives are."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.places import names_place
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import (
+    allows_become,
+    entry_at,
+    source_options,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.module_action import CompatModuleAction
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.swarm import SwarmOptions
+
+
+class ActionModule(CompatModuleAction):
+    """Reads the entry of swarm_copies here, so that its secrets are in no task."""
+
+    _supports_async = False
+
+    def _execute(self, options: Json, task_vars: t.Any) -> Json:
+        settings = self._settings(task_vars)
+        if "place" in options:
+            entry = entry_at(settings.get("swarm_copies"), options["place"])
+            options = {**options, **source_options(entry)}
+            if not allows_become(entry):  # the task keyword alone would lose against ansible_become
+                self._connection.set_become_plugin(None)
+        elif not names_place(options):
+            options = {
+                **options,
+                "directory": settings.get("swarm_backup_directory") or SwarmOptions.swarm_backup_directory,
+            }
+        result = super()._execute(options, task_vars)
+        result.pop("invocation", None)  # since ansible-core 2.22 it has the passwords
+        return result

@@ -1,0 +1,73 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Lists recovery points on the controller; documented as the module of the same name."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible.plugins.action import ActionBase
+
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, failure
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.overview import (
+    Overviews,
+    RepositoryOverview,
+    read_overview,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repositories import (
+    COPIES,
+    USE_COPY,
+    copies_of,
+    main_repository,
+    repository_in_use,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import MAIN, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+
+ARGUMENTS: Json = {
+    "with_copies": {"type": "bool", "default": True},
+    "names_only": {"type": "bool", "default": False},
+    "inspect": {"type": "int", "default": 20},
+}
+
+
+class ActionModule(ActionBase):
+    """Uses the repositories as the host of the task has them."""
+
+    _requires_connection = False
+
+    def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:
+        result: Json = super().run(tmp, task_vars)
+        dummy, args = self.validate_argument_spec(ARGUMENTS)
+        settings = CompatSettings.of(self, task_vars)
+        cluster_id = settings.get("swarm_archive_cluster_id") or ""
+        try:
+            if args["with_copies"] and not settings.get(USE_COPY):
+                configured = _all_repositories(settings)
+            else:
+                configured = [(MAIN, repository_in_use(settings))]
+        except Refused as error:
+            return {**result, **failure(error)}
+        overviews = []
+        for name, repository in configured:
+            if isinstance(repository, SwarmError):
+                overviews.append(RepositoryOverview(name, [], [str(repository)]))
+            elif args["names_only"]:
+                overviews.append(RepositoryOverview(str(repository), [], []))
+            else:
+                overviews.append(read_overview(repository, inspect=args["inspect"], cluster_id=cluster_id))
+        return {**result, **encode(Overviews(overviews))}
+
+
+def _all_repositories(settings: Settings) -> list[tuple[str, Repository | SwarmError]]:
+    """One that is invalid, as after the loss of its password file, does not hide the others."""
+    copies = [(each.label, each.parsed) for each in copies_of(settings.get(COPIES))]
+    if not settings.get(MAIN):
+        return copies
+    try:
+        return [(MAIN, main_repository(settings)), *copies]
+    except Refused as error:
+        return [(MAIN, error), *copies]

@@ -1,0 +1,119 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Where restored files go without replacing anything: a new entry of a directory, or a new volume.
+
+The files are assembled in a private workspace on the same file system, and get their name by one rename.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import os
+import tempfile
+import typing as t
+from pathlib import Path
+
+from ..errors import Refused
+from ..host.critical import uninterrupted
+from ..host.disk import sync_directory
+from ..host.mounts import is_within
+from . import trees
+from .locations import OWN_VOLUME, Volumes
+from .staging import unused_path
+from .workspace import Workspace
+
+_UNFINISHED = f"{trees.OWN_PREFIX}unfinished-"
+
+
+class NewEntry:
+    """A file or a tree in a directory of this host. Raises Refused if that directory is part of live data."""
+
+    def __init__(self, directory: str, name: str, live_paths: t.Iterable[str]) -> None:
+        self._directory, self._name = Path(os.path.realpath(directory)), name
+        self._attempted = f"restore files into {directory}"
+        upwards = (self._directory, *self._directory.parents)
+        self.disk = next(path for path in upwards if path.exists())
+        if not self.disk.is_dir():
+            raise Refused(self._attempted, f"{self.disk} is not a directory", "Choose another directory")
+        live = [Path(os.path.realpath(path)) for path in live_paths]
+        live += [path for path in upwards if path.name == "volumes" and (path / "metadata.db").exists()]  # an engine's
+        for path in live:
+            if is_within(self._directory, path):
+                raise Refused(self._attempted, f"it is inside the live data in {path}", "Choose another directory")
+
+    def next_path(self) -> Path:
+        return unused_path(str(self._directory / self._name))
+
+    @contextlib.contextmanager
+    def workspace(self) -> t.Iterator[Path]:
+        """It also removes the workspaces that killed runs of this user have left."""
+        self._directory.mkdir(mode=0o700, parents=True, exist_ok=True)
+        with self._locked():
+            for leftover in self._directory.glob(f"{_UNFINISHED}*"):
+                if leftover.lstat().st_uid == os.geteuid():
+                    _remove(leftover)
+            path = Path(tempfile.mkdtemp(prefix=_UNFINISHED, dir=self._directory))
+            try:
+                yield path
+            finally:
+                _remove(path)
+
+    @contextlib.contextmanager
+    def _locked(self) -> t.Iterator[None]:
+        descriptor = os.open(self._directory, os.O_RDONLY | os.O_DIRECTORY)
+        try:
+            try:
+                fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            except BlockingIOError:
+                cause = "another restore is writing to that directory"
+                raise Refused(self._attempted, cause, "Wait for it, or choose another directory") from None
+            yield
+        finally:
+            os.close(descriptor)
+
+    def publish(self, content: Path) -> Path:
+        path = self.next_path()
+        content.rename(path)
+        sync_directory(path.parent)
+        return path
+
+
+class NewVolume:
+    """A local volume whose label keeps it out of backups. It has neither the options nor the labels of the original."""
+
+    def __init__(self, volumes: Volumes, name: str, file_name: str) -> None:
+        """`file_name` is for content that is a single file."""
+        self._volumes, self._name, self._file_name = volumes, name, file_name
+        self.disk = volumes.root / "volumes"
+
+    def next_path(self) -> Path:
+        return self._volumes.directory(unused_path(str(self.disk / self._name)).name)
+
+    def workspace(self) -> t.ContextManager[Path]:
+        """The caller holds the data lock. It is always the same volume, so it replaces that of a killed run."""
+        return Workspace.in_data_root(self._volumes, "extract", "files").temporary()
+
+    def publish(self, content: Path) -> Path:
+        name = self.next_path().parent.name
+        with uninterrupted():
+            path = self._volumes.create(name, labels={OWN_VOLUME: "restored"})
+            target = path if content.is_dir() else path / self._file_name
+            try:
+                content.rename(target)  # onto a directory only if that is empty
+            except OSError:
+                if not os.listdir(path):
+                    self._volumes.remove(name)
+                raise
+            sync_directory(target.parent)
+        return path
+
+
+def _remove(workspace: Path) -> None:
+    """Without root, a restored directory that is read-only cannot be emptied as it is."""
+    if os.geteuid() and trees.is_directory(workspace):
+        for parent, names, dummy in os.walk(workspace):
+            for directory in filter(trees.is_directory, (Path(parent, name) for name in names)):
+                directory.chmod(0o700)
+    trees.remove_tree(workspace)

@@ -1,0 +1,65 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Lists of archives and recovery points as text."""
+
+from __future__ import annotations
+
+import collections
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged, counted
+from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_info import StoredArchive
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import size_text
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.overview import LastVerification, PointOverview
+
+Backup = t.TypeVar("Backup", StoredArchive, PointOverview)
+_MOST_CONTENT = 8
+
+
+def point_lines(place: str, points: t.Sequence[PointOverview]) -> list[str]:
+    """The content is named only where it differs from that of the point above."""
+    lines = []
+    for heading, own in _by_swarm(place, points, "recovery point"):
+        lines.append(heading)
+        above = None
+        for point in own:
+            lines.append(f"  {point.id}  {_columns(point)}  {_verification(point.verification)}")
+            if point.problem:
+                lines.append(f"    {point.problem}")
+            if point.content != above:
+                lines.append(f"    Content: {abridged(point.content, _MOST_CONTENT) or 'unknown'}")
+            above = point.content
+    return lines or [f"No recovery points in {place}"]
+
+
+def archive_lines(place: str, archives: t.Sequence[StoredArchive]) -> list[str]:
+    lines = []
+    for heading, own in _by_swarm(place, archives, "archive"):
+        lines.append(heading)
+        lines += [
+            f"  {each.name}  {_columns(each)}  {each.problem or ', '.join(each.content)}".rstrip() for each in own
+        ]
+    return lines or [f"No archives in {place}"]
+
+
+def _by_swarm(place: str, backups: t.Sequence[Backup], noun: str) -> t.Iterator[tuple[str, list[Backup]]]:
+    by_swarm = collections.defaultdict(list)
+    for each in backups:
+        by_swarm[each.cluster_id].append(each)
+    for cluster_id, own in by_swarm.items():
+        yield f"Swarm {cluster_id} has {counted(len(own), noun)} in {place}, newest first:", own
+
+
+def _columns(backup: StoredArchive | PointOverview) -> str:
+    size = "?" if backup.size is None else size_text(backup.size)
+    state = backup.state.upper() if backup.state in ("incomplete", "damaged") else backup.state
+    return f"{backup.created}  {size:>8}  {state:<10}"
+
+
+def _verification(last: LastVerification | None) -> str:
+    if last is None:
+        return "no verification recorded"
+    if last.failed:
+        return f"verification FAILED at {last.time}: {abridged(last.failed)}"
+    return f"{counted(last.copies, 'volume')} verified at {last.time}"

@@ -1,0 +1,19 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Written from roles/restore_files/meta/argument_specs.yml by make generate."""
+
+from __future__ import annotations
+
+import dataclasses
+
+
+@dataclasses.dataclass(frozen=True)
+class RestoreFilesOptions:
+    source: str = ""
+    paths: list[str] = dataclasses.field(default_factory=list)
+    directory: str = ""
+    as_volume: bool = False
+    host: str = ""
+    raw_dump: bool = False
+    max_entries: int = 1000

@@ -1,0 +1,154 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""List the archives and the recovery points of every place that can be read."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_info import StoredArchives
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import Destination, copy_plan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.overview import Overviews, RepositoryOverview
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.backup_lists import archive_lines, point_lines
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.list_backups import ListBackupsOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Scope
+
+PLANNER = Planner()
+T = t.TypeVar("T")
+
+
+@dataclasses.dataclass(frozen=True)
+class CopyQuery:
+    """One host that is asked for one entry of swarm_copies."""
+
+    entry: Destination
+    host: str
+    label: str
+
+
+@dataclasses.dataclass(kw_only=True)
+class ListingPlan(Plan):
+    queries: dict[str, list[CopyQuery]]  #: by the host whose variables have the entry
+    readers: list[str]  #: one host for each set of repositories
+
+
+@dataclasses.dataclass(kw_only=True)
+class Destinations(Plan):
+    """swarm_copies, as one host has it."""
+
+    entries: list[Destination]
+    problem: str = ""  #: why swarm_copies cannot be used
+
+
+@dataclasses.dataclass(frozen=True)
+class UnreadPlace:
+    place: str
+    problem: str
+
+
+@dataclasses.dataclass(kw_only=True)
+class BackupList(Plan):
+    """The variable `list_backups_result`."""
+
+    archives: list[Json] = dataclasses.field(default_factory=list)
+    points: list[Json] = dataclasses.field(default_factory=list)
+    unread: list[UnreadPlace] = dataclasses.field(default_factory=list)
+
+    def add_archives(self, place: str, outcome: Outcome[StoredArchives], cluster_id: str) -> None:
+        if outcome.value is None:
+            self.unread.append(UnreadPlace(place, f"{outcome.cause or 'the host did not answer'}."))
+            return
+        archives = [each for each in outcome.value.archives if cluster_id in ("", each.cluster_id)]
+        self.archives += [{"place": place, **encode(each)} for each in archives]
+        self.lines += archive_lines(place, archives)
+        if outcome.value.problem:
+            self.unread.append(UnreadPlace(place, outcome.value.problem))
+
+    def add_points(self, repository: RepositoryOverview) -> None:
+        self.points += [{"place": repository.name, **encode(each)} for each in repository.points]
+        self.unread += [UnreadPlace(repository.name, problem) for problem in repository.problems]
+        if repository.points or not repository.problems:
+            self.lines += point_lines(repository.name, repository.points)
+
+
+@PLANNER.phase(scope=Scope.HOST, settings=["copy"])
+def destinations(play: Play) -> Destinations:
+    try:
+        return Destinations(entries=copy_plan(play))
+    except Refused as error:
+        return Destinations(entries=[], problem=str(error))
+
+
+@PLANNER.phase(required=["__list_backups_local", "__list_backups_destinations", "__list_backups_repositories"])
+def plan(play: Play) -> ListingPlan:
+    inspect = play.options_for(ListBackupsOptions).inspect
+    if inspect < 0:
+        raise Refused("use list_backups_inspect", f"it is {inspect}", "Set it to 0 or more")
+    readers: dict[tuple[str, ...], str] = {}
+    for host, configured in _values(play, "repositories", Overviews).items():
+        readers.setdefault(tuple(each.name for each in configured.repositories), host)
+    return ListingPlan(queries=_queries(play), readers=list(readers.values()))
+
+
+def _values(play: Play, name: str, kind: type[T]) -> dict[str, T]:
+    """The results of the hosts on which a task has succeeded."""
+    return {host: outcome.value for host, outcome in play.outcomes(name, kind).items() if outcome.value}
+
+
+def _queries(play: Play) -> dict[str, list[CopyQuery]]:
+    """An entry without a host may mean another repository on each manager. Without a manager, the controller tries."""
+    answering, configured = _values(play, "local", StoredArchives), _values(play, "destinations", Destinations)
+    queries: dict[str, list[CopyQuery]] = {host: [] for host in play.hosts}
+    taken = set()
+    for host in sorted(configured, key=lambda each: each not in answering):
+        for entry in configured[host].entries:
+            if not entry.host and host in answering:
+                queries[host].append(CopyQuery(entry, host, f"{entry.target} on {host}"))
+            elif entry.target not in taken:
+                label = entry.target if entry.host else f"{entry.target} on the controller"
+                queries[host].append(CopyQuery(entry, entry.host or "localhost", label))
+            taken.add(entry.target)
+    return queries
+
+
+@PLANNER.phase(
+    required=["__list_backups_local", "__list_backups_destinations", "__list_backups_copied", "__list_backups_points"]
+)
+def report(play: Play) -> BackupList:
+    """After a disaster some places are always gone, so they fail the run only if no backup is left, or on request."""
+    found, cluster_id = BackupList(), play.shared.swarm_archive_cluster_id or ""
+    for host, outcome in play.outcomes("local", StoredArchives).items():
+        found.add_archives(f"the backup directory of {host}", outcome, cluster_id)
+    _add_copies(found, play, cluster_id)
+    repositories = [each for read in _values(play, "points", Overviews).values() for each in read.repositories]
+    for number, repository in enumerate(repositories):
+        if repository not in repositories[:number]:  # swarms may share some
+            found.add_points(repository)
+    unread = [f"NOT READ: {each.place}: {each.problem}" for each in found.unread]
+    found.lines += unread
+    if play.options_for(ListBackupsOptions).require_all or not (found.archives or found.points):
+        found.failures = unread
+    found.stats = {"archives": found.archives, "points": found.points, "unread": found.unread}
+    return found
+
+
+def _add_copies(found: BackupList, play: Play, cluster_id: str) -> None:
+    problems = {each.problem for each in _values(play, "destinations", Destinations).values() if each.problem}
+    found.unread += [UnreadPlace("swarm_copies", problem) for problem in sorted(problems)]
+    seen = []
+    for outcome in (item for loop in play.outcomes("copied", StoredArchives).values() for item in loop.items):
+        query = outcome.loop_item(CopyQuery)
+        answer = (query.entry.target, outcome.value, outcome.cause)
+        if answer in seen:  # the managers share this repository
+            continue
+        seen.append(answer)
+        if outcome.value and not outcome.value.exists:
+            found.unread.append(UnreadPlace(query.label, "the directory does not exist."))
+        else:
+            found.add_archives(query.label, outcome, cluster_id)

@@ -1,0 +1,179 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""List the files of a copy, or restore them into a directory or a new volume."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.excludes import Excludes
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.volume_paths import relative_paths
+from ansible_collections.quorate.swarm.plugins.module_utils.results.data_files import Extracted, StoredFile, StoredFiles
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.copy_choice import CopyChoice
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.extracting import ExtractStep, extract_step
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Point, size_text
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.path_index import PathIndex
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import point_lines
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import Selector
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.restore_files import RestoreFilesOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
+
+PLANNER = Planner(settings=["data"])
+_ATTEMPTED = "restore files"
+_TO_RESTORE = "add -e restore_files_directory=DIRECTORY or -e restore_files_as_volume=true"
+
+
+@dataclasses.dataclass(kw_only=True)
+class FilesPlan(Plan):
+    action: t.Literal["none", "list", "extract"] = "none"
+    chosen: Copy | None = None
+    paths: list[str] = dataclasses.field(default_factory=list)
+    extract: ExtractStep | None = None
+
+
+@dataclasses.dataclass(kw_only=True)
+class FilesReport(Plan):
+    """The variable `restore_files_result`."""
+
+    recovery_point: str
+    sources: list[str]  #: the volumes and paths of the point
+    host: str = ""
+    path: str = ""
+    volume: str = ""
+    size: int = 0
+    files: list[StoredFile] = dataclasses.field(default_factory=list)
+    total: int = 0
+
+
+@dataclasses.dataclass(frozen=True)
+class _Details:
+    missing: list[str] = dataclasses.field(default_factory=list)
+
+
+@dataclasses.dataclass(frozen=True)
+class _Failure:
+    error_details: _Details = dataclasses.field(default_factory=_Details)
+
+
+@PLANNER.phase(required=["__restore_files_point"])
+def plan(play: Play) -> FilesPlan:
+    """Without a source it lists the copies of the point, and without a destination the files of the copy."""
+    options, chosen = play.options_for(RestoreFilesOptions), play.required("point", ChosenPoint)
+    point, selector = chosen.point, _checked_source(options)
+    if selector is None:
+        copies = [f"  {_described(point, copy)}" for copy in point.copies]
+        hint = "To list the files of one, add -e restore_files_source=NAME"
+        return FilesPlan(lines=[*point_lines(chosen, point.copies), "It has:", *(copies or ["  no data"]), hint])
+    choice = CopyChoice(point, play.shared.swarm_data_from)
+    copy, paths = choice.single(selector, _ATTEMPTED), relative_paths(options.paths)
+    lines = [*point_lines(chosen, [copy]), *choice.lines, f"Source: {_described(point, copy)}", *_caveats(point, copy)]
+    if options.directory or options.as_volume:
+        return FilesPlan(
+            lines=lines, action="extract", chosen=copy, paths=paths, extract=extract_step(play, point, copy)
+        )
+    if copy.method == "dump":
+        remedy = f"To build its files, {_TO_RESTORE}"
+        raise Refused(f"list the files of {point.describe(copy)}", "it is a dump, which has no list of files", remedy)
+    return FilesPlan(lines=lines, action="list", chosen=copy, paths=paths)
+
+
+def _checked_source(options: RestoreFilesOptions) -> Selector | None:
+    """Raises Refused for options that contradict each other."""
+    selectors = Selector.parse([options.source], "restore_files_source")
+    has_destination = options.directory or options.as_volume
+    if options.directory and options.as_volume:
+        raise Refused(_ATTEMPTED, "restore_files_directory and restore_files_as_volume are both set", "Set only one")
+    if options.raw_dump and (options.paths or not options.directory):
+        remedy = "Set restore_files_directory, and omit restore_files_paths"
+        raise Refused(_ATTEMPTED, "restore_files_raw_dump writes one file into a directory", remedy)
+    if len(selectors) > 1 or (not selectors and (has_destination or options.paths)):
+        remedy = "Run the playbook without its variables to list them"
+        raise Refused(_ATTEMPTED, "restore_files_source must name one volume or bind mount", remedy)
+    if options.max_entries < 1:
+        raise Refused(_ATTEMPTED, f"restore_files_max_entries is {options.max_entries}", "Set it to 1 or more")
+    return selectors[0] if selectors else None
+
+
+def _described(point: Point, copy: Copy) -> str:
+    return f"{point.describe(copy)} ({size_text(copy.size)}, method {copy.method}, {copy.created})"
+
+
+def _caveats(point: Point, copy: Copy) -> t.Iterator[str]:
+    if copy.method == "live":
+        yield "WARNING: it was copied while in use, and may be inconsistent"
+    if copy.excludes:
+        yield f"Its backup excluded: {', '.join(copy.excludes)}"
+    for inner in PathIndex((each.path, each) for each in point.copies if each.node_id == copy.node_id).below(copy.path):
+        yield f"WARNING: {inner.data} is inside it, and has a copy of its own. Take those files from that copy"
+
+
+@PLANNER.phase(required=["__restore_files_point", "__restore_files_listed", "__restore_files_extracted"])
+def report(play: Play) -> FilesReport:
+    planned, point = plan(play), play.required("point", ChosenPoint).point
+    copy, step = planned.chosen, planned.extract
+    sources = sorted({each.source for each in point.copies})
+    result = FilesReport(recovery_point=(copy and copy.point) or point.id, sources=sources)
+    if copy and step:
+        extracted = play.outcome("extracted", Extracted)
+        if extracted.value is None:
+            result.failures = _failures(extracted, copy, step.host)
+        else:
+            _add_extracted(result, extracted.value, step, is_done=not play.check)
+    elif copy:
+        listed = play.outcome("listed", StoredFiles)
+        if listed.value is None:
+            result.failures = _failures(listed, copy, "The controller")
+        else:
+            _add_listed(result, listed.value)
+    result.stats = result.result_fields()
+    return result
+
+
+def _failures(outcome: Outcome[object], copy: Copy, host: str) -> list[str]:
+    failures = [f"{host}: {outcome.cause or 'the host did not answer'}."]
+    if outcome.unreachable:
+        failures.append("To restore elsewhere, add -e restore_files_host=HOST, or localhost for the controller.")
+    for path in outcome.read_as(_Failure).error_details.missing:
+        patterns = [each for each in copy.excludes if path in Excludes([each])]
+        if patterns:
+            failures.append(f"{path} was excluded from the backup by the pattern {patterns[0]}.")
+    return failures
+
+
+def _add_extracted(result: FilesReport, extracted: Extracted, step: ExtractStep, *, is_done: bool) -> None:
+    result.host, result.path, result.volume, result.size = (
+        step.host,
+        extracted.destination,
+        extracted.volume,
+        extracted.size,
+    )
+    place = f"the new volume {extracted.volume}" if extracted.volume else extracted.destination
+    host = "the controller" if step.is_controller else step.host
+    result.lines.append(f"{'Restored' if is_done else 'Will restore'} {size_text(extracted.size)} to {place} on {host}")
+    if extracted.volume and is_done:
+        result.lines.append(
+            f"Its files are in {extracted.destination}. Backups ignore this volume, so remove it when you are done"
+        )
+    if not extracted.has_owners:
+        result.lines.append(
+            "WARNING: without root, the files do not get their former owners. To keep them, restore on a node"
+        )
+
+
+def _add_listed(result: FilesReport, listed: StoredFiles) -> None:
+    result.files, result.total, result.size = listed.files, listed.total, listed.size
+    for file in listed.files:
+        size = size_text(file.size) if file.type == "file" else file.type
+        result.lines.append(f"{file.mode} {file.owner:<11} {size:>8}  {file.modified}  {file.path}")
+    if listed.total > len(listed.files):
+        result.lines.append(
+            f"These are {len(listed.files)} of {listed.total} entries. Name a directory in restore_files_paths, or raise "
+            "restore_files_max_entries"
+        )
+    result.lines.append(f"{size_text(listed.size)} in total. To restore these files, {_TO_RESTORE}")

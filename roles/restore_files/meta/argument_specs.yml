@@ -1,0 +1,47 @@
+---
+argument_specs:
+  main:
+    short_description: List or restore files of a recovery point, without replacing anything
+    version_added: 1.1.0
+    description:
+      - Restores files or a whole volume of C(swarm_recovery_point), by default the latest complete one, into a
+        directory or a new volume. It stops no service and overwrites nothing, so it needs no confirmation.
+      - Without a destination it lists the files, which needs no node.
+    options:
+      restore_files_source:
+        description:
+          - The name of a volume, the path of a bind mount, or C(service/NAME) if that has only one. Without it, the
+            role lists those of the recovery point. C(swarm_data_from) chooses among the copies of several nodes.
+        type: str
+        default: ""
+      restore_files_paths:
+        description:
+          - Files and directories, relative to the root of the source; by default all. They are no patterns. Separate
+            several with commas, or give a list.
+        type: list
+        elements: str
+        default: []
+      restore_files_directory:
+        description:
+          - Restore into a new entry C(NAME.restored-POINT) of this directory. A missing directory is created with mode
+            0700.
+        type: str
+        default: ""
+      restore_files_as_volume:
+        description: Restore into a new volume C(NAME.restored-POINT) instead. Backups ignore that volume.
+        type: bool
+        default: false
+      restore_files_host:
+        description:
+          - The inventory host that gets the files, or V(localhost) for the controller. By default the node that had
+            them.
+        type: str
+        default: ""
+      restore_files_raw_dump:
+        description: Write a dump as one file, instead of building its files with the restore command.
+        type: bool
+        default: false
+      restore_files_max_entries:
+        description: The highest number of files to list.
+        type: int
+        default: 1000

@@ -1,7 +1,9 @@
 ---
 minor_changes:
-  - backup_data - copy recovery points to ``swarm_data_copies``. Other playbooks read a copy with ``swarm_data_use_copy``.
-  - backup_data - a repository accepts ``node_repository``, ``node_environment``, ``limit_upload`` and ``limit_download``.
+  - backup_data - copy recovery points to ``swarm_data_copies``. Other playbooks read a copy with
+    ``swarm_data_use_copy``.
+  - backup_data - a repository accepts ``node_repository``, ``node_environment``, ``limit_upload`` and
+    ``limit_download``.
   - backup, backup_data - store a recovery sheet beside each copy, and name the secrets that a restore needs.
   - verify_backup - read a rotating part of the whole repository with ``verify_backup_read_parts``.
   - Add the retention rule ``keep_yearly`` and the metric ``quorate_swarm_data_backup_copied``.

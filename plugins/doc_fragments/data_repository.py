@@ -86,6 +86,13 @@ options:
             type: str
             default: ""
             version_added: 1.1.0
+          network:
+            description:
+              - The data is network storage. The module mounts such a volume for itself, and refuses a path that is not on a network file system.
+              - The caller must stop its users on other nodes before it is replaced.
+            type: bool
+            default: false
+            version_added: 1.1.0
           chosen:
             description: Record with the lineage that this copy is the current one, in place of any on another node.
             type: bool

@@ -60,6 +60,13 @@ options:
             type: bool
             default: false
             version_added: 1.1.0
+          network:
+            description:
+              - The data is network storage. The module mounts such a volume for itself, and refuses a path that is not on a network file system.
+              - Writers on other hosts are not paused.
+            type: bool
+            default: false
+            version_added: 1.1.0
           excludes:
             description:
               - Patterns of the paths to leave out, with the wildcards C(*), C(?), C([a-z]) and C(**). A dump cannot have any.
@@ -179,6 +186,7 @@ DATA: dict[str, t.Any] = {
     **DATA_OPTIONS,
     "lineage": {"type": "str", "default": ""},
     "chosen": {"type": "bool", "default": False},
+    "network": {"type": "bool", "default": False},
     "excludes": {"type": "list", "elements": "str", "default": []},
 }
 GROUP: dict[str, t.Any] = {

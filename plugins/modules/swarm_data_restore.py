@@ -38,11 +38,12 @@ options:
       - V(listed) only returns RV(staged). It searches all volumes, the paths that have been backed up, and O(data).
       - V(reverted) takes back the moves of an unfinished restore for O(data). Its previous data is then in place again.
       - V(discarded) removes the downloads and records that V(listed) finds. Reverted data that was written to is set aside.
+      - V(released) only waits until no container uses O(data). Check mode does not wait, and ignores the containers of O(services).
     type: str
-    choices: [restored, downloaded, reserved, moved, cleaned, listed, reverted, discarded]
+    choices: [restored, downloaded, reserved, moved, cleaned, listed, reverted, discarded, released]
     default: restored
   data:
-    description: Volumes and bind mounts, for the states that cancel a restore and need no O(snapshots).
+    description: Volumes and bind mounts, for the states that need no O(snapshots).
     type: list
     elements: dict
     default: []
@@ -152,6 +153,7 @@ staged:
     kind: {description: V(volume) or V(bind mount)., type: str}
     source: {description: Its name or path., type: str}
     path: {description: The real path of its content., type: str}
+    network: {description: Whether it is network storage., type: bool}
     progress: {description: "V(downloaded), V(moving), V(moved), or V(unused) if there is nothing whole to move.", type: str}
     set_aside: {description: The volume or path for the previous content. Empty before the move and without such content., type: str}
 steps: {description: The C(step) and the C(seconds) of each phase., returned: success, type: list, elements: dict}
@@ -170,7 +172,17 @@ from ..module_utils.operations.data.restore import restore_data
 ARGUMENTS: dict[str, t.Any] = {
     "state": {
         "type": "str",
-        "choices": ["restored", "downloaded", "reserved", "moved", "cleaned", "listed", "reverted", "discarded"],
+        "choices": [
+            "restored",
+            "downloaded",
+            "reserved",
+            "moved",
+            "cleaned",
+            "listed",
+            "reverted",
+            "discarded",
+            "released",
+        ],
         "default": "restored",
     },
     "data": {

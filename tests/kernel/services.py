@@ -25,6 +25,7 @@ def create(
     mounts: Sequence[Json] = (),
     network: str = "",
     ports: Sequence[int] = (),
+    labels: Json | None = None,
 ) -> None:
     """Create a service that runs a shell script on a node with this role. It does not wait for the task."""
     container = {"Image": "busybox:latest", "Args": ["sh", "-c", script], "Mounts": mounts, "StopGracePeriod": 10**9}
@@ -34,7 +35,16 @@ def create(
         "Networks": [{"Target": network}] if network else [],
     }
     published = [{"PublishedPort": port, "TargetPort": port} for port in ports]
-    ask(manager, "POST", "/services/create", {"Name": name, "TaskTemplate": task, "EndpointSpec": {"Ports": published}})
+    spec = {"Name": name, "Labels": labels, "TaskTemplate": task, "EndpointSpec": {"Ports": published}}
+    ask(manager, "POST", "/services/create", spec)
+
+
+def export(server: Host, subnet: str) -> None:
+    """Serve /srv/export as the root of NFS 4."""
+    server.run(
+        f"mkdir -p /srv/export; echo '/srv/export {subnet}(rw,fsid=0,no_root_squash,no_subtree_check)' > /etc/exports"
+    )
+    server.run("printf '[nfsd]\\ngrace-time=10\\nlease-time=10\\n' > /etc/nfs.conf; systemctl start nfs-server")
 
 
 def move(manager: Host, name: str, *, role: str) -> None:

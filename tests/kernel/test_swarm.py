@@ -196,10 +196,7 @@ def nfs_services(swarm: Swarm) -> Iterator[list[str]]:
     One has the NFS options in its spec. The volume of the other was created on each node, so its spec looks local.
     """
     server = swarm.manager
-    server.run(
-        f"mkdir -p /srv/export; echo '/srv/export {swarm.lab.subnet}(rw,fsid=0,no_root_squash,no_subtree_check)' > /etc/exports"
-    )
-    server.run("printf '[nfsd]\\ngrace-time=10\\nlease-time=10\\n' > /etc/nfs.conf; systemctl start nfs-server")
+    services.export(server, str(swarm.lab.subnet))
     options = {"type": "nfs4", "o": f"addr={server.address}", "device": ":/"}
     for host in swarm.guests:
         ask(host, "POST", "/volumes/create", {"Name": "prepared", "DriverOpts": options})

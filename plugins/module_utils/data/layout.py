@@ -22,6 +22,7 @@ from ..errors import CopyFailed
 from ..host import mounts as mount_table
 from . import trees
 from .locations import Location, Volumes
+from .network import SERVER_ENTRIES
 from .staging import Staging
 
 
@@ -116,7 +117,10 @@ class Layout:
         return [each.download for each in self.destinations if path in _approach(each.location)]
 
     def _staging(self, download: Download, location: Location) -> Staging:
-        return Staging(self._volumes, location, download.snapshot["snapshot"], self._holes.get(location.path, ()))
+        holes = set(self._holes.get(location.path, ()))
+        if location.is_network:
+            holes.update(filter(os.path.isdir, (location.path / name for name in SERVER_ENTRIES)))
+        return Staging(self._volumes, location, download.snapshot["snapshot"], holes)
 
     def _add_mount(self, path: Path) -> None:
         owner = self.owner(path)

@@ -16,6 +16,7 @@ from ..encoding import Json
 from ..engine.storage import LocalData, bound_path, is_system_path, paths_overlap
 from ..errors import Refused
 from ..workloads.workload import volumes_of
+from . import network
 
 if t.TYPE_CHECKING:  # planners import this file, and need not load the Docker SDK
     from ..engine.client import Engine
@@ -37,6 +38,7 @@ class Location:
     path: Path  #: of its content, without symbolic links
     options: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
     labels: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
+    is_network: bool = False  #: whether other nodes have the same content
 
     def __str__(self) -> str:
         return str(self.data)
@@ -44,7 +46,12 @@ class Location:
     @property
     def is_in_data_root(self) -> bool:
         """Whether the engine has the content, and not a path of the host."""
-        return self.data.kind == "volume" and not bound_path(self.options)
+        return self.data.kind == "volume" and not bound_path(self.options) and not self.is_network
+
+    @property
+    def is_private_mount(self) -> bool:
+        """Whether only this process sees its path, and the engine does not."""
+        return self.path.parent == network.MOUNT_POINTS
 
     def is_mounted_by(self, mount: Json) -> bool:
         """Whether a container's mount gives access to it. Tools that mount the whole host or all volumes do not count."""
@@ -91,11 +98,16 @@ class Volumes:
         return self._find(name) is not None
 
     def locate(self, given: Json) -> Location:
-        """Locate data that is given by DATA_OPTIONS. A missing volume will get the given `options` and `labels`."""
+        """Locate data that is given by DATA_OPTIONS. A missing volume will get the given `options` and `labels`.
+
+        With `network`, it must be network storage, which is mounted if necessary. Raises SwarmError.
+        """
         data = LocalData(given["kind"], given["source"])
         is_path = data.kind != "volume"
         if is_path != os.path.isabs(data.source) or (not is_path and ("/" in data.source or data.source[:1] in ".")):
             raise Refused(f"locate {data}", "its name is invalid", "Give the name of a volume, or an absolute path")
+        if given.get("network"):
+            return self._on_network(data)
         if is_path:
             return Location(data, Path(os.path.realpath(data.source)))
         volume = self._find(data.source) or {
@@ -109,6 +121,16 @@ class Volumes:
         if obstacle:
             raise Refused(f"use {data}", f"it is not a local volume ({obstacle})", "Use the tools of its storage")
         return Location(data, content_path(volume), volume.get("Options") or {}, volume.get("Labels") or {})
+
+    def _on_network(self, data: LocalData) -> Location:
+        volume = self._find(data.source) if data.kind == "volume" else None
+        if volume and network.is_mounted_by_engine(volume):  # its options may have a password
+            return Location(data, network.mounted(volume), labels=volume.get("Labels") or {}, is_network=True)
+        location = self.locate(dataclasses.asdict(data))
+        if not network.is_on_network(location.path):
+            cause = "it is not on a network file system of this node"
+            raise Refused(f"use {data}", cause, "Mount that file system or create the volume, and run again")
+        return dataclasses.replace(location, is_network=True)
 
     def locate_all(self) -> list[Location]:
         """The local volumes of the engine, but for those of this collection."""
@@ -134,6 +156,7 @@ class Volumes:
             for mount in _mounts_of(container, devices):
                 if mount.get("Type") == "volume" and mount.get("Name"):
                     found.append((Path(os.path.realpath(self.directory(mount["Name"]))), container))
+                    found.append((network.MOUNT_POINTS / mount["Name"], container))
                 elif mount.get("Type") == "bind" and not is_system_path(mount["Source"]):
                     found.append((Path(os.path.realpath(mount["Source"])), container))
         return found

@@ -17,7 +17,7 @@ from pathlib import Path
 
 from ..errors import Refused
 from ..host.disk import replace_file, sync_directory
-from . import trees
+from . import network_restores, trees
 from .lineage import lineage_file
 from .locations import OWN_VOLUME, Location, Volumes
 from .workspace import Workspace
@@ -97,6 +97,8 @@ class Staging:
     def begin(self) -> Path:
         """Return the empty workspace for a download."""
         self.discard()
+        if self.location.is_network:
+            network_restores.remember(self._volumes, self.location.data)
         return self.workspace.create()
 
     def mark_ready(self) -> None:
@@ -109,6 +111,8 @@ class Staging:
             (self.workspace.path / READY).unlink()
             sync_directory(self.workspace.path)
         self.workspace.remove()
+        if self.location.is_network:
+            network_restores.forget(self._volumes, self.location.data)
 
     def put_in_place(self) -> None:
         """No container may use the location. It is safe to call this again."""
@@ -130,6 +134,7 @@ class Staging:
 
     @property
     def _is_mount_point(self) -> bool:
+        """Whether the directory itself must stay. One on network storage is treated like a mount point."""
         return self.workspace.path.parent == self.location.path
 
     def _aside_name(self) -> str:

@@ -35,18 +35,28 @@ class Workspace:
     def for_backup(cls, volumes: Volumes, location: Location) -> Workspace:
         """Beside a path on another disk; else in the data root. A mount point cannot be copied into itself."""
         is_elsewhere = location.path.stat().st_dev != (volumes.root / "volumes").stat().st_dev
-        if is_elsewhere and not is_mount_point(location.path):
+        if is_elsewhere and not is_mount_point(location.path) and not location.is_network:
             return cls._hidden(volumes, location.path.parent, "backup", location)
         return cls.in_data_root(volumes, "backup", str(location))
 
     @classmethod
     def for_restore(cls, volumes: Volumes, location: Location) -> Workspace:
         """Where a rename reaches the data. The content of a volume may be on another disk, by a link or a mount."""
+        if location.is_network:
+            return cls._on_network(volumes, location)
         if location.path.is_dir() and is_mount_point(location.path):
             return cls._hidden(volumes, location.path, "restore", location)
         if location.is_in_data_root and can_rename(volumes.root / "volumes", location.path.parent):
             return cls.in_data_root(volumes, "restore", str(location))
         return cls._hidden(volumes, location.path.parent, "restore", location)
+
+    @classmethod
+    def _on_network(cls, volumes: Volumes, location: Location) -> Workspace:
+        """Inside a directory that existed before the restore: other clients would follow it if it were renamed."""
+        beside = cls._hidden(volumes, location.path.parent, "restore-network", location)
+        if beside.path.exists() or not location.path.is_dir():
+            return beside
+        return dataclasses.replace(beside, path=location.path / beside.path.name)
 
     @classmethod
     def _hidden(cls, volumes: Volumes, directory: Path, purpose: str, location: Location) -> Workspace:

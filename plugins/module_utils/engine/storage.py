@@ -99,6 +99,13 @@ def is_shared_volume(driver: str, options: Json, shared_paths: t.Iterable[str]) 
     )
 
 
+def remote_of_path(path: str, remotes: t.Mapping[str, str]) -> str:
+    """The remote (data/network.py) of a real path, given those of the mount points; empty for a local path."""
+    above = [point for point in remotes if point.startswith("/") and f"{path}/".startswith(f"{point}/")]
+    point = max(above, key=len, default="")
+    return remotes[point] + path[len(point) :] if point else ""
+
+
 def mounts_of(spec: Json) -> list[Json]:
     """The mounts of a service. A plugin service has none."""
     return list((spec.get("TaskTemplate", {}).get("ContainerSpec") or {}).get("Mounts") or ())

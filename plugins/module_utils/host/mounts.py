@@ -32,6 +32,7 @@ class _Mount:
     source: Extent
     point: Path
     file_system: str = ""  #: its type
+    origin: str = ""  #: what was mounted, such as a device or `server:/export`
 
 
 def is_within(path: Path, tree: Path) -> bool:
@@ -41,6 +42,11 @@ def is_within(path: Path, tree: Path) -> bool:
 def mount_points() -> dict[Path, str]:
     """The type of the file system at each mount point, including bind mounts."""
     return {mount.point: mount.file_system for mount in _read_table()}
+
+
+def mount_origins() -> dict[Path, tuple[str, str, Path]]:
+    """For each mount point: the type of its file system, what was mounted, and the directory of that which it shows."""
+    return {mount.point: (mount.file_system, mount.origin, mount.source.path) for mount in _read_table()}
 
 
 class Mounts:
@@ -77,8 +83,9 @@ def _read_table() -> list[_Mount]:
 def _parse(line: bytes) -> _Mount:
     fields = line.split(b" ")
     own, parent, device, root, point = map(_unescaped, fields[:5])
-    file_system = _unescaped(fields[fields.index(b"-", 6) + 1])  # a hyphen ends the optional fields
-    return _Mount(own, parent, Extent(device, Path(root)), Path(point), file_system)
+    described = fields.index(b"-", 6) + 1  # a hyphen ends the optional fields
+    file_system, origin = map(_unescaped, fields[described : described + 2])
+    return _Mount(own, parent, Extent(device, Path(root)), Path(point), file_system, origin)
 
 
 def _unescaped(field: bytes) -> str:

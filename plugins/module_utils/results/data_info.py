@@ -72,3 +72,5 @@ class DataInfo:
     writers: list[StandaloneWriter] = dataclasses.field(default_factory=list)
     lock: Holder | None = None  #: the run that has the data lock of the host
     storage: HostStorage | None = None
+    #: The remote (data/network.py) of each network volume by its name, and of each network file system by its mount point.
+    remotes: dict[str, str] = dataclasses.field(default_factory=dict)

@@ -33,6 +33,7 @@ class StagedData:
     path: str  #: of its content, without symbolic links
     progress: t.Literal["unused", "downloaded", "moving", "moved"]
     set_aside: str = ""  #: the volume or path for the previous data, once the move has begun; empty if there was none
+    network: bool = False  #: whether it is network storage
 
 
 @dataclasses.dataclass

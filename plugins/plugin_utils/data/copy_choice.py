@@ -61,6 +61,8 @@ class CopyChoice:
         wanted: set[str] = set()
         for selector in selectors:
             found = _current(selector, [copy for copy in point.copies if _selects(selector, point, copy)])
+            if any(copy.is_network and copy.source == selector.text for copy in found):  # those inside it come later
+                found = [copy for copy in found if copy.source == selector.text]
             if not found:
                 known = sorted({str(name) for copy in point.copies for name in _names_of(point, copy)})
                 paths = sorted({copy.source for copy in point.copies if copy.kind != "volume"})
@@ -69,7 +71,7 @@ class CopyChoice:
             left_out = [copy for copy in found if copy.node_id in omitted_nodes]
             remaining = self._without_stale([copy for copy in found if copy.node_id not in omitted_nodes])
             wanted.update(copy.snapshot for copy in (*left_out, *remaining))
-        paths_of = PathIndex((copy.path, copy) for copy in point.copies if not copy.is_retired)
+        paths_of = PathIndex((copy.path, copy) for copy in point.copies if not (copy.is_retired or copy.is_network))
         for copy in [each for each in point.copies if each.snapshot in wanted]:
             parts = (*paths_of.at(copy.path), *paths_of.below(copy.path))
             wanted.update(each.snapshot for each in parts if each.node_id == copy.node_id)
@@ -98,7 +100,7 @@ class CopyChoice:
         """A copy that no task used is restored only for lack of one that a task of its service did use."""
         served = {use.service for copy in copies for use in copy.uses if use.slots}
         for copy in copies:
-            if copy.uses and all(not use.slots and use.service in served for use in copy.uses):
+            if copy.uses and not copy.is_network and all(not use.slots and use.service in served for use in copy.uses):
                 self._note_stale(copy)
             else:
                 yield copy

@@ -162,4 +162,5 @@ def _is_implied(pattern: Pattern, others: t.Iterable[Pattern]) -> bool:
 
 def _directory_of(use: Use, part: DataItem, item: DataItem) -> str:
     """The directory of an item that a mount of one of its parts shows."""
-    return posixpath.join(part.path[len(item.path) :], use.subpath)
+    below = part.remote[len(item.remote) :] if item.remote else part.path[len(item.path) :]
+    return posixpath.join(below, use.subpath)

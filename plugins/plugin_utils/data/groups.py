@@ -17,6 +17,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage impor
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import Replica
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.commands import dumped_targets
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.exclusion import Exclusion
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.network_storage import NetworkStorage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.path_index import PathIndex
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import ServiceSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import DataItem, SwarmData
@@ -51,12 +52,16 @@ class NodeGroups:
         self._swarm, self._settings, self._node_id = swarm, settings, wanted[0].node.id
         self._paths = PathIndex((each.path, each) for each in items)
         self._wanted = {each.data for each in wanted}
+        self._network = {each.data: NetworkStorage(swarm, each.remote) for each in wanted if each.remote}
         self._dumped: set[LocalData] = set()
         self.notes: list[str] = []
         self.failures: list[str] = []
         self.groups = self._dumps(wanted)
         rest = [each for each in wanted if each.data not in self._dumped]
-        live = [each.data for each in rest if self._is_live(each)]
+        self.notes += filter(None, map(self._unpaused_note, rest))
+        # One server that does not answer must not fail other data.
+        self.groups += [Group("live", [each.data]) for each in rest if each.remote and self._is_live(each)]
+        live = [each.data for each in rest if not each.remote and self._is_live(each)]
         if live:
             self.groups.append(Group("live", live))
         self.groups += _pause_groups([each for each in rest if not self._is_live(each)])
@@ -69,6 +74,20 @@ class NodeGroups:
         return exclusion.patterns(item, self._parts(item), self._standalone_writers(item))
 
     def _is_live(self, item: DataItem) -> bool:
+        storage = self._network.get(item.data)
+        is_pause_useless = storage and (storage.unpaused_writers(item) or not storage.has_writers())
+        return bool(is_pause_useless) or self._is_live_by_choice(item)
+
+    def _unpaused_note(self, item: DataItem) -> str:
+        writers = self._network[item.data].unpaused_writers(item) if item.remote else []
+        if not writers or self._is_live_by_choice(item):
+            return ""
+        return (
+            f"{item} is copied LIVE, because a pause there would not stop {', '.join(writers)}. "
+            f"Run its writers on one node, or accept that with the label {BACKUP}.method=live"
+        )
+
+    def _is_live_by_choice(self, item: DataItem) -> bool:
         writers = [use for each in (item, *self._paths.at(item.path)) for use in each.writers]
         return bool(writers) and all(self._settings[use.service].method == "live" for use in writers)
 
@@ -109,9 +128,17 @@ class NodeGroups:
             return None
         for target in targets:
             if reason := self._why_not_covered(name, own[target]):
-                self.notes.append(f"{own[target]} is paused and copied instead of the dump of {name}, because {reason}")
+                outcome = "is paused and copied instead of the dump"
+                if self._is_live(own[target]):
+                    outcome = "is copied LIVE instead of the dump"
+                self.notes.append(f"{own[target]} {outcome} of {name}, because {reason}")
                 return None
         data = list(dict.fromkeys(own[target].data for target in targets))
+        if len(data) > 1 and not self._network.keys().isdisjoint(data):
+            self.notes.append(
+                f"The files of {name} are copied instead of a dump, which would tie network storage to other data"
+            )
+            return None
         return Group("dump", data, replica.task, settings.dump, targets)
 
     def _why_not_covered(self, name: str, item: DataItem) -> str:
@@ -128,10 +155,14 @@ class NodeGroups:
 
     def _parts(self, item: DataItem) -> list[DataItem]:
         """The items whose files a restore takes from the copy of this one."""
+        if item.remote:
+            return [each for each in self._network[item.data].items if f"{each.remote}/".startswith(f"{item.remote}/")]
         uncopied = [each for each in self._paths.below(item.path) if each.data not in self._wanted]
         return [item, *self._paths.at(item.path), *uncopied]
 
     def _standalone_writers(self, item: DataItem) -> set[str]:
+        if item.remote:
+            return {each.name for each in self._network[item.data].containers}
         volumes = {each.data.source for each in self._parts(item) if each.data.kind == "volume"}
         return {
             writer.container

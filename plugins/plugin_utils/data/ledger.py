@@ -27,6 +27,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import
     Use,
     lineage_id,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.network_storage import NETWORK_LINEAGE, network_lineage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.selection import Selection
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.services import Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import Selector
@@ -75,6 +76,8 @@ class Gap:
         name = f"service/{self.service.name}"
         if self.home:
             remedy = "Send it back with quorate.swarm.bring_nodes_back"
+        elif self.lineage.startswith(NETWORK_LINEAGE):
+            remedy = "Mount that network storage again"
         elif self.lineage:
             remedy = f"Restore it with quorate.swarm.restore_data -e restore_data={name}"
         else:
@@ -133,7 +136,10 @@ class Comparison:
                 unmarked[known.data].append(known)
         candidates = collections.defaultdict(list)
         for item in self._swarm.items:
-            lineage = item.lineage.id if item.lineage else self._by_name(item, unmarked[item.data])
+            if item.remote:
+                lineage = network_lineage(item.data, item.remote)
+            else:
+                lineage = item.lineage.id if item.lineage else self._by_name(item, unmarked[item.data])
             if lineage:
                 candidates[lineage].append(item)
         return {lineage: self._heir(lineage, own) for lineage, own in candidates.items()}
@@ -142,7 +148,12 @@ class Comparison:
         last_node = self._known[lineage].node_id if lineage in self._known else ""
         return max(
             items,
-            key=lambda each: (any(use.slots for use in each.uses), each.lineage is not None, each.node.id == last_node),
+            key=lambda each: (
+                bool(each.remote) and not self._selection.why_skipped(each),
+                any(use.slots for use in each.uses),
+                each.lineage is not None,
+                each.node.id == last_node,
+            ),
         )
 
     def _by_name(self, item: DataItem, namesakes: t.Iterable[KnownData]) -> str:
@@ -164,6 +175,9 @@ class Comparison:
         """The claims on data that is on no node. A slot that was scaled away has none."""
         if self._may_exist(known):
             return
+        is_network = known.lineage.startswith(NETWORK_LINEAGE)
+        if is_network and any(each.remote and each.data == known.data for each in self._swarm.items):
+            return  # the user has given it another server or export
         for claim in known.claims:
             service = self._swarm.services.get(claim.service)
             mounts = [each for each in service.mounts if each["Source"] == claim.template] if service else []
@@ -180,7 +194,8 @@ class Comparison:
     def _claimed_nodes(self) -> Claims:
         claims = {}
         for known in self._known.values():
-            if self._may_exist(known) and known.lineage not in self._replaced:
+            is_local = not known.lineage.startswith(NETWORK_LINEAGE)
+            if is_local and self._may_exist(known) and known.lineage not in self._replaced:
                 node_id, data = self._place_of(known)
                 claims.update({(claim.service, slot, data): node_id for claim in known.claims for slot in claim.slots})
         return claims

@@ -34,6 +34,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import excluded_nodes
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.spec_edits import with_constraints
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.network_restore import NetworkRestore
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import Target, name_on
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.services import Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.succession import Succession
@@ -60,6 +61,7 @@ class LiveRestore:
 
     Attributes:
         targets: Where each copy goes.
+        network: The network storage among the targets.
         services: What is stopped and started.
         lines: Which tasks are affected, and how.
     """
@@ -73,10 +75,13 @@ class LiveRestore:
         self.targets: list[Target] = []
         self._restored: set[tuple[str, LocalData]] = set()  #: host and data of the targets
         self._targets_near: dict[str, list[Target]] = collections.defaultdict(list)  #: those a service may mount
+        self.network = NetworkRestore(swarm)
+        self.targets += [self._network_target(copy) for copy in copies if copy.is_network]
+        local = (copy for copy in copies if not copy.is_network)
         # A copy whose own node still uses such a volume has the first claim on that node.
-        for copy in sorted(copies, key=lambda copy: not self._is_used_on(copy, self._successor(copy))):
+        for copy in sorted(local, key=lambda copy: not self._is_used_on(copy, self._successor(copy))):
             self._add_target(copy, self._node_for(copy))
-        self.lines: list[str] = []
+        self.lines = self.network.lines
         steps = (self._step(service) for service in swarm.services.values() if not is_job(service.spec))
         self.services = [step for step in steps if step]
 
@@ -84,11 +89,17 @@ class LiveRestore:
 
     def _add_target(self, copy: Copy, node: Node) -> None:
         target = Target(copy, self._swarm.hosts[node.id], self._data_on(copy, node).source)
+        self.network.require_same_kind(target)
         self.targets.append(target)
         self._restored.add((target.host, target.data))
         near = (service.name for service in self._swarm.mounts.near(target.data, node))
         for name in {*near, *(use.service for use in copy.uses)}:
             self._targets_near[name].append(target)
+
+    def _network_target(self, copy: Copy) -> Target:
+        nodes = [self._node_for(copy)] if copy.node_id in self._succession.given else self._node_of.values()
+        homes = {node.id for node in nodes if self._is_used_on(copy, node)}
+        return self.network.add(copy, {node.id: self._data_on(copy, node) for node in nodes}, homes)
 
     def _current_homes(self, service: Service) -> list[tuple[int, str]]:
         """The slots of a service, each with the ID of the node where it belongs; empty if that is unknown."""
@@ -170,9 +181,12 @@ class LiveRestore:
         here = (target.data for target in self._targets_near[service.name] if target.host == host)
         return node is not None and any(self._mounts(service, slot, node, data) for data in here)
 
+    def _must_stop(self, service: Service, slot: int, node_id: str) -> bool:
+        return service.name in self.network.users or self._gets_data(service, slot, node_id)
+
     def _step(self, service: Service) -> ServiceStep | None:
         if service.is_global:
-            nodes = [key for dummy, key in self._homes[service.name] if self._gets_data(service, 0, key)]
+            nodes = [key for dummy, key in self._homes[service.name] if self._must_stop(service, 0, key)]
             nodes = sorted({*filter(self._usable, nodes), *excluded_nodes(service.spec)})
             if nodes:
                 self.lines.append(
@@ -181,7 +195,7 @@ class LiveRestore:
             return ServiceStep(service.facts.id, nodes) if nodes else None
         before = dict(self._homes[service.name])
         after = {**before, **self._moves(service, before)}
-        if not any(self._gets_data(service, slot, node_id) for slot, node_id in after.items()):
+        if not any(self._must_stop(service, slot, node_id) for slot, node_id in after.items()):
             return None
         spec, constraints = self._own_spec(service)
         self._require_same_numbers(service, after)
@@ -231,7 +245,8 @@ class LiveRestore:
     @functools.cached_property
     def _successors(self) -> NodeMap:
         hostnames = {node.id: node.hostname for node in self._point.nodes}
-        moved = {key: node for key in {each.copy.node_id for each in self.targets} if (node := self._moved_to(key))}
+        origins = {each.copy.node_id for each in self.targets if not each.remote}
+        moved = {key: node for key in origins if (node := self._moved_to(key))}
         renamed = {hostnames[key]: node.hostname for key, node in moved.items()}
         return NodeMap(hostnames, list(self._swarm.nodes.values()), renamed)
 
@@ -251,6 +266,10 @@ class LiveRestore:
         policy, task, node = self._swarm.workloads.policy, f"{service.name}.{slot}", self._usable(node_id)
         eligible = [key for key, place in self._places.items() if may_run(place, spec["TaskTemplate"])]
         allow = "or set swarm_allow_empty_volumes=true"
+        if node is None and service.name in self.network.users:
+            free = [key for key in eligible if not self._local_data(service, spec, slot, key)]
+            if free:
+                return free[slot % len(free)]
         if node is None:
             if not policy.allow_empty or not eligible:
                 cause = f"task {task} would have to start too, but neither has a ready node nor gets restored data"
@@ -263,7 +282,7 @@ class LiveRestore:
                 f"task {task} cannot start on {node.hostname} (availability {node.availability}; constraints: {rules})"
             )
             raise Refused(ATTEMPTED, cause, f"Activate or label that node, or name another one in {_MAP}")
-        own = local_data(spec, policy, values=service.values(node, slot))
+        own = self._local_data(service, spec, slot, node.id)
         host = self._swarm.hosts.get(node.id)
         left = [str(data) for data in own if node.id != former_id and (host, data) not in self._restored]
         if left and not policy.allow_empty:
@@ -271,6 +290,10 @@ class LiveRestore:
             raise Refused(ATTEMPTED, cause, f"Restore that data too, list it in swarm_disposable_volumes, {allow}")
         self.lines += [f"WARNING: {task} will start WITHOUT {data}" for data in left]
         return node.id
+
+    def _local_data(self, service: Service, spec: Json, slot: int, node_id: str) -> tuple[LocalData, ...]:
+        values, facts = service.values(self._swarm.nodes[node_id], slot), self._swarm.facts.get(node_id)
+        return local_data(spec, self._swarm.workloads.policy, values=values, shared=facts.remotes if facts else ())
 
     def _names(self, node_ids: t.Iterable[str]) -> str:
         return ", ".join(self._swarm.workloads.hostname(key) for key in node_ids)

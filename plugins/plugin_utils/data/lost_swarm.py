@@ -57,7 +57,8 @@ class DataPlan:
     ) -> DataPlan:
         """Plan the copies and images for whose services, by name, `is_wanted` is true. Raises Refused."""
         point = chosen.point
-        copies: list[Copy] = [each for each in point.copies if is_wanted({use.service for use in each.uses})]
+        wanted: list[Copy] = [each for each in point.copies if is_wanted({use.service for use in each.uses})]
+        copies = [each for each in wanted if not each.is_network]
         images: list[SavedImage] = [each for each in point.images if is_wanted(each.services)]
         choice, plan = CopyChoice(point, play.shared.swarm_data_from), cls()
         targets = choice.resolved(succession.targets(point, copies, node_ids), _ATTEMPTED)
@@ -71,6 +72,7 @@ class DataPlan:
             *(f"Not in the recovery point: {line}" for line in point.skipped),
             *succession.left_out(point, copies),
             *choice.lines,
+            *restoring.network_lines(point, wanted),
             *(f"WARNING: {image.limitation}" for image in images if image.limitation),
         ]
         return plan

@@ -135,6 +135,7 @@ class NewPoint:
                     lineage=lineage,
                     path=item.path,
                     is_proven=True,
+                    is_network=item.is_network,
                     excludes=self.selection.excludes[item.key],
                 )
 

@@ -29,6 +29,7 @@ class DataStep:
     lineage: str
     chosen: bool
     excludes: list[str]
+    network: bool
 
 
 @dataclasses.dataclass(frozen=True)
@@ -68,12 +69,14 @@ def _group_steps(point: NewPoint, node_id: str) -> t.Iterator[GroupStep]:
 
 def _data_step(point: NewPoint, node_id: str, data: LocalData) -> DataStep:
     key = node_id, data
+    is_network = bool(point.selection.swarm.remote_of(*key))
     return DataStep(
         kind=data.kind,
         source=data.source,
-        lineage=point.comparison.lineages[key],
+        lineage="" if is_network else point.comparison.lineages[key],
         chosen=key in point.comparison.chosen,
         excludes=point.selection.excludes[key],
+        network=is_network,
     )
 
 
@@ -93,6 +96,10 @@ def plan_lines(point: NewPoint) -> t.Iterator[str]:
 
 def copy_line(point: Point, copy: Copy) -> str:
     line = f"{point.describe(copy)}: {size_text(copy.size)}, {_METHODS[copy.method]}{excluding(copy.excludes)}"
+    if copy.is_network:
+        line += "; network storage, read once for all nodes"
+        if copy.method == "pause":
+            line += ". Only the writers on that node were paused"
     if point.is_stale(copy):
         line += "; STALE: it is not the current data of any task"
     return line

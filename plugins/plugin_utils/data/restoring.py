@@ -9,6 +9,7 @@ import collections
 import dataclasses
 import posixpath
 import re
+import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import (
@@ -44,6 +45,7 @@ class Target:
     host: str
     source: str  #: the name of the volume there, or its path
     is_current: bool = True  #: False if its tasks used another copy, which is restored too
+    remote: str = ""  #: of the network storage that it replaces
 
     @property
     def data(self) -> LocalData:
@@ -63,6 +65,7 @@ class VolumeStep:
     labels: dict[str, str]
     lineage: str = ""
     chosen: bool = False  #: whether it becomes the current copy of its tasks
+    network: bool = False
 
 
 @dataclasses.dataclass(frozen=True)
@@ -190,7 +193,8 @@ def snapshot_step(
             mode=each.copy.mode,
             options=each.copy.options,
             labels=each.copy.labels,
-            lineage=each.copy.lineage,
+            lineage="" if each.remote else each.copy.lineage,
+            network=bool(each.remote),
             chosen=each.is_current,
         )
         for each in targets
@@ -213,6 +217,19 @@ def image_of(point: Point, service: str, node_id: str) -> str:
     """The name by which a host finds the image of a service, once a saved one is loaded."""
     saved = saved_image(point, service, node_id)
     return next(iter(saved.tags), saved.id) if saved else point.services[service].image
+
+
+def network_lines(point: Point, copies: t.Iterable[Copy]) -> list[str]:
+    """Name the copies of network storage among these, which a restore leaves out."""
+    lines = []
+    for copy in (each for each in copies if each.is_network):
+        name = shlex.quote(f"volume/{copy.source}" if copy.kind == "volume" else copy.source)
+        lines.append(
+            f"WARNING: {copy.data} is network storage, and is NOT restored. To replace its content, run "
+            f"quorate.swarm.restore_data -e restore_data={name} -e restore_data_network=true "
+            f"-e swarm_recovery_point={copy.point or point.id}"
+        )
+    return lines
 
 
 def point_lines(chosen: ChosenPoint, copies: t.Sequence[Copy]) -> list[str]:

@@ -21,6 +21,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.exclusion import Exclusion
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.groups import Group, NodeGroups
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Use
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.network_storage import readers
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.services import Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import (
     Selector,
@@ -77,9 +78,31 @@ class Selection:
 
     def _matching_patterns(self, item: DataItem, use: Use) -> list[str]:
         """The words of a service's label that name a mount: by volume, as the stack file calls it, or by path."""
-        prefix = f"{self.swarm.services[use.service].facts.stack}_"
-        names = (item.data.source, item.data.source.removeprefix(prefix), use.template)
+        names = self._names_in_label(item, use)
         return [word for word in self.settings[use.service].patterns if any(is_named(each, [word]) for each in names)]
+
+    def _names_in_label(self, item: DataItem, use: Use) -> tuple[str, ...]:
+        prefix = f"{self.swarm.services[use.service].facts.stack}_"
+        return item.data.source, item.data.source.removeprefix(prefix), use.template
+
+    def _is_named_exactly(self, item: DataItem) -> bool:
+        """Network storage may be huge, so no wildcard and no directory above it selects it."""
+        by_label = any(
+            word.rstrip("/") in self._names_in_label(item, use)
+            for use in item.uses
+            for word in self.settings[use.service].patterns
+        )
+        return by_label or any(each.text.removeprefix("volume/") == item.data.source for each in self.selectors)
+
+    @functools.cached_property
+    def _readers(self) -> dict[LocalData, list[DataItem]]:
+        return readers(item for item in self.swarm.items if item.remote and self._is_named_exactly(item))
+
+    def _read_elsewhere(self, item: DataItem) -> list[DataItem]:
+        """The items of other nodes that are backed up in place of this one."""
+        chosen = self._readers.get(item.data, [])
+        may_be_shared = item.is_network or item.node.id not in self.swarm.facts
+        return chosen if may_be_shared and item not in chosen else []
 
     def _is_in_scope(self, item: DataItem) -> bool:
         """Whether it belongs to something that is selected as a whole."""
@@ -92,6 +115,15 @@ class Selection:
 
     def why_skipped(self, item: DataItem) -> str:
         """Why an item is not backed up; empty if it is."""
+        if others := self._read_elsewhere(item):
+            return f"network storage that is backed up from {', '.join(each.node.hostname for each in others)}"
+        return self._why_unselected(item)
+
+    def _why_unselected(self, item: DataItem) -> str:
+        if item.is_network and self._is_named_exactly(item):
+            return ""
+        if item.remote:
+            return f"{item.obstacle}. Give its exact name in swarm_data_select to back it up"
         if item.obstacle:
             return item.obstacle
         if self._is_named(item):
@@ -109,7 +141,7 @@ class Selection:
         node = self.swarm.any_node
         assumed = self.swarm.assumed_item(node, service.data_of(mount, node, 1), mount)
         is_system = mount["Type"] == "bind" and is_system_path(mount["Source"])
-        return not is_system and not self.why_skipped(dataclasses.replace(assumed, data=data or assumed.data))
+        return not is_system and not self._why_unselected(dataclasses.replace(assumed, data=data or assumed.data))
 
     @property
     def has_selected_mounts(self) -> bool:
@@ -124,6 +156,8 @@ class Selection:
         """What a user might expect in the backup, with the reason why it is not."""
         lines = []
         for item in self.swarm.items:
+            if any(item.remote in ("", each.remote) for each in self._read_elsewhere(item)):
+                continue
             reason = self.why_skipped(item)
             is_in_use = any(use.slots for use in item.uses) and not item.is_expendable
             if reason and (is_in_use or self._is_in_scope(item) or self._is_named(item)):

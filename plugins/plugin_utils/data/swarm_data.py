@@ -26,6 +26,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workl
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm, hosts_of
 
 ANONYMOUS = "anonymous volume"
+_NETWORK_VOLUME, _NETWORK_PATH = "network volume", "network file system"
 PRIVATE = "it has the swarm's state or archives, which the workers must not be able to read"
 
 
@@ -46,6 +47,10 @@ class DataItem:
     containers: list[str]  #: the running containers that mount a volume
     path: str = ""  #: of its content on the node, without symbolic links; empty if that is not known
     lineage: Lineage | None = None  #: its record on the node, once it has been backed up or restored
+    is_network: bool = False  #: whether it is network storage, which is backed up despite its obstacle if it is named
+    remote: str = (
+        ""  #: identifies that storage on all nodes (module_utils/data/network.py); empty if its node is silent
+    )
 
     def __str__(self) -> str:
         return f"{self.data} on {self.node.hostname}"
@@ -139,28 +144,52 @@ class SwarmData:
         for volume in facts.volumes:
             data = LocalData("volume", volume.name)
             item = self._item(node, data, volume.obstacle, volume.path)
-            yield dataclasses.replace(item, containers=volume.containers, lineage=lineages.get(data))
+            item = dataclasses.replace(item, containers=volume.containers, lineage=lineages.get(data))
+            yield self._with_remote(item)
         former = (data for data in lineages if self.mounts.naming(data, node))
-        for data in sorted({*self.mounted[node.id], *former}):
+        idle = (data for data in self._idle_paths if self.remote_of(node.id, data))
+        for data in sorted({*self.mounted[node.id], *former, *idle}):
             if data.kind != "volume" and not storage.is_system_path(data.source):
                 item = self._item(node, data, "", facts.links.get(data.source, data.source))
-                yield dataclasses.replace(item, lineage=lineages.get(data))
+                yield self._with_remote(dataclasses.replace(item, lineage=lineages.get(data)))
+
+    @functools.cached_property
+    def _idle_paths(self) -> list[LocalData]:
+        """The bind mounts of the services that have no task on any node."""
+        idle = (each for each in self.services.values() if not any(one.node_id for one in each.facts.replicas))
+        paths = {each.source_of(mount) for each in idle for mount in each.mounts if mount["Type"] == "bind"}
+        return [LocalData("bind mount", path) for path in paths if "{{" not in path]
+
+    def remote_of(self, node_id: str, data: LocalData) -> str:
+        """The network storage behind a name on a node that has answered; empty for local data."""
+        facts = self.facts[node_id]
+        if data.kind == "volume":
+            return facts.remotes.get(data.source, "")
+        return storage.remote_of_path(facts.links.get(data.source, data.source), facts.remotes)
+
+    def _with_remote(self, item: DataItem) -> DataItem:
+        remote = self.remote_of(item.node.id, item.data)
+        if not remote:
+            return item
+        obstacle = item.obstacle or _NETWORK_PATH
+        return dataclasses.replace(item, obstacle=obstacle, is_network=True, remote=remote, lineage=None)
 
     def assumed_item(self, node: Node, data: LocalData, mount: Json) -> DataItem:
         """What a node would hold, going by the spec of a mount alone."""
         if data.kind != "volume":
-            return self._item(node, data, "", data.source)
+            item = self._item(node, data, "", data.source)
+            return dataclasses.replace(item, is_network=item.obstacle == _NETWORK_PATH)
         driver, options = storage.driver_of(mount)
         path = storage.bound_path(options)
         if storage.is_shared_volume(driver, options, ()):
-            return self._item(node, data, "network volume", "")
+            return dataclasses.replace(self._item(node, data, _NETWORK_VOLUME, ""), is_network=driver in ("", "local"))
         if driver not in ("", "local") or (options.get("type") and not path):
             return self._item(node, data, "volume of a plugin or a device", "")
         return self._item(node, data, "", path)
 
     def _obstacle_of_path(self, node: Node, path: str) -> str:
         if storage.is_named(path, self.workloads.shared.get(node.id, ())):
-            return "network file system"
+            return _NETWORK_PATH
         if node.role == "manager" and any(storage.paths_overlap(path, each) for each in self._private_paths(node)):
             return PRIVATE
         return ""

@@ -115,6 +115,10 @@ class UnfinishedRestores:
         others = (restore for other, restore in self._restores.items() if other != point and restore.is_mixed)
         return [service.name for restore in others for service in restore.services]
 
+    def half_replaced_on_network(self) -> set[LocalData]:
+        staged = (each for own in self._staged.values() for each in own)
+        return {LocalData(each.kind, each.source) for each in staged if each.network and each.progress == "moving"}
+
     def to_revert(self) -> list[tuple[str, StagedData]]:
         """The data that gets its previous content back, with the ID of its node."""
         mixed = {each for restore in self._restores.values() if restore.is_mixed for each in restore.staged}

@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore import (
     DataRestoreResult,
@@ -22,7 +23,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import restoring
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.copy_choice import CopyChoice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.live_restore import ATTEMPTED, LiveRestore, ServiceStep
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import HostSteps, Target
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.runs import Run, overlap, this_run
@@ -77,6 +78,9 @@ class RestoreDataPlan(Restarted):
     steps: dict[str, HostSteps] = dataclasses.field(default_factory=dict)
     resume: bool  #: whether an earlier run has stopped services for this point, and not started them
     description: list[str]  #: shown with what the hosts find
+    #: By host, the names of the network storage that is replaced. No container there may use them.
+    network: dict[str, list[LocalData]] = dataclasses.field(default_factory=dict)
+    reminders: list[str] = dataclasses.field(default_factory=list)  #: lines that the report repeats
 
 
 @dataclasses.dataclass(frozen=True)
@@ -130,6 +134,9 @@ def plan(play: Play) -> RestoreDataPlan:
     )
     choice, omitted_nodes = CopyChoice(point, play.shared.swarm_data_from), succession.given - succession.hosts.keys()
     selected = choice.selected(_selectors(play.options_for(RestoreDataOptions)), omitted_nodes, ATTEMPTED)
+    reminders = []
+    if not play.options_for(RestoreDataOptions).network:
+        reminders, selected = restoring.network_lines(point, selected), _without_network(selected)
     omitted = [copy for copy in selected if copy.node_id in omitted_nodes]
     if omitted == selected:
         raise Refused(ATTEMPTED, "restore_data_nodes leaves out all selected data", "Map at least one node to a host")
@@ -145,12 +152,10 @@ def plan(play: Play) -> RestoreDataPlan:
     ]
     stopped = {step.id for step in live.services}
     unfinished = {name: found for name, each in swarm.services.items() if (found := restored_point(each.spec))}
-    if mixed := _unfinished(play.outcomes("staged", DataRestoreResult), swarm).mixed_with_other_point(point.id):
-        cause = f"the restore of another recovery point has replaced only a part of the data of {', '.join(mixed)}"
-        raise Refused(ATTEMPTED, cause, "Finish that restore first, or cancel it with restore_data_cancel=true")
+    _refuse_mixtures(_unfinished(play.outcomes("staged", DataRestoreResult), swarm), point, targets)
     others = [name for name in unfinished if swarm.services[name].facts.id not in stopped]
     lines = restoring.point_lines(chosen, [each.copy for each in targets])
-    lines += [*succession.left_out(point, omitted), *choice.lines, *live.lines]
+    lines += [*succession.left_out(point, omitted), *choice.lines, *reminders, *live.lines]
     lines += [f"WARNING: service {name} stays stopped until its own restore is run again" for name in others]
     return RestoreDataPlan(
         steps=restoring.host_steps(play, point, targets, images, ATTEMPTED, environments),
@@ -159,7 +164,28 @@ def plan(play: Play) -> RestoreDataPlan:
         names=[name for name, each in swarm.services.items() if each.facts.id in stopped],
         resume=any(found == point.id for name, found in unfinished.items() if swarm.services[name].facts.id in stopped),
         description=lines,
+        network={host: sorted(names) for host, names in live.network.names.items()},
+        reminders=reminders,
     )
+
+
+def _without_network(copies: t.Sequence[Copy]) -> list[Copy]:
+    local = [copy for copy in copies if not copy.is_network]
+    if not local:
+        cause = f"{', '.join(str(copy.data) for copy in copies)} is network storage, which other clients may use"
+        raise Refused(ATTEMPTED, cause, "To replace its content, add -e restore_data_network=true")
+    return local
+
+
+def _refuse_mixtures(unfinished: UnfinishedRestores, point: Point, targets: t.Iterable[Target]) -> None:
+    """No service may start on data that an interrupted run has half replaced."""
+    remedy = "Finish that restore first, or cancel it with restore_data_cancel=true"
+    if mixed := unfinished.mixed_with_other_point(point.id):
+        cause = f"the restore of another recovery point has replaced only a part of the data of {', '.join(mixed)}"
+        raise Refused(ATTEMPTED, cause, remedy)
+    if half := unfinished.half_replaced_on_network().difference(each.data for each in targets):
+        cause = f"a restore with restore_data_network=true has replaced only a part of {min(half)}"
+        raise Refused(ATTEMPTED, cause, remedy)
 
 
 def _refuse_dumps_of_subpaths(swarm: SwarmData, point: Point, targets: t.Iterable[Target]) -> None:
@@ -178,11 +204,12 @@ def _refuse_dumps_of_subpaths(swarm: SwarmData, point: Point, targets: t.Iterabl
             raise Refused(ATTEMPTED, cause, remedy)
 
 
-@PLANNER.phase(required=["__restore_data_plan", "__restore_data_checked"])
+@PLANNER.phase(required=["__restore_data_plan", "__restore_data_checked", "__restore_data_users"])
 def ask(play: Play) -> Plan:
     """Show what the hosts would do, and ask for confirmation."""
     planned = play.required("plan", RestoreDataPlan)
     checked = restoring.describe(play, "checked", planned.steps, is_done=False)
+    checked.failures += _host_failures(play.outcomes("users", DataRestoreResult))
     if checked.failures:
         return Plan(lines=planned.description, failures=[*checked.failures, "Nothing was changed."])
     intent = f"The restore will replace this data with that of recovery point {planned.point}. Nothing will be deleted."
@@ -197,6 +224,13 @@ def downloaded(play: Play) -> Plan:
     if not failures and len(planned.steps) > 1:  # a single host has only just been reserved by its download
         failures = restoring.describe(play, "reserved", planned.steps, is_done=False).failures
     return Plan(failures=[*failures, _RUN_AGAIN if planned.resume else "No service was stopped."] if failures else [])
+
+
+@PLANNER.phase(required=["__restore_data_released"])
+def released(play: Play) -> Plan:
+    """Go on only if no container of any node uses the network storage."""
+    failures = _host_failures(play.outcomes("released", DataRestoreResult))
+    return Plan(failures=[*failures, _RUN_AGAIN] if failures else [])
 
 
 def _last_move(play: Play) -> str:
@@ -260,7 +294,9 @@ def report(play: Play) -> Plan:
         host: [each.set_aside for each in result.data if each.set_aside] for host, result in results.items() if result
     }
     if any(set_aside.values()):
-        summary.lines.append("Remove the previous data when you no longer need it: docker volume rm NAME, on its node")
+        how = "delete that directory or volume" if planned.network else "docker volume rm NAME, on its node"
+        summary.lines.append(f"Remove the previous data when you no longer need it: {how}")
+    summary.lines += planned.reminders
     summary.stats = RestoreDataStats(not summary.failures, planned.point, services, set_aside)
     return summary
 

@@ -21,6 +21,13 @@ argument_specs:
         type: bool
         default: false
         version_added: 1.1.0
+      restore_data_network:
+        description:
+          - Also restore the selected network storage, such as NFS volumes. Its users on all nodes are stopped, and its
+            content is set aside on the same storage. Stop its clients outside the swarm yourself.
+        type: bool
+        default: false
+        version_added: 1.1.0
       restore_data_nodes:
         description:
           - Maps backed-up nodes to the hosts that get their data, such as V(worker1=worker2). The host V(none) leaves

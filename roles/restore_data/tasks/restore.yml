@@ -29,6 +29,17 @@
   ignore_errors: true # noqa ignore-errors -- the next task names the obstacles of all hosts
   when: inventory_hostname in __restore_data_plan.steps
 
+- name: Look for other users of the network storage
+  quorate.swarm.swarm_data_restore:
+    state: released
+    data: "{{ __restore_data_plan.network[inventory_hostname] }}"
+    services: "{{ __restore_data_plan.services | map(attribute='id') | list }}"
+  check_mode: true
+  register: __restore_data_users
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- likewise
+  when: inventory_hostname in __restore_data_plan.network
+
 - name: Show the plan, and check that it was confirmed
   quorate.swarm.swarm_plan:
     operation: restore_data
@@ -72,6 +83,10 @@
       run_once: true
       when: __restore_data_plan.services | length > 0
 
+    - name: Wait for the users of the network storage on all nodes
+      ansible.builtin.include_tasks: release.yml
+      when: __restore_data_plan.network | length > 0
+
     - name: Set the current data aside, and move the restored data into place
       quorate.swarm.swarm_data_restore: &move
         state: moved
@@ -94,6 +109,10 @@
       ignore_errors: true # noqa ignore-errors -- likewise
       when: __restore_data_plan.services | length > 0
 
+    - name: Wait for the tasks of that deployment
+      ansible.builtin.include_tasks: release.yml
+      when: __restore_data_plan.network | length > 0 and __restore_data_stopped_again is changed
+
     - name: Move the data that their tasks have kept in use
       quorate.swarm.swarm_data_restore: *move
       register: __restore_data_moved_again
@@ -108,6 +127,10 @@
         operation: restore_data
         phase: replaced
       run_once: true
+
+    - name: Let all nodes see the new content of the network storage
+      ansible.builtin.include_tasks: release.yml
+      when: __restore_data_plan.network | length > 0
 
     - name: Start the services on the nodes with their data
       quorate.swarm.swarm_data_services:

@@ -251,6 +251,7 @@ argument_specs:
           - Data to back up, in addition to that of services with the label C(quorate.swarm.backup).
           - Each entry is V(all) for all local volumes, C(stack/NAME), C(service/NAME), C(volume/NAME) or the host path
             of a bind mount. V(*) matches any text.
+          - Network storage, such as an NFS volume, is selected only by its exact name or path.
         type: list
         elements: str
         default: []

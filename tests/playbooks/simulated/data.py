@@ -4,7 +4,8 @@
 """Simulated swarm_data_* modules, and what swarm_info gathers for them.
 
 C(data) of a host has the content of each volume, C(lineages) their records, and C(downloaded) what is not in place yet. C(applications) of a swarm has
-for each service its volume's C(source), its C(labels), and in C(slots) the node ID of each task.
+for each service its volume's C(source), its C(labels), and in C(slots) the node ID of each task. C(remotes) of a host has
+its network volumes, whose content is in C(data) of one host only, and C(strangers) the containers that use them and never stop.
 """
 
 from __future__ import annotations
@@ -74,7 +75,16 @@ def data_facts(call: Call) -> DataInfo:
     services = [service_data(*each) for each in applications_of(call)]
     lock = Holder(**call.host["data_lock"]) if "data_lock" in call.host else None
     storage = HostStorage(call.name, call.host["node"] or "", [each.name for each in volumes])
-    return DataInfo(volumes, [], keeps_digests=False, services=services, lineages=lineages, lock=lock, storage=storage)
+    return DataInfo(
+        volumes,
+        [],
+        keeps_digests=False,
+        remotes=call.host.get("remotes", {}),
+        services=services,
+        lineages=lineages,
+        lock=lock,
+        storage=storage,
+    )
 
 
 def note_start(world: World, swarm: Json) -> None:
@@ -124,6 +134,8 @@ def swarm_data_restore(call: Call) -> Json:
     With C(keep_going), a missing snapshot fails only its own data, and so does a dump on a host with C(command_fails).
     """
     host, options, result = call.host, call.options, DataRestoreResult()
+    if options["state"] == "released":
+        return encode(_release(call))
     if options["state"] == "reserved":
         return encode(result)
     if options["state"] in ("listed", "reverted", "discarded"):
@@ -141,6 +153,15 @@ def swarm_data_restore(call: Call) -> Json:
             result.data.append(RestoredData("volume", source, action, f"{source}.before-restore" if is_aside else ""))
             result.changed |= action != "kept"
     return encode(result)
+
+
+def _release(call: Call) -> DataRestoreResult:
+    for source in (data["source"] for data in call.options["data"]):
+        if call.host.get("strangers"):
+            raise Failed(f"Could not replace volume {source}: it is in use by {' '.join(call.host['strangers'])}.")
+        if not call.check:
+            _require_unused(call, source)
+    return DataRestoreResult()
 
 
 def _cancel(call: Call) -> DataRestoreResult:

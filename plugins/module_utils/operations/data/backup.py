@@ -19,6 +19,7 @@ from ...data.docker_command import DockerCommand
 from ...data.lineage import write_lineage
 from ...data.locations import Location, Volumes
 from ...data.lock import exclusive
+from ...data.network import SERVER_ENTRIES
 from ...data.private import PrivatePlaces, stray_secret
 from ...data.repository import STREAM, DataRepository, Snapshot
 from ...data.scripts import ENDING_TIME
@@ -39,6 +40,8 @@ from .pause import LocalCopy, Pause
 _CHANGING_SHARE = 0.1
 #: With a time limit, the seconds at its end that are kept for ending a program and cleaning up; at most a tenth of it.
 _RESERVE = 60
+#: What network storage has besides its data: the snapshots of its server, and what restores have set aside.
+_NOT_DATA = (*(f"/{name}" for name in SERVER_ENTRIES), f"{trees.OWN_PREFIX}*")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -148,7 +151,7 @@ class DataBackup:
             raise Refused(attempted, f"{location.path} does not exist", "Check the service's mounts")
         if is_dumped and given["excludes"]:
             raise Refused(attempted, "a dump cannot exclude paths", "Omit excludes, or use another method")
-        excludes = Excludes(given["excludes"])
+        excludes = Excludes([*given["excludes"], *(_NOT_DATA if location.is_network else ())])
         reason = private.reason(location.path)
         if not reason and not is_dumped:
             reason = stray_secret(location.path, timeout=self._seconds(location), excluded=excludes)
@@ -156,7 +159,7 @@ class DataBackup:
             remedy = "Keep these files elsewhere, list the data in swarm_disposable_volumes, or do not select it"
             raise Refused(attempted, f"{reason}, and every node can read the repository", remedy)
         measured = partial_trees.measure(location.path, excludes)
-        if measured.has_lost_all:
+        if measured.has_lost_all and given["excludes"]:
             self._result.notes.append(
                 f"The copy of {location} has NO FILES, because it excludes {', '.join(given['excludes'])}. "
                 "Check these patterns"

@@ -8,6 +8,7 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
+from ...data import network, network_restores
 from ...data.docker_command import DockerCommand
 from ...data.leftover import Leftover
 from ...data.lineage import read_lineages
@@ -31,7 +32,11 @@ def list_staged(host: Host) -> DataRestoreResult:
 def revert(host: Host) -> DataRestoreResult:
     """Give the locations of the option data their previous data back."""
     volumes = _volumes_of(host)
-    given = (Leftover(volumes, volumes.locate(data)) for data in host.params["data"])
+    on_network = network_restores.unfinished(volumes)
+    given = (
+        Leftover(volumes, on_network.get(LocalData(data["kind"], data["source"])) or volumes.locate(data))
+        for data in host.params["data"]
+    )
     begun = [each for each in given if each.progress in ("moving", "moved")]
     for leftover in begun:
         if leftover.lacks_previous_data:
@@ -62,7 +67,9 @@ def discard(host: Host) -> DataRestoreResult:
         DockerCommand(host.params).remove_one_off()
     for leftover in found:
         if kept := leftover.keep_if_written():
-            result.notes.append(f"The restored data of {leftover.location} has been written to, and is kept in {kept}.")
+            result.notes.append(
+                f"The restored data of {leftover.location} has been written to, and is kept in {network.shown(kept)}."
+            )
         leftover.discard()
     remove_leftovers(volumes, "restore")  # for volumes that do not exist
     return result
@@ -94,11 +101,14 @@ def _search(host: Host, volumes: Volumes) -> list[Leftover]:
         if not paths.isdisjoint(path.parents):
             mount = LocalData("bind mount", str(path))
             locations.setdefault(mount, Location(mount, path))
+    locations.update(network_restores.unfinished(volumes))
     leftovers = (Leftover(volumes, locations[data]) for data in sorted(locations))
-    return [each for each in leftovers if each.workspace.path.exists()]
+    return [each for each in leftovers if each.workspace.path.exists() or each.location.is_network]
 
 
 def _described(leftover: Leftover) -> StagedData:
     location = leftover.location
-    set_aside = leftover.set_aside
-    return StagedData(location.data.kind, location.data.source, str(location.path), leftover.progress, set_aside)
+    set_aside = network.shown(leftover.set_aside)
+    return StagedData(
+        location.data.kind, location.data.source, str(location.path), leftover.progress, set_aside, location.is_network
+    )

@@ -43,6 +43,7 @@ _SNAPSHOT: dict[str, t.Any] = {
             "labels": {"type": "dict", "default": {}},
             "lineage": {"type": "str", "default": ""},
             "chosen": {"type": "bool", "default": False},
+            "network": {"type": "bool", "default": False},
         },
     },
 }

@@ -10,13 +10,13 @@ import os
 import typing as t
 from pathlib import Path
 
-from ...data import trees
+from ...data import network, trees
 from ...data.layout import Destination, Download, Layout
 from ...data.lineage import write_lineage
 from ...data.locations import Volumes
 from ...data.lock import exclusive
 from ...data.restore_records import RestoreRecords
-from ...data.staging import Staging
+from ...data.staging import CONTENT, Staging
 from ...data.workspace import Workspace
 from ...encoding import Json
 from ...errors import CopyFailed, Refused, SwarmError
@@ -28,6 +28,7 @@ from ...results.steps import steps_taken
 from ..recovery.obstacles import Obstacles
 from .cancel import CANCEL_STEPS
 from .download import Downloader, image_name
+from .release import await_release
 from .restore_checks import RestoreChecks, require_movable, require_unused
 
 _ATTEMPTED = "restore data on this node"
@@ -35,6 +36,8 @@ _ATTEMPTED = "restore data on this node"
 
 def restore_data(host: Host) -> DataRestoreResult:
     state = host.params["state"]
+    if state == "released":
+        return await_release(host)
     has_next_step = state in ("downloaded", "reserved", "moved", "reverted")
     only_reads = host.check or state == "listed"
     with ended_with_controller(), exclusive(host.params["run"], reserve=has_next_step, check=only_reads):
@@ -202,7 +205,7 @@ class _DataRestore:
             with _disk_errors(f"restore {download}"):
                 for staging in stagings:
                     staging.begin()
-                self._downloader.download(download.snapshot, self._workspaces(download))
+                self._fetch(download)
                 for staging in download.stagings:
                     self._layout.require_same_approaches(staging)
                 for mount in (staging for staging in stagings if staging in download.mounts):
@@ -214,6 +217,22 @@ class _DataRestore:
                 error.attempted += f" for {download}"
             self._clean([download])
             raise
+
+    def _fetch(self, download: Download) -> None:
+        """A restore command cannot see a private mount, so it builds the files in the data root."""
+        snapshot, workspaces = download.snapshot, self._workspaces(download)
+        if not snapshot["restore"] or not any(each.location.is_private_mount for each in download.stagings):
+            self._downloader.download(snapshot, workspaces)
+            return
+        attempted, timeout = f"restore {download}", self._params["transfer_timeout"]
+        with Workspace.in_data_root(self._volumes, "restore", str(download)).temporary() as scratch:
+            require_room(scratch, sum(data["allocated"] for data in snapshot["data"]), attempted=attempted)
+            directories = [scratch / str(number) for number in range(len(workspaces))]
+            for directory in directories:
+                directory.mkdir()
+            self._downloader.download(snapshot, directories)
+            for directory, workspace in zip(directories, workspaces):
+                trees.copy_tree(directory / CONTENT, workspace / CONTENT, attempted=attempted, timeout=timeout)
 
     def _workspaces(self, download: Download) -> list[Path]:
         """One for each destination of a snapshot. What a dump builds for a path that another one has is dropped."""
@@ -281,7 +300,7 @@ class _DataRestore:
         data, staging = destination.location.data, destination.staging
         if destination.download in self._problems:
             return RestoredData(data.kind, data.source, "failed", problem=str(self._problems[destination.download]))
-        set_aside = staging.set_aside if staging.is_in_place else ""
+        set_aside = network.shown(staging.set_aside) if staging.is_in_place else ""
         if destination.download not in self._wanted:
             return RestoredData(data.kind, data.source, "kept", set_aside)
         return RestoredData(data.kind, data.source, "replaced" if staging in replaced else "restored", set_aside)

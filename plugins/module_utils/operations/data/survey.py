@@ -14,6 +14,7 @@ from pathlib import Path
 from ...data.lineage import read_lineages
 from ...data.locations import OWN_VOLUME, is_started, name_of, obstacle_of, service_of
 from ...data.lock import holder
+from ...data.network import remotes
 from ...encoding import Json
 from ...engine.client import Engine
 from ...engine.data_environment import data_environment
@@ -50,6 +51,7 @@ def data_facts(engine: Engine, is_manager: bool, root: Path) -> DataInfo:
         links={os.path.normpath(path): real for path, real in sorted(real_paths.items()) if real != path},
         writers=list(_standalone_writers(containers)),
         lock=holder(),
+        remotes=remotes(volumes_of(engine)),
         storage=storage_of(engine, root),
     )
 

@@ -13,5 +13,6 @@ import typing as t
 class RestoreDataOptions:
     restore_data: list[str] = dataclasses.field(default_factory=list)
     cancel: bool = False
+    network: bool = False
     nodes: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     confirmed: bool = False

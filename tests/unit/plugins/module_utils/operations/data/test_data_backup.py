@@ -10,6 +10,7 @@ from unittest import mock
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.data import network
 from ansible_collections.quorate.swarm.plugins.module_utils.data.docker_command import DockerCommand
 from ansible_collections.quorate.swarm.plugins.module_utils.data.lineage import read_lineages
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.data import backup, pause
@@ -261,3 +262,16 @@ class TestExcludes:
     def test_a_dump_takes_no_patterns(self, back_up, node):
         dump = {**dump_group(node, "db", "echo rows"), "data": [{"source": "db", "excludes": ["a"]}]}
         assert "a dump cannot exclude paths" in back_up(dump)["msg"]
+
+
+def test_a_network_volume_is_stored_without_its_password_and_snapshots(
+    back_up, node, repository, tmp_path, monkeypatch
+):
+    data_node.write(tmp_path / "share", {"a": "on the server", ".snapshot/a": "older"})
+    monkeypatch.setattr(network, "mounted", lambda volume: tmp_path / "share")
+    node.volume("media", options={"type": "cifs", "device": "//nas/media", "o": "password=hidden"})
+    node.container("writer", "media")
+    result = back_up({"data": [{"source": "media", "network": True}]})
+    listed = repository.restic("ls", "--quiet", stored(result)["media"]["snapshot"])
+    assert listed.split() == [b"/data", b"/data/a"]
+    assert "pause writer" in node.events and "hidden" not in str(result)

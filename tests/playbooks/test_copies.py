@@ -10,7 +10,7 @@ import shutil
 from pathlib import Path
 
 import pytest
-from cases import CASES, archives, two_swarms
+from cases import CASES, RED, archives, two_swarms
 from conftest import Site
 
 pytestmark = pytest.mark.slow
@@ -30,6 +30,7 @@ def test_each_archive_is_copied_and_a_place_that_is_down_keeps_no_other_from_its
     assert (run.status, copied()) == (0, [0, 0]), run.output
     run = site.play("backup", **options)
     assert (run.status, copied()) == (0, [2, 2]), run.output
+    assert ["swarm_archive_on=store" in sheet.read_text() for sheet in there.glob("RECOVERY-*")] == [True, True]
     site.world.hosts["store"]["unreachable"] = "the cable is cut"
     run = site.play("backup", **options)
     assert run.status == 2
@@ -132,5 +133,24 @@ def test_a_copy_of_recovery_points_is_predicted_and_a_missing_secret_fails_only_
     run = site.play("backup_data", "--check", "in_vault=secret", swarm_data_copies=[copy], **case.options)
     assert run.status == 0 and "copy far: Would be created" in run.output, run.output
     assert not (site.controller / "far").exists()
-    run = site.play("backup_data", swarm_data_copies=[copy], **case.options)
+    run = site.play("backup_data", "-vvvv", swarm_data_copies=[copy], **case.options)
     assert run.status == 2 and "the copy swarm_data_copies FAILED" in run.output and case.done(), run.output
+
+
+def test_an_execution_environment_refuses_every_form_of_a_copy_on_its_own_disk(site: Site) -> None:
+    site.world.add_swarm(RED, ["m1"])
+    lost, kept, address = (site.controller / name for name in ("lost", "kept", "address"))
+    kept.mkdir()
+    address.write_text(f"{lost}/3\n")
+    restic = {"host": "localhost", "password": "secret", "initialize": True}
+    copies = [
+        str(kept),
+        f"{lost}/1",
+        {**restic, "repository": f"local:{lost}/2"},
+        {**restic, "repository_file": str(address)},
+    ]
+    run = site.play(
+        "backup", "backup_method=hot", awx_job_id=7, swarm_copies=copies, swarm_persistent_paths=[str(kept)]
+    )
+    assert run.status == 2 and "swarm_persistent_paths" in run.output, run.output
+    assert (len(list(kept.glob("swarm_*"))), lost.exists()) == (1, False)

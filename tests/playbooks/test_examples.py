@@ -20,11 +20,9 @@ EXAMPLES = Path(__file__).parent.parent.parent / "docs" / "examples"
 
 
 def test_jobs_of_awx_take_the_answers_of_their_surveys(site: Site) -> None:
-    surveys = yaml.safe_load((EXAMPLES / "awx/controller/surveys.yml").read_text())["swarm_surveys"]
     two_swarms(site)
     for job in ("health", "backup"):
-        answers = {question["variable"]: question.get("default", "") for question in surveys[job]}
-        answers.update(health_backup_hours=0, health_fail_on="never", backup_allow_control_plane_outage="true")
+        answers = {"health_backup_hours": 0, "health_fail_on": "never", "backup_allow_control_plane_outage": "true"}
         run = site.play(EXAMPLES / f"awx/{job}.yml", **answers)
         assert run.status == 0, run.output
     made = {"swarms": [{"good": True, "host": host} for host in ("m2", "b1")]}
@@ -51,7 +49,9 @@ def test_data_schedules_are_added_beside_the_default_one(site: Site) -> None:
 def test_restore_surveys_reach_the_repository_with_optional_answers_left_empty(site: Site, job: str) -> None:
     surveys = yaml.safe_load((EXAMPLES / "awx/controller/surveys.yml").read_text())["swarm_surveys"]
     site.world.add_swarm(RED, ["m1"])
-    answers = {question["variable"]: question.get("default", "service/db") for question in surveys[job]}
+    answers = {question["variable"]: question["default"] for question in surveys[job] if question["required"]}
+    if job == "restore_data":
+        answers["restore_data"] = "service/db"
     answers.update(swarm_recovery_point="latest", swarm_data_repository={"repository": "s3:store/bucket"})
     run = site.play(EXAMPLES / f"awx/{job}.yml", **answers)
     assert run.status != 0

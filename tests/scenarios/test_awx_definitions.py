@@ -7,72 +7,38 @@ for the API of the Controller."""
 
 from __future__ import annotations
 
+import base64
 import json
-import subprocess
+import shutil
 import sys
-import zipfile
 from collections.abc import Iterator
-from pathlib import Path
 
 import pytest
 import yaml
+from ansible.parsing.vault import VaultLib, VaultSecret
+from helpers.awx_example import EXAMPLE, SECRETS, configure
+from helpers.awx_jobs import Awx
 from helpers.controller import Controller, running_controller, survey_problem
 from helpers.webhook import webhook
 
-EXAMPLE = Path(__file__).resolve().parents[2] / "docs" / "examples" / "awx"
-KEPT = Path(__file__).resolve().parents[2] / "build" / "awx"
-#: The last release of the package ansible that has awx.awx, 24.6.1, and takes the ansible-core of the tests.
-WHEEL = "ansible==12.3.0"
 SETTINGS = yaml.safe_load((EXAMPLE / "controller" / "settings.yml").read_text())
-SECRETS = {
-    "SWARM_SSH_KEY": "a private key of the tests",
-    "SWARM_VAULT_PASSWORD": "a vault password of the tests",
-    "SWARM_NOTIFY_URL": "https://chat.example.com/secret",
-}
 
 
 @pytest.fixture(scope="module")
-def collections() -> Path:
-    """Where awx.awx is: taken out of the package ansible, once, because nothing else that can be reached has it."""
-    if not (KEPT / "ansible_collections" / "awx" / "awx" / "MANIFEST.json").exists():
-        KEPT.mkdir(parents=True, exist_ok=True)
-        command = [sys.executable, "-m", "pip", "download", "-q", "--no-deps", "--dest", str(KEPT), WHEEL]
-        subprocess.run(command, check=True, timeout=300)
-        (wheel,) = KEPT.glob("ansible-*.whl")
-        with zipfile.ZipFile(wheel) as packed:
-            members = [name for name in packed.namelist() if name.startswith("ansible_collections/awx/awx/")]
-            members.sort(key=lambda name: name.endswith("MANIFEST.json"))  # last: it says that all is there
-            packed.extractall(KEPT, members)
-        wheel.unlink()
-    return KEPT
-
-
-def configure(collections: Path, address: str, *arguments: str) -> subprocess.CompletedProcess[str]:
-    """Run the playbook that declares everything, as its comment says."""
-    environment = {
-        "PATH": f"{Path(sys.executable).parent}:/usr/bin:/bin",
-        "LC_ALL": "C.UTF-8",
-        "HOME": str(collections),
-        "ANSIBLE_COLLECTIONS_PATH": str(collections),
-        "ANSIBLE_LOCALHOST_WARNING": "false",
-        "ANSIBLE_NOCOLOR": "true",
-        "ANSIBLE_PYTHON_INTERPRETER": sys.executable,
-        "CONTROLLER_HOST": address,
-        "CONTROLLER_OAUTH_TOKEN": "token of the tests",
-        **SECRETS,
-    }
-    command = ["ansible-playbook", "-vvv", "controller/configure.yml", *arguments]
-    done = subprocess.run(
-        command, cwd=EXAMPLE, env=environment, capture_output=True, text=True, timeout=300, check=False
-    )
-    assert [secret for secret in SECRETS.values() if secret in done.stdout + done.stderr] == []
-    return done
+def chat():
+    with webhook() as server:
+        yield server
 
 
 @pytest.fixture(scope="module")
-def declared(collections: Path) -> Iterator[tuple[str, Controller]]:
+def declared(chat) -> Iterator[tuple[str, Controller]]:
     with running_controller() as (address, controller):
-        done = configure(collections, address)
+        organization = controller.named("organizations")["Default"]["id"]
+        variables = "---\nhealth_backup_hours: 50\nown: '{{ vault_own }}'\n"
+        controller.create(
+            "inventories", {"name": "Docker Swarm", "organization": organization, "kind": "", "variables": variables}
+        )
+        done = configure(address, SWARM_NOTIFY_URL=chat[0])
         assert done.returncode == 0, (done.stdout + done.stderr)[-6000:]
         yield address, controller
 
@@ -91,7 +57,7 @@ def test_job_templates_with_their_surveys_and_credentials(declared: tuple[str, C
         assert controller.surveys.get(template["url"], {}).get("spec") == surveys.get(operation)
         given = {credentials[each] for each in controller.related[f"{template['url']}credentials/"]}
         assert given >= {"Swarm hosts", "Swarm vault"}, name
-        assert name == "Swarm notify" or given >= {"Docker Swarm escrow", "Controller"}, name
+        assert name in ("Swarm notify", "Swarm prepare") or given >= {"Docker Swarm escrow", "Controller"}, name
 
 
 def test_credential_for_the_unlock_keys(declared: tuple[str, Controller]) -> None:
@@ -104,8 +70,14 @@ def test_credential_for_the_unlock_keys(declared: tuple[str, Controller]) -> Non
         "env": {"SWARM_ESCROW": "{{ tower.filename }}"},
     }
     assert controller.named("credentials")["Docker Swarm escrow"]["credential_type"] == kind["id"]
-    assert json.loads(controller.named("inventories")["Docker Swarm"]["variables"]) == {
-        "swarm_escrow_program": "escrow.py"
+
+
+def test_the_inventory_keeps_its_own_variables(declared):
+    assert json.loads(declared[1].named("inventories")["Docker Swarm"]["variables"]) == {
+        "swarm_escrow_program": "escrow.py",
+        "rotate_unlock_key_policy": "older_than",
+        "health_backup_hours": 50,
+        "own": "{{ vault_own }}",
     }
 
 
@@ -120,7 +92,7 @@ def test_workflow(declared: tuple[str, Controller]) -> None:
     assert followers("health", "always") == ["backup"]
     assert followers("backup", "success") == ["verify"]
     assert followers("verify", "success") == ["report"]
-    for name in ("health", "backup", "verify", "report"):
+    for name in ("health", "backup", "verify", "report", "export"):
         assert followers(name, "failure") == ["notify"]
     templates = {entry["id"]: entry["playbook"] for entry in controller.named("job_templates").values()}
     assert {name: templates[node["unified_job_template"]] for name, node in nodes.items()} == {
@@ -128,7 +100,13 @@ def test_workflow(declared: tuple[str, Controller]) -> None:
         "backup": "backup.yml",
         "verify": "verify_backup.yml",
         "report": "report.yml",
+        "export": "transfer_escrow.yml",
         "notify": "notify.yml",
+        "rotate": "rotate_unlock_key.yml",
+        "export new keys": "transfer_escrow.yml",
+        "rotation failed": "notify.yml",
+        "Swarm health": "health.yml",
+        "Swarm health failed": "notify.yml",
         "Swarm backup data": "backup_data.yml",
         "Swarm backup data failed": "notify.yml",
         "Swarm verify data": "verify_backup.yml",
@@ -181,10 +159,10 @@ def test_schedules(declared: tuple[str, Controller]) -> None:
     assert schedules["Swarm nightly"]["unified_job_template"] == workflow["id"]
 
 
-def test_a_second_run_changes_nothing(collections: Path, declared: tuple[str, Controller]) -> None:
+def test_a_second_run_changes_nothing(declared: tuple[str, Controller]) -> None:
     address, controller = declared
     before = len(controller.requests)
-    done = configure(collections, address)
+    done = configure(address)
     assert done.returncode == 0, (done.stdout + done.stderr)[-6000:]
     assert controller.requests[before:] == []
     assert "changed=0 " in done.stdout
@@ -199,6 +177,11 @@ def test_a_second_run_changes_nothing(collections: Path, declared: tuple[str, Co
             "not a rule that AWX takes",
         ),
         (
+            "Declare the schedules",
+            {"swarm_schedules": [{**SETTINGS["swarm_schedules"][0], "name": "x", "of": "Swarm repair"}]},
+            "repair_confirmed has no answer",
+        ),
+        (
             "Declare the job templates",
             {"swarm_job_templates": [{"name": "x", "playbook": "health.yml", "credentials": ["none"]}]},
             "none",
@@ -206,9 +189,9 @@ def test_a_second_run_changes_nothing(collections: Path, declared: tuple[str, Co
     ],
 )
 def test_what_awx_refuses_fails(
-    collections: Path, declared: tuple[str, Controller], first: str, broken: dict[str, object], cause: str
+    declared: tuple[str, Controller], first: str, broken: dict[str, object], cause: str
 ) -> None:
-    done = configure(collections, declared[0], "--start-at-task", first, "-e", json.dumps(broken))
+    done = configure(declared[0], "--start-at-task", first, "-e", json.dumps(broken))
     assert done.returncode == 2
     assert cause in done.stdout
 
@@ -226,3 +209,47 @@ def test_the_stand_in_refuses_surveys_that_awx_refuses() -> None:
     for bad in changes:
         assert survey_problem({"name": "", "description": "", "spec": [{**good, **bad}]})
     assert survey_problem({"spec": [good]})
+
+
+@pytest.fixture
+def awx(declared, tmp_path):
+    """Jobs on an inventory whose only host is this machine, as the destination of exports."""
+    host = {"ansible_connection": "local", "ansible_become": False, "ansible_python_interpreter": sys.executable}
+    jobs = Awx(declared[1], tmp_path)
+    shutil.rmtree(jobs.project / "inventory/group_vars")
+    jobs.import_inventory(json.dumps({"all": {"hosts": {"safe1": host}}}))
+    jobs.escrow.update(description="", inputs={})
+    return jobs
+
+
+@pytest.mark.parametrize("schedule", SETTINGS["swarm_schedules"], ids=lambda schedule: schedule["of"])
+def test_a_scheduled_failure_under_a_limit_is_reported(awx, chat, schedule, tmp_path):
+    chat[1].clear()
+    workflow = awx.workflow(schedule["of"], limit="safe1", key_export_path=str(tmp_path / "export"))
+    assert workflow.failed
+    (message,) = chat[1]
+    assert message["text"].startswith(f"{schedule['of']} workflow {workflow.id} failed.")
+
+
+def test_no_export_or_import_loses_a_key(awx, tmp_path):
+    export = tmp_path / "export"
+    vault = VaultLib([("swarm", VaultSecret(SECRETS["SWARM_VAULT_PASSWORD"].encode()))])
+    keys = ["SWMKEY-1-" + base64.b64encode(letter * 32).decode().rstrip("=") for letter in (b"a", b"b")]
+
+    def keys_in(text):
+        return sorted(entry["key"] for entry in json.loads(text)["unlock_keys"])
+
+    assert "has no" in awx.launch("Swarm import escrow", fails=True, key_export_path=str(export)).output
+    for key in keys:  # the second credential is that of a new AWX, and lacks the first key
+        entry = {"cluster_id": "c" * 25, "key": key, "created": "2026-01-31T02:03:04Z", "retired": None}
+        awx.escrow["inputs"] = {"secret": json.dumps({"schema": 1, "unlock_keys": [entry]})}
+        awx.launch("Swarm export escrow", key_export_path=str(export))
+    assert keys_in(vault.decrypt(export.read_bytes())) == keys
+    assert export.stat().st_mode & 0o777 == 0o600
+    awx.launch("Swarm import escrow", key_export_path=str(export))
+    assert keys_in(awx.escrow["inputs"]["secret"]) == keys
+
+    foreign = vault.encrypt("{}", VaultSecret(b"another password"))
+    export.write_bytes(foreign)
+    assert "no vault secret" in awx.launch("Swarm export escrow", fails=True, key_export_path=str(export)).output
+    assert export.read_bytes() == foreign

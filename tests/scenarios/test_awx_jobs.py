@@ -1,150 +1,236 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-
-"""The project of docs/examples/awx as AWX runs its jobs: ansible-runner, a folder of its own for each job, which is gone
-afterwards, and what a job hands over as variables of the next."""
+"""Every job template of docs/examples/awx on an autolocked swarm, from its first job to the loss of its manager and of AWX."""
 
 from __future__ import annotations
 
 import json
-import shutil
 import subprocess
 import sys
+from contextlib import ExitStack
 from pathlib import Path
-from typing import Any
 
 import pytest
-import yaml
-from conftest import LabFactory
-from helpers.backup import archives, ask
-from helpers.runner import check_no_secret, collections_path
+from helpers import damage
+from helpers.awx_example import SECRETS, configure
+from helpers.awx_jobs import Awx
+from helpers.backup import archives, ask, create_service
+from helpers.controller import running_controller
+from helpers.data import PASSWORD, Repository
+from helpers.s3 import s3_server
 from helpers.webhook import webhook
 
-from quorate_lab import Lab
+sys.path.append(str(Path(__file__).resolve().parents[1] / "unit"))
 
-EXAMPLE = Path(__file__).resolve().parents[2] / "docs" / "examples" / "awx"
-SURVEYS = yaml.safe_load((EXAMPLE / "controller" / "surveys.yml").read_text())["swarm_surveys"]
+from fake_monitor import TOKEN, running_monitor
+
+pytestmark = pytest.mark.sequence
+
+ORDERS = "/var/lib/docker/volumes/shop/_data/orders"
+SETTINGS = {
+    "swarm_report_host": "w1",
+    "swarm_report_directory": "/srv",
+    "swarm_verify_data_host": "w1",
+    "swarm_key_export_host": "w1",
+}
+#: Each has a survey question or a default in the example, which must not override it.
+SITE = {"backup_keep": 1, "backup_allow_control_plane_outage": True, "health_fail_on": "never"}
 
 
 @pytest.fixture(scope="module")
-def lab(lab_factory: LabFactory) -> Lab:
-    return lab_factory(managers=1, workers=0, autolock=True)
+def lab(lab_factory):
+    made = lab_factory(managers=1, workers=1, autolock=True)
+    create_service(made.host("m1"), "shop", "--mount=source=shop,target=/data", "--constraint=node.role==manager")
+    made.host("m1").run(f"echo 42 > {ORDERS}")
+    return made
 
 
-class Awx:
-    """Runs jobs one after the other as a workflow does.
-
-    Attributes:
-        artifacts: What the jobs have handed over.
-    """
-
-    def __init__(self, lab: Lab, folder: Path) -> None:
-        self.lab = lab
-        self.folder = folder
-        self.artifacts: dict[str, Any] = {}
-
-    def job(self, number: int, playbook: str, *, fails: bool = False, **answers: Any) -> str:
-        """Run a job with the answers to its survey, or their defaults, and return what it printed; see how it ended."""
-        private = self.folder / f"awx_{number}"
-        project = private / "project"
-        shutil.copytree(EXAMPLE, project)
-        # AWX installs the requirements of the project beside it.
-        (private / "requirements_collections").symlink_to(collections_path())
-        defaults = {
-            question["variable"]: question["default"]
-            for question in SURVEYS.get(playbook, [])
-            if question.get("default") not in (None, "")
-        }
-        variables = {**defaults, **answers, **self.artifacts, "awx_job_id": number}
-        inventory = self.lab.write_inventory(self.folder / f"hosts{number}")
-        files: dict[str, object] = {
-            "env/extravars": variables,
-            "env/envvars": {
-                "ANSIBLE_COLLECTIONS_PATH": str(private / "requirements_collections"),
-                "ANSIBLE_FORCE_COLOR": "True",
-                "ANSIBLE_HOST_KEY_CHECKING": "False",
-                "AWX_PRIVATE_DATA_DIR": str(private),
-                "JOB_ID": str(number),
-            },
-            "env/settings": {"suppress_ansible_output": False, "idle_timeout": 300},
-        }
-        (private / "env").mkdir()
-        for name, content in files.items():
-            (private / name).write_text(json.dumps(content))
-            (private / name).chmod(0o600)
-        (private / "inventory").mkdir()
-        shutil.copy(inventory, private / "inventory" / "hosts")
-        before = sorted(project.rglob("*"))
-        command = ["ansible-runner", "run", str(private), "-p", f"{playbook}.yml", "--ident", str(number), "-v"]
-        environment = {"PATH": f"{Path(sys.executable).parent}:/usr/bin:/bin:/usr/sbin:/sbin", "LC_ALL": "C.UTF-8"}
-        environment["HOME"] = str(self.folder)
-        done = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=400, check=False)
-        check_no_secret(done.stdout + done.stderr, command)
-        assert (done.returncode != 0) == fails, (done.stdout + done.stderr)[-6000:]
-        events = (private / "artifacts" / str(number) / "job_events").glob("*.json")
-        for path in events:
-            event = json.loads(path.read_text())
-            check_no_secret(path.read_text(), [str(path)])
-            if event["event"] == "playbook_on_stats":
-                self.artifacts.update(event["event_data"].get("artifact_data", {}))
-        assert sorted(project.rglob("*")) == before, "a job has written into the project"
-        shutil.rmtree(private)
-        return done.stdout
+@pytest.fixture(scope="module")
+def buckets(lab):
+    with s3_server(lab) as first, s3_server(lab) as second:
+        yield {"s3": first, "offsite": second}
 
 
-def test_nightly_workflow(lab: Lab, tmp_path: Path) -> None:
-    awx, host = Awx(lab, tmp_path), lab.hosts["m1"]
-    reports = tmp_path / "web"
-    reports.mkdir()
+@pytest.fixture(scope="module")
+def chat():
+    with webhook() as server:
+        yield server
 
-    # One manager is no fault tolerance, which the survey would let the job fail for.
-    awx.job(1, "health", health_fail_on="never")
-    (swarm,) = awx.artifacts["quorate_health"]["swarms"]
-    (missing,) = [finding["what"] for finding in swarm["findings"] if finding["id"] == "backup_missing"]
 
-    awx.job(2, "backup", backup_allow_control_plane_outage="true")
-    (made,) = awx.artifacts["quorate_backup"]["swarms"]
-    assert archives(host) == [made["archive"]]
+@pytest.fixture(scope="module")
+def monitors():
+    with ExitStack() as stack:
+        yield {job: stack.enter_context(running_monitor()) for job in ("BACKUP", "BACKUP_DATA", "VERIFY_DATA")}
+
+
+@pytest.fixture(scope="module")
+def awx(lab, buckets, chat, monitors, tmp_path_factory):
+    """Set up as the example's README says."""
+    with running_controller() as (address, controller):
+        heartbeats = {f"SWARM_HEARTBEAT_{job}": monitor.healthchecks for job, monitor in monitors.items()}
+        done = configure(address, "-e", json.dumps(SETTINGS), SWARM_NOTIFY_URL=chat[0], **heartbeats)
+        assert done.returncode == 0, (done.stdout + done.stderr)[-6000:]
+        folder = tmp_path_factory.mktemp("awx")
+        jobs = Awx(controller, folder)
+        variables = jobs.project / "inventory/group_vars/all"
+        for path in variables.iterdir():
+            text = path.read_text().replace("https://s3.example.com", buckets["s3"].endpoint)
+            text = text.replace("https://offsite.example.net", buckets["offsite"].endpoint)
+            assert "https:" not in text
+            path.write_text(text)
+        secrets = {f"vault_{name}_password": PASSWORD for name in ("archives", "data", "offsite")}
+        for name, bucket in buckets.items():
+            secrets[f"vault_{name}_key_id"] = bucket.environment["AWS_ACCESS_KEY_ID"]
+            secrets[f"vault_{name}_secret"] = bucket.environment["AWS_SECRET_ACCESS_KEY"]
+        (variables / "secrets.yml").write_text("".join(encrypted(folder, *secret) for secret in secrets.items()))
+        (variables / "site.json").write_text(json.dumps(SITE))
+        jobs.secrets = [*secrets.values(), chat[0], TOKEN]
+        jobs.import_inventory(lab.inventory())
+        yield jobs
+
+
+def vault(folder, *arguments, text):
+    password = folder / "vault-password"
+    password.write_text(SECRETS["SWARM_VAULT_PASSWORD"])
+    command = [Path(sys.executable).with_name("ansible-vault"), *arguments, f"--vault-id=swarm@{password}"]
+    return subprocess.run(command, input=text, text=True, capture_output=True, check=True).stdout
+
+
+def encrypted(folder, name, value):
+    return vault(folder, "encrypt_string", "--stdin-name", name, text=value)
+
+
+def key_of(manager):
+    return manager.docker("swarm", "unlock-key", "--quiet").strip()
+
+
+def state_of(host):
+    return host.docker("info", "--format={{.Swarm.LocalNodeState}}").strip()
+
+
+def succeed(awx, name, **variables):
+    workflow = awx.workflow(name, limit="swarm_managers:swarm_workers", **variables)
+    assert not workflow.failed, workflow.failures()
+    return workflow.jobs
+
+
+def test_prepare_and_the_first_keys(awx, lab, tmp_path):
+    assert "w1: all requirements are met" in awx.launch("Swarm prepare").output
+    first = key_of(lab.host("m1"))
+    succeed(awx, "Swarm key rotation", rotate_unlock_key_policy="always")
+    exported = vault(tmp_path, "decrypt", text=lab.host("w1").run("cat /root/swarm-escrow.vault").stdout)
+    assert [entry["key"] for entry in json.loads(exported)["unlock_keys"]] == [key_of(lab.host("m1")), first]
+
+
+def test_the_notification_has_the_failures_of_health(awx, chat):
+    workflow = awx.workflow("Swarm health check", limit="m1", health_fail_on="error")
+    health = workflow.jobs["Swarm health"].artifacts["quorate_health"]
+    assert workflow.failed
+    assert "backup_missing" in [finding["id"] for finding in health["swarms"][0]["findings"]]
+    assert chat[1].pop()["text"] == f"Swarm health check workflow {workflow.id} failed. {' '.join(health['failures'])}"
+
+
+def test_the_notification_names_a_failed_copy(awx, chat, monitors):
+    copies = [{"repository": "/srv/not-there", "password": PASSWORD}]
+    artifacts = awx.launch("Swarm backup", fails=True, swarm_copies=copies).artifacts
+    (made,) = artifacts["quorate_backup"]["swarms"]
+    assert made["archive"]
+    awx.launch("Swarm notify", fails=True, **artifacts)
+    assert chat[1].pop()["text"] == f"Swarm workflow failed. {made['problem']}"
+    assert "restic repository /srv/not-there" in made["problem"]
+    assert monitors["BACKUP"].states == ["down"]
+
+
+def test_nightly_workflow(awx, lab, buckets, monitors):
+    host, jobs = lab.host("m1"), succeed(awx, "Swarm nightly")
+    (made,) = jobs["backup"].artifacts["quorate_backup"]["swarms"]
+    assert archives(host) == [made["archive"]], "backup_keep of the inventory has lost"
     assert made["checksum"] == host.run(["sha256sum", made["archive"]]).stdout.split()[0]
     assert (made["good"], made["cluster_id"]) == (True, ask(host, "GET", "/swarm")["ID"])
-
-    awx.job(3, "verify_backup", swarm_unlock_keys=lab.unlock_key)
-    (verified,) = awx.artifacts["quorate_verify_backup"]["archives"]
+    bucket = buckets["s3"]
+    stored = Repository(bucket.repository("").rstrip("/"), bucket.environment).restic(
+        "archives", "snapshots", password=PASSWORD
+    )
+    assert Path(made["archive"]).name in stored.stdout
+    (verified,) = jobs["verify"].artifacts["quorate_verify_backup"]["archives"]
     assert (verified["good"], verified["archive"], verified["level"]) == (True, made["archive"], "raft")
+    assert jobs["report"].artifacts["quorate_report"]["files"] == ["/srv/quorate-swarm.html", "/srv/quorate-swarm.md"]
+    page = lab.host("w1").run("cat /srv/quorate-swarm.md").stdout
+    assert made["archive"] in page, "the verdict of the first job stands in the place of a new one"
+    published = {name for job in jobs.values() for name in job.artifacts}
+    assert published - {"quorate_applications"} == {
+        f"quorate_{name}" for name in ("backup", "health", "report", "verify_backup")
+    }
+    assert monitors["BACKUP"].states[-1] == "up"
 
-    awx.job(4, "report", report_directory=str(reports), health_backup_hours=26)
-    assert awx.artifacts["quorate_report"]["files"] == [
-        str(reports / f"quorate-swarm.{kind}") for kind in ("html", "md")
+
+def test_data_is_backed_up_copied_verified_and_listed(awx, buckets, monitors):
+    succeed(awx, "Swarm nightly data backup")
+    succeed(awx, "Swarm weekly data verification")
+    points = [
+        point
+        for bucket in buckets.values()
+        for point in Repository(bucket.repository("data"), bucket.environment).points()
     ]
-    page = (reports / "quorate-swarm.md").read_text()
-    assert made["archive"] in page
-    assert missing not in page, "the verdict of the first job stands in the place of a new one"
-    published = ("applications", "backup", "health", "report", "verify_backup")
-    assert sorted(awx.artifacts) == [f"quorate_{name}" for name in published]
+    assert [point.is_complete for point in points] == [True, True]
+    listed = awx.launch("Swarm list backups").artifacts["quorate_list_backups"]
+    assert ([point["id"] for point in listed["points"]], listed["unread"]) == ([point.id for point in points], [])
+    assert monitors["BACKUP_DATA"].states == monitors["VERIFY_DATA"].states == ["up"]
 
 
-def test_the_notification_has_the_failures_of_health(lab: Lab, tmp_path: Path) -> None:
-    """The survey lets the job fail for a swarm that stands the loss of no manager, and for one without a backup."""
-    awx = Awx(lab, tmp_path)
-    awx.job(1, "health", fails=True)
-    failures = awx.artifacts["quorate_health"]["failures"]
-    assert failures
-    with webhook() as (url, posted):
-        printed = awx.job(2, "notify", fails=True, notify_url=url, awx_workflow_job_id=7)
-    (text,) = [message["text"] for message in posted]
-    assert text == f"Swarm workflow 7 failed. {' '.join(failures)}"
-    assert url not in printed
+def test_files_and_a_volume_are_restored(awx, lab):
+    lab.host("m1").run(f"echo spoilt > {ORDERS}")
+    awx.launch(
+        "Swarm restore files", restore_files_source="shop", restore_files_host="w1", restore_files_directory="/srv"
+    )
+    assert lab.host("w1").run("cat /srv/shop.restored-*/orders").stdout == "42\n"
+    awx.launch("Swarm restore data", restore_data="volume/shop", restore_data_confirmed="true")
+    assert damage.in_task(lab.host("m1"), "shop", "cat /data/orders") == "42"
 
 
-def test_the_notification_names_a_failed_copy(lab: Lab, tmp_path: Path) -> None:
-    awx = Awx(lab, tmp_path)
-    copies = [{"repository": "/srv/not-there", "password": "kept-from-everybody"}]
-    awx.job(1, "backup", fails=True, backup_allow_control_plane_outage="true", swarm_copies=copies)
-    (made,) = awx.artifacts["quorate_backup"]["swarms"]
-    assert made["archive"]
-    with webhook() as (url, posted):
-        awx.job(2, "notify", fails=True, notify_url=url)
-    (text,) = [message["text"] for message in posted]
-    assert text == f"Swarm workflow failed. {made['problem']}"
-    assert "restic repository /srv/not-there" in text
+@pytest.mark.parametrize(
+    ("template", "answers"), [("Swarm unlock", {}), ("Swarm recover quorum", {"recover_quorum_confirmed": "true"})]
+)
+def test_a_restarted_manager_is_unlocked(awx, lab, template, answers):
+    lab.host("m1").run("systemctl reset-failed; systemctl restart docker.service")
+    assert state_of(lab.host("m1")) == "locked"
+    awx.launch(template, **answers)
+    assert state_of(lab.host("m1")) == "active"
+
+
+def test_a_worker_is_repaired(awx, lab):
+    worker = lab.host("w1")
+    worker.run("systemctl stop docker.socket docker.service")
+    damage.zero_task_database(worker)
+    awx.launch("Swarm repair", repair_confirmed="true")
+    assert state_of(worker) == "active"
+
+
+def test_the_nodes_are_maintained(awx, lab):
+    tasks = [{"ansible.builtin.copy": {"content": "yes", "dest": "/srv/patched", "mode": "0644"}}]
+    (awx.project / "patch.yml").write_text(json.dumps(tasks))
+    awx.launch(
+        "Swarm maintain",
+        maintain_confirmed="true",
+        maintain_tasks="patch.yml",
+        maintain_allow_outage=True,
+        health_fault_tolerance=0,
+    )
+    assert [host.run("cat /srv/patched").stdout for host in lab.hosts.values()] == ["yes", "yes"]
+
+
+def test_a_lost_manager_is_restored_from_the_exported_keys_and_the_second_copy(awx, lab):
+    address, cluster_id = lab.host("m1").address, ask(lab.host("m1"), "GET", "/swarm")["ID"]
+    lab.rm("m1")
+    manager = lab.add("m1", address=address)
+    awx.escrow.update(description="", inputs={})
+    awx.launch("Swarm import escrow")
+    awx.launch("Swarm restore", swarm_recovery_point="latest", swarm_data_use_copy="offsite", restore_confirmed="true")
+    assert ask(manager, "GET", "/swarm")["ID"] == cluster_id
+    assert damage.in_task(manager, "shop", "cat /data/orders") == "42"
+    assert key_of(manager) in awx.escrow["inputs"]["secret"]
+
+
+def test_every_template_has_run(awx):
+    assert awx.launched == set(awx.controller.named("job_templates"))

@@ -29,7 +29,7 @@ QUESTIONS = [(OPERATIONS[survey], question) for survey, questions in SURVEYS.ite
 
 def options_of(role: str) -> Any:
     entry_points = load(COLLECTION / "roles" / role / "meta" / "argument_specs.yml")["argument_specs"]
-    return {**entry_points.get("data", {}).get("options", {}), **entry_points["main"]["options"]}
+    return {name: option for entry in entry_points.values() for name, option in entry["options"].items()}
 
 
 @pytest.mark.parametrize(("operation", "question"), QUESTIONS)
@@ -37,26 +37,41 @@ def test_a_question_is_about_an_option(operation: str, question: dict[str, Any])
     option = {**options_of("swarm"), **options_of(operation)}[question["variable"]]
     if option["type"] == "bool":
         assert question["choices"] == ["false", "true"]
-        assert question["default"] == str(option["default"]).lower()
     elif question["type"] == "multiplechoice":
         assert set(question["choices"]) <= set(option["choices"])
-        assert question["default"] in question["choices"]
     elif question["type"] == "integer":
         assert option["type"] in ("int", "float", "raw")
-        assert question["min"] <= question["default"] <= question["max"]
+        assert question["min"] <= option["default"] <= question["max"]
     else:
         assert option["type"] in ("str", "list", "path", "dict", "raw")
 
 
+@pytest.mark.parametrize(("operation", "question"), QUESTIONS)
+def test_only_a_confirmation_overrides_the_inventory_unasked(operation: str, question: dict[str, Any]) -> None:
+    is_confirmation = question["variable"] == f"{operation}_confirmed"
+    assert (question["required"], question.get("default")) == ((True, "false") if is_confirmation else (False, None))
+
+
 def test_what_runs_by_itself_asks_nothing() -> None:
-    """A schedule and a workflow take the defaults, so each required question of theirs has one."""
-    started = {node["unified_job_template"]["name"] for node in SETTINGS["swarm_workflow"]}
-    started |= {schedule["of"] for schedule in SETTINGS["swarm_schedules"]}
+    nodes = SETTINGS["swarm_workflow"] + SETTINGS["swarm_rotation_workflow"]
+    started = {node["unified_job_template"]["name"] for node in nodes}
     started |= {workflow["job"] for workflow in SETTINGS["swarm_notifying_workflows"]}
     surveys = {job.get("survey") for job in SETTINGS["swarm_job_templates"] if job["name"] in started} - {None}
     assert surveys == {"health", "backup", "rotate_unlock_key", "backup_data", "verify_data"}
-    questions = [question for survey in surveys for question in SURVEYS[survey]]
-    assert [question["variable"] for question in questions if question["required"] and "default" not in question] == []
+    assert [question["variable"] for survey in surveys for question in SURVEYS[survey] if question["required"]] == []
+
+
+def test_no_schedule_starts_a_job_outside_a_workflow() -> None:
+    """Nobody would be told of its failure."""
+    jobs = {job["name"] for job in SETTINGS["swarm_job_templates"]}
+    assert [schedule["name"] for schedule in SETTINGS["swarm_schedules"] if schedule["of"] in jobs] == []
+
+
+def test_a_job_on_localhost_takes_no_limit() -> None:
+    """Its play would be skipped, and the job would succeed."""
+    for job in SETTINGS["swarm_job_templates"]:
+        (play,) = load(EXAMPLE / job["playbook"])
+        assert job.get("takes_limit", True) is (play.get("hosts") != "localhost"), job["name"]
 
 
 def test_a_job_template_has_a_file_that_awx_finds() -> None:
@@ -69,5 +84,7 @@ def test_a_job_template_has_a_file_that_awx_finds() -> None:
 def test_a_file_imports_the_playbook_of_its_name() -> None:
     for path in EXAMPLE.glob("*.yml"):
         imported = re.findall(r"import_playbook: quorate\.swarm\.(\w+)", path.read_text(encoding="utf-8"))
-        assert imported == ([] if path.stem in ("notify", "migrate_escrow", "execution-environment") else [path.stem])
+        assert imported == (
+            [] if path.stem in ("notify", "migrate_escrow", "transfer_escrow", "execution-environment") else [path.stem]
+        )
         assert all((COLLECTION / "playbooks" / f"{name}.yml").exists() for name in imported)

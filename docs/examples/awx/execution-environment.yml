@@ -14,7 +14,9 @@ dependencies:
       - source: ./quorate.swarm
         type: dir
   system:
-    - restic # for data backups
+    - age # decrypts encrypted copies of archives
+    - rclone # serves a mounted repository, or a copy of the data, to the nodes
+    - restic # data backups
   python_interpreter:
     package_system: python3.11
     python_path: /usr/bin/python3.11
@@ -23,4 +25,4 @@ additional_build_files:
     dest: quorate.swarm
 additional_build_steps:
   append_base:
-    - RUN dnf install -y epel-release # has restic
+    - RUN dnf install -y epel-release # has age, rclone and restic

@@ -3,6 +3,7 @@
 - name: Copy the unlock keys of one swarm's credential into the escrow
   hosts: localhost
   connection: local
+  strategy: linear
   gather_facts: false
   vars:
     swarm_escrow_program: "{{ playbook_dir }}/escrow.py"

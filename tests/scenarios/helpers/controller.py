@@ -4,8 +4,9 @@
 
 """A stand-in for the API of an AWX Controller, as far as the modules of awx.awx declare things in it.
 
-It keeps what it is given, and refuses what AWX refuses: surveys, recurrences and nodes of a wrong form, and job
-templates of a project whose first update has not finished.
+It keeps what it is given, and refuses what AWX refuses: surveys, recurrences and nodes of a wrong form, schedules
+without required answers, and job templates of a project whose first update has not finished. The rules are those of
+AWX 24.6.1.
 """
 
 from __future__ import annotations
@@ -27,6 +28,7 @@ Json = dict[str, Any]
 QUESTION_TYPES = ("text", "textarea", "password", "multiplechoice", "multiselect", "integer", "float")
 #: What AWX demands of a rule: a beginning with a time zone, and an interval (awx/main/models/schedules.py).
 RULE = re.compile(r"DTSTART(;TZID=[\w/]+:\d{8}T\d{6}|:\d{8}T\d{6}Z) RRULE:FREQ=\w+;(.+;)?INTERVAL=\d+(;.+)?")
+PUBLIC_INPUTS = ("username", "become_method", "vault_id", "host", "verify_ssl")
 UNIFIED = ("job_templates", "workflow_job_templates", "projects")
 TYPES = {"job_templates": "job_template", "workflow_job_templates": "workflow_job_template", "projects": "project"}
 
@@ -52,6 +54,31 @@ def survey_problem(survey: Mapping[str, Any]) -> str | None:
             return f"Default value {default} in question {number} expected to be an integer."
     names = [question["variable"] for question in survey["spec"]]
     return "'variable' duplicated in survey questions" if len(names) != len(set(names)) else None
+
+
+def answer_problems(questions: list[Json], answers: Mapping[str, Any]) -> list[str]:
+    """What AWX has against answers. A default is no answer: _survey_element_validation in awx/main/models/mixins.py."""
+    problems = []
+    for question in questions:
+        name = question["variable"]
+        if name not in answers:
+            if question["required"]:
+                problems.append(f"{name} has no answer")
+        elif not isinstance(answers[name], int if question["type"] == "integer" else str):
+            problems.append(f"{name} has the wrong type")
+        elif "choices" in question and answers[name] not in question["choices"]:
+            problems.append(f"{name} is none of the choices")
+    return problems
+
+
+def _masked(entry: Json) -> Json:
+    """An object as the API returns it, without the secrets of a credential."""
+    if entry["type"] != "credential":
+        return entry
+    secrets = {
+        name: "$encrypted$" for name, value in entry.get("inputs", {}).items() if value and name not in PUBLIC_INPUTS
+    }
+    return {**entry, "inputs": {**entry.get("inputs", {}), **secrets}}
 
 
 class Controller:
@@ -91,6 +118,10 @@ class Controller:
         env = {"CONTROLLER_HOST": address, "CONTROLLER_OAUTH_TOKEN": "x", "JOB_ID": str(job["id"])}
         return credential, {**env, "SWARM_ESCROW": str(file)}
 
+    def questions(self, template: Json) -> list[Json]:
+        """The survey of a job template."""
+        return list(self.surveys[template["url"]]["spec"]) if template.get("survey_enabled") else []
+
     def workflow_fails(self, failed: set[str]) -> bool:
         """Whether a failed node has no path for failures: has_workflow_failed in awx/main/scheduler/dag_workflow.py."""
         nodes = self.named("workflow_job_template_nodes")
@@ -122,7 +153,7 @@ class Controller:
                     entry.update(body)
                 if parts[0] == "project_updates":  # an update ends only for a client that waits for it
                     entry["status"] = "running" if entry["status"] == "pending" else "successful"
-                return 200, entry
+                return 200, _masked(entry)
             if parts[2] == "survey_spec":
                 return self._survey(entry["url"], method, body)
             return self._relate(path, parts[2], method, body)
@@ -130,7 +161,7 @@ class Controller:
     def _list(self, kind: str, wanted: Mapping[str, str]) -> tuple[int, Any]:
         kinds = UNIFIED if kind == "unified_job_templates" else (kind,)
         found = [
-            entry
+            _masked(entry)
             for each in kinds
             for entry in self.objects.get(each, {}).values()
             if all(
@@ -142,6 +173,10 @@ class Controller:
     def _add(self, kind: str, body: Json) -> tuple[int, Any]:
         if kind == "schedules" and not RULE.fullmatch(body.get("rrule", "")):
             return 400, {"rrule": ["not a rule that AWX takes"]}
+        if kind == "schedules":  # LaunchConfigurationBaseSerializer.validate in awx/api/serializers.py
+            template = self.objects["job_templates"].get(body["unified_job_template"], {})
+            if problems := answer_problems(self.questions(template), body.get("extra_data", {})):
+                return 400, {"variables_needed_to_start": problems}
         if kind == "projects":
             update = self.create("project_updates", {"status": "pending"})
             body = {**body, "scm_revision": "", "summary_fields": {"current_update": update}}
@@ -150,10 +185,11 @@ class Controller:
             if update["status"] != "successful":
                 return 400, {"playbook": ["Playbook not found for project."]}
         if kind == "credentials":
-            shown = ("username", "become_method", "vault_id", "host", "verify_ssl")
-            inputs = body.get("inputs") or {}
-            body = {**body, "inputs": {name: inputs[name] if name in shown else "$encrypted$" for name in inputs}}
-        return 201, self.create(kind, body)
+            summary = {"credential_type": self.objects["credential_types"][body["credential_type"]]}
+            body = {"description": "", "inputs": {}, **body, "summary_fields": summary}
+        if kind == "inventories":
+            body = {"variables": "", **body}
+        return 201, _masked(self.create(kind, body))
 
     def _survey(self, url: str, method: str, body: Json) -> tuple[int, Any]:
         if method == "POST":
@@ -169,7 +205,11 @@ class Controller:
             related.append(body["id"])
             return 204, None
         kind = "workflow_job_template_nodes" if kind.endswith("_nodes") else kind
-        return 200, {"count": len(related), "results": [self.objects[kind][each] for each in related], "next": None}
+        return 200, {
+            "count": len(related),
+            "results": [_masked(self.objects[kind][each]) for each in related],
+            "next": None,
+        }
 
 
 @contextmanager

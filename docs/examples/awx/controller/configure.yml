@@ -2,6 +2,7 @@
 # Creates the AWX resources. Run it once, and after every change of settings.yml or surveys.yml:
 #   export CONTROLLER_HOST=https://awx.example.com CONTROLLER_OAUTH_TOKEN=...
 #   export SWARM_SSH_KEY="$(cat id_ed25519)" SWARM_VAULT_PASSWORD=... SWARM_NOTIFY_URL=...
+#   export SWARM_HEARTBEAT_BACKUP=... SWARM_HEARTBEAT_BACKUP_DATA=... SWARM_HEARTBEAT_VERIFY_DATA=...  # optional
 #   ansible-playbook controller/configure.yml
 # Existing secrets are not overwritten. Change them in AWX.
 
@@ -24,8 +25,19 @@
       awx.awx.inventory:
         name: "{{ swarm_inventory }}"
         organization: "{{ swarm_organization }}"
-        variables:
-          swarm_escrow_program: escrow.py
+      register: declared_inventory
+
+    # The module replaces all variables, including those that were imported or entered in AWX.
+    - name: Add the missing defaults to the variables of the inventory
+      awx.awx.inventory:
+        name: "{{ swarm_inventory }}"
+        organization: "{{ swarm_organization }}"
+        variables: "{{ swarm_inventory_defaults | combine(existing) }}"
+      vars:
+        existing: >-
+          {{ lookup('awx.awx.controller_api', 'inventories/' ~ declared_inventory.id).variables
+             | from_yaml | default({}, true) }}
+      when: swarm_inventory_defaults | reject('in', existing) | list | length > 0
 
     - name: Import the inventory from the project
       awx.awx.inventory_source:
@@ -63,6 +75,11 @@
           injectors:
             extra_vars:
               notify_url: !unsafe "{{ secret }}"
+        - name: Swarm heartbeat
+          label: URL of the monitor, or empty
+          injectors:
+            extra_vars:
+              swarm_heartbeat_url: !unsafe "{{ secret }}"
       loop_control:
         label: "{{ item.name }}"
 
@@ -99,6 +116,17 @@
         label: "{{ item.name }}"
       no_log: true
 
+    - name: Declare a heartbeat for each job, so that the success of one does not hide the failure of another
+      awx.awx.credential:
+        name: "{{ item.name }} heartbeat"
+        organization: "{{ swarm_organization }}"
+        credential_type: Swarm heartbeat
+        inputs:
+          secret: "{{ lookup('ansible.builtin.env', item.heartbeat) }}"
+        update_secrets: false
+      loop: "{{ swarm_job_templates | selectattr('heartbeat', 'defined') }}"
+      no_log: true
+
     - name: Create an empty escrow unless one exists
       awx.awx.credential:
         name: Docker Swarm escrow
@@ -113,9 +141,11 @@
         project: Docker Swarm
         inventory: "{{ swarm_inventory }}"
         playbook: "{{ item.playbook }}"
-        credentials: "{{ ['Swarm hosts', 'Swarm vault'] + item.credentials | default([]) }}"
+        credentials: >-
+          {{ ['Swarm hosts', 'Swarm vault'] + item.credentials | default([])
+             + ([item.name ~ ' heartbeat'] if item.heartbeat is defined else []) }}
         extra_vars: "{{ item.extra_vars | default({}) }}"
-        ask_limit_on_launch: true
+        ask_limit_on_launch: "{{ item.takes_limit | default(true) }}"
         ask_variables_on_launch: true
         allow_simultaneous: false
         survey_enabled: "{{ item.survey is defined }}"
@@ -125,14 +155,21 @@
       loop_control:
         label: "{{ item.name }}"
 
-    - name: Declare the workflow
+    - name: Declare the workflows of several jobs
       awx.awx.workflow_job_template:
-        name: Swarm nightly
+        name: "{{ item.name }}"
         organization: "{{ swarm_organization }}"
         inventory: "{{ swarm_inventory }}"
         ask_limit_on_launch: true
         allow_simultaneous: false
-        workflow_nodes: "{{ swarm_workflow }}"
+        workflow_nodes: "{{ item.nodes }}"
+      loop:
+        - name: Swarm nightly
+          nodes: "{{ swarm_workflow }}"
+        - name: Swarm key rotation
+          nodes: "{{ swarm_rotation_workflow }}"
+      loop_control:
+        label: "{{ item.name }}"
 
     - name: Declare the workflows of one job
       awx.awx.workflow_job_template:

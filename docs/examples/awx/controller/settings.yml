@@ -6,12 +6,23 @@ swarm_inventory_file: inventory/hosts.yml # in the project; "" if the inventory 
 swarm_project_url: https://git.example.com/infrastructure/swarm-awx.git
 swarm_report_host: web1
 swarm_report_directory: /var/www/html
-swarm_schedule_data_jobs: false # true once the inventory sets swarm_data_repository
+swarm_schedule_data_jobs: false # true once the job Swarm backup data has succeeded
 swarm_verify_data_host: worker1.example.com # needs Docker, restic and room for the data
+swarm_key_export_host: safe1 # keeps the unlock keys in case AWX is lost
+swarm_key_export_path: /root/swarm-escrow.vault
+
+# Added to the variables of the inventory, unless it has them. Those of groups and hosts take precedence.
+swarm_inventory_defaults:
+  swarm_escrow_program: escrow.py
+  health_backup_hours: 26
+  rotate_unlock_key_policy: older_than
 
 # One job template per operation. Jobs that stop engines never run concurrently. Those that need unlock keys get
-# the escrow, and the credential to update it.
+# the escrow, and the credential to update it. heartbeat names the environment variable from which configure.yml
+# reads the job's swarm_heartbeat_url. A job that runs on localhost must not take the limit of its workflow.
 swarm_job_templates:
+  - name: Swarm prepare
+    playbook: prepare.yml
   - name: Swarm health
     playbook: health.yml
     survey: health
@@ -19,6 +30,7 @@ swarm_job_templates:
   - name: Swarm backup
     playbook: backup.yml
     survey: backup
+    heartbeat: SWARM_HEARTBEAT_BACKUP
     credentials: *escrow
   - name: Swarm verify backup
     playbook: verify_backup.yml
@@ -26,14 +38,23 @@ swarm_job_templates:
   - name: Swarm backup data
     playbook: backup_data.yml
     survey: backup_data
+    heartbeat: SWARM_HEARTBEAT_BACKUP_DATA
     credentials: *escrow
   - name: Swarm verify data
     playbook: verify_backup.yml
     survey: verify_data
+    heartbeat: SWARM_HEARTBEAT_VERIFY_DATA
     credentials: *escrow
     extra_vars:
       verify_backup_data: true
       verify_backup_host: "{{ swarm_verify_data_host }}"
+  - name: Swarm list backups
+    playbook: list_backups.yml
+    credentials: *escrow
+  - name: Swarm restore files
+    playbook: restore_files.yml
+    survey: restore_files
+    credentials: *escrow
   - name: Swarm restore data
     playbook: restore_data.yml
     survey: restore_data
@@ -52,6 +73,23 @@ swarm_job_templates:
     playbook: rotate_unlock_key.yml
     survey: rotate_unlock_key
     credentials: *escrow
+  - name: Swarm export escrow
+    playbook: transfer_escrow.yml
+    takes_limit: false
+    credentials: *escrow
+    extra_vars: &export
+      key_export_host: "{{ swarm_key_export_host }}"
+      key_export_path: "{{ swarm_key_export_path }}"
+  - name: Swarm import escrow
+    playbook: transfer_escrow.yml
+    takes_limit: false
+    credentials: *escrow
+    extra_vars:
+      <<: *export
+      key_import: true
+  - name: Swarm unlock
+    playbook: unlock.yml
+    credentials: *escrow
   - name: Swarm recover quorum
     playbook: recover_quorum.yml
     survey: recover_quorum
@@ -66,6 +104,7 @@ swarm_job_templates:
     credentials: *escrow
   - name: Swarm notify
     playbook: notify.yml
+    takes_limit: false
     credentials: [Swarm notification]
 
 # An unhealthy swarm is still backed up if that is safe. Any failure sends a notification.
@@ -112,7 +151,45 @@ swarm_workflow:
     related:
       failure_nodes:
         - identifier: notify
+  - identifier: export
+    unified_job_template:
+      name: Swarm export escrow
+      type: job_template
+      organization:
+        name: "{{ swarm_organization }}"
+    related:
+      failure_nodes:
+        - identifier: notify
   - identifier: notify
+    unified_job_template:
+      name: Swarm notify
+      type: job_template
+      organization:
+        name: "{{ swarm_organization }}"
+
+# The keys are exported after a failure too, because some swarms may have a new one.
+swarm_rotation_workflow:
+  - identifier: rotate
+    unified_job_template:
+      name: Swarm rotate unlock key
+      type: job_template
+      organization:
+        name: "{{ swarm_organization }}"
+    related:
+      always_nodes:
+        - identifier: export new keys
+      failure_nodes:
+        - identifier: rotation failed
+  - identifier: export new keys
+    unified_job_template:
+      name: Swarm export escrow
+      type: job_template
+      organization:
+        name: "{{ swarm_organization }}"
+    related:
+      failure_nodes:
+        - identifier: rotation failed
+  - identifier: rotation failed
     unified_job_template:
       name: Swarm notify
       type: job_template
@@ -121,6 +198,8 @@ swarm_workflow:
 
 # Workflows of one job, which send a notification when it fails.
 swarm_notifying_workflows:
+  - name: Swarm health check
+    job: Swarm health
   - name: Swarm nightly data backup
     job: Swarm backup data
   - name: Swarm weekly data verification
@@ -131,10 +210,10 @@ swarm_schedules:
     of: Swarm nightly
     rrule: "DTSTART:20260101T023000Z RRULE:FREQ=DAILY;INTERVAL=1"
   - name: Swarm health every hour
-    of: Swarm health
+    of: Swarm health check
     rrule: "DTSTART:20260101T001500Z RRULE:FREQ=HOURLY;INTERVAL=1"
   - name: Swarm unlock keys every month
-    of: Swarm rotate unlock key
+    of: Swarm key rotation
     rrule: "DTSTART:20260101T040000Z RRULE:FREQ=MONTHLY;INTERVAL=1"
   - name: Swarm data backup every night
     of: Swarm nightly data backup

@@ -12,3 +12,7 @@ reports:
   hosts:
     web1: # swarm_report_host in controller/settings.yml
       ansible_host: web1.example.com
+escrow_exports:
+  hosts:
+    safe1: # swarm_key_export_host in controller/settings.yml; outside the swarms, and without their backups
+      ansible_host: safe1.example.com

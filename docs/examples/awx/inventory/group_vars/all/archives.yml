@@ -1,0 +1,11 @@
+---
+# Off-site copies of the raft archives. README.md shows how to write the vault_ variables.
+swarm_copies:
+  - repository: s3:https://s3.example.com/backups/archives
+    password: "{{ vault_archives_password }}"
+    environment:
+      AWS_ACCESS_KEY_ID: "{{ vault_s3_key_id }}"
+      AWS_SECRET_ACCESS_KEY: "{{ vault_s3_secret }}"
+    initialize: true
+    keep_daily: 14
+    keep_monthly: 12

@@ -1,0 +1,3 @@
+---
+- name: Install what the hosts need
+  import_playbook: quorate.swarm.prepare

@@ -1,0 +1,3 @@
+---
+- name: Unlock the managers
+  import_playbook: quorate.swarm.unlock

@@ -49,6 +49,8 @@ def _is_origin(selection: Selection, item: DataItem, node_id: str, hostname: str
 
     A name may contain the ID of its node. No name of a volume is the path of a bind mount.
     """
+    if item.remote:  # any node may have read network storage
+        return item.data.source == source
     has_name = Machine.of(item.node).match(Machine(node_id, hostname)) >= Match.HOSTNAME
     is_successor = has_name and node_id not in selection.swarm.facts
     is_same_node = node_id == item.node.id or is_successor

@@ -31,9 +31,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ansible_inte
     keep_remote_tmp,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.become import disable_become_on_controller
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.persistence import volatile_refusal
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import temporary_directory
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import module_options
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.persistence import volatile_refusal
 
 
 class ActionModule(QuickPackingAction):

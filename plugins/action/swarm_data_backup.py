@@ -15,7 +15,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.module_action
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import tunnel
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repositories import main_repository, repository_in_use
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import NodeAccess, Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.persistence import require_persistent
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.persistence import require_persistent
 
 
 class ActionModule(CompatModuleAction):

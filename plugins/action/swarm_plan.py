@@ -28,7 +28,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import PlannerPhase, Scope, short_name
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.persistence import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.persistence import (
     escrow_refusal,
     warn_of_volatile_output,
 )

@@ -23,7 +23,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import E
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow_entries import merge_entries, stored_entries
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.vault_file import VaultFile
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ansible_internals import vault_secrets
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.persistence import escrow_refusal
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.persistence import escrow_refusal
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 ARGUMENTS: dict[str, t.Any] = {

@@ -19,7 +19,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import (
     only_store,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.persistence import escrow_refusal
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.persistence import escrow_refusal
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 _TASK_FILE = "unlock_key_escrow_tasks"

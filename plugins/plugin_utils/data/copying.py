@@ -41,7 +41,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository impo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import CopiedPoints, CopyOutcome, Place
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.server import address_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sheet_storage import place_sheet
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.persistence import require_persistent
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.persistence import require_persistent
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 

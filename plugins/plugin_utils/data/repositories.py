@@ -12,7 +12,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import MAIN, Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.persistence import is_execution_environment
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.persistence import is_execution_environment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 COPIES, USE_COPY = "swarm_data_copies", "swarm_data_use_copy"

@@ -22,7 +22,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.invent
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.relay import can_relay
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repositories import COPIES, copies_of, main_repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import MAIN, Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.persistence import is_execution_environment
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.persistence import is_execution_environment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 #: The only variables of a backend whose values are printed.

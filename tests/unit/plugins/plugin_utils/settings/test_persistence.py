@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.persistence import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.persistence import (
     require_persistent,
     volatile_refusal,
     warn_of_volatile_output,

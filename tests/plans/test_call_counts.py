@@ -78,7 +78,7 @@ EXPECTED = {
         73,
         {"gossip": 1, "info": 13, "join_token_info": 1, "member": 2, "node": 2, "recover": 2},
     ),
-    "restore_data": ("restore_data", CASES["restore_data"], 25, {"data_restore": 10, "data_services": 3, "info": 8}),
+    "restore_data": ("restore_data", CASES["restore_data"], 29, {"data_restore": 10, "data_services": 3, "info": 8}),
 }
 
 

@@ -14,8 +14,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info im
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.ledger import Comparison
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.live_restore import LiveRestore
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Ledger
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import SwarmBackups
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.selection import Selection
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.succession import Succession
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.volumes import volumes_of
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import (
     NODES,
     app,
@@ -106,6 +108,11 @@ def test_another_export_of_the_same_name_is_copied_if_it_is_in_use():
 def test_another_node_reads_it_in_place_of_a_silent_one():
     found = selected(app("web", "/mnt/nas/x", on=["w1", "w2"]), select="/mnt/nas/x", down=["w1"])
     assert copies(found) == ["/mnt/nas/x@w2 live"] and found.failures == []
+
+
+def test_health_finds_its_backup_after_its_task_has_moved():
+    volumes = volumes_of(selected(app("web", "media", on=["w2"])), SwarmBackups([point_of(COPY)], []))
+    assert [(each.hostname, bool(each.backup)) for each in volumes if not each.skipped] == [("w2", True)]
 
 
 class TestLedger:

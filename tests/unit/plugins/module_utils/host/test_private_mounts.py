@@ -1,0 +1,26 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import subprocess
+import sys
+
+import pytest
+
+from ansible_collections.quorate.swarm.plugins.module_utils.host import private_mounts
+
+SCRIPT = """
+import runpy, subprocess, sys
+runpy.run_path(sys.argv[1])["mount"]("none", sys.argv[2], "tmpfs", ["defaults", "noexec", "size=4m"])
+subprocess.run(["grep", sys.argv[2], "/proc/self/mounts"], check=True)
+"""
+
+
+def test_only_the_process_and_its_children_see_a_mount(tmp_path):
+    if subprocess.run(["sh", "-c", "unshare --mount true"], capture_output=True, check=False).returncode:
+        pytest.skip("needs the right to mount")
+    printed = subprocess.check_output([sys.executable, "-c", SCRIPT, private_mounts.__file__, tmp_path], text=True)
+    assert {"noexec", "size=4096k"} <= set(printed.split()[3].split(","))
+    assert not tmp_path.is_mount()

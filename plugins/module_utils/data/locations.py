@@ -21,7 +21,8 @@ from . import network
 if t.TYPE_CHECKING:  # planners import this file, and need not load the Docker SDK
     from ..engine.client import Engine
 
-#: Label of the volumes that this collection creates: `scratch` for temporary ones, `set-aside` for replaced data.
+#: Label of the volumes that this collection creates: `scratch` for temporary ones, `set-aside` for replaced data,
+#: `restored` for those of restore_files.
 OWN_VOLUME = "quorate.swarm.volume"
 #: The suboptions that name data in the options of a module.
 DATA_OPTIONS: dict[str, t.Any] = {

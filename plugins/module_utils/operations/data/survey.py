@@ -31,12 +31,11 @@ def data_facts(engine: Engine, is_manager: bool, root: Path) -> DataInfo:
     """`root` is the engine's data root."""
     containers = engine.containers()
     status = dict(engine.info().get("DriverStatus") or ())
-    volumes = _volumes(engine, containers)
+    recorded = list(read_lineages(root))
+    volumes = _volumes(engine, containers, {each.source for each in recorded})
     names = {volume.name for volume in volumes}
     lineages = [
-        each
-        for each in read_lineages(root)
-        if (each.source in names if each.kind == "volume" else os.path.exists(each.source))
+        each for each in recorded if (each.source in names if each.kind == "volume" else os.path.exists(each.source))
     ]
     bound = {mount["Source"] for each in containers for mount in each.get("Mounts") or () if mount["Type"] == "bind"}
     real_paths = {
@@ -56,14 +55,17 @@ def data_facts(engine: Engine, is_manager: bool, root: Path) -> DataInfo:
     )
 
 
-def _volumes(engine: Engine, containers: t.Iterable[Json]) -> list[VolumeInfo]:
+def _volumes(engine: Engine, containers: t.Sequence[Json], backed_up: t.Iterable[str]) -> list[VolumeInfo]:
+    """A volume of restore_files counts as data once a container mounts it, and still does after its first backup."""
+    adopted = {mount.get("Name") for each in containers for mount in each.get("Mounts") or ()}.union(backed_up)
     users, shared = collections.defaultdict(list), shared_storage(engine)
     for container in filter(is_started, containers):
         for mount in container.get("Mounts") or ():
             users[mount.get("Name")].append(name_of(container))
     found = []
     for volume in sorted(volumes_of(engine), key=lambda volume: volume["Name"]):
-        if OWN_VOLUME in (volume.get("Labels") or {}):
+        purpose = (volume.get("Labels") or {}).get(OWN_VOLUME)
+        if purpose and not (purpose == "restored" and volume["Name"] in adopted):
             continue
         obstacle = obstacle_of(volume, shared)
         path = "" if obstacle else os.path.realpath(bound_path(volume.get("Options") or {}) or volume["Mountpoint"])

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 """A control host runs playbooks by a timer, or by cron. No Ansible is needed on it to see that: what the units start is a
-program that notes how it was called."""
+program that notes how it was called. test_schedule_trial.py has the real one."""
 
 from __future__ import annotations
 
@@ -40,6 +40,7 @@ VARIABLES: dict[str, Any] = {
     "schedule_inventory": INVENTORY,
     "schedule_arguments": ARGUMENTS,
     "schedule_random_delay": 0,
+    "schedule_trial": False,
     "schedule_environment": {"ANSIBLE_FORCE_COLOR": "50% $no", "PATH": "/opt/te st/bin:/usr/bin:/bin"},
     "schedule_on_failure": "notify@%n.service",
 }
@@ -235,6 +236,7 @@ def test_a_released_schedule_keeps_its_options_and_its_lock(lab: Lab, host: Host
         "schedule_directory": "/srv",
         "schedule_environment_file": "/etc/quorate/environment",
         "schedule_lock_timeout": 0,
+        "schedule_trial": False,
     }
     playbook(lab, "schedule", variables)
     assert unit(host, f"{NAME}.timer", "RandomizedDelayUSec") == {"RandomizedDelayUSec": "15min"}

@@ -21,10 +21,8 @@ from urllib.parse import SplitResult, parse_qsl, unquote, urlencode, urlsplit
 from ansible.module_utils import urls
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError
-from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations import without_credentials
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import unquoted
-from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import without_keys
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.excerpt import excerpt
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.heartbeat_urls import VARIABLE
 
 TIMEOUT = 10  #: seconds for one attempt
@@ -78,7 +76,7 @@ class Monitor:
         """Raises HeartbeatRejected or MonitorUnavailable. A monitor that reads the query has no log, and gets none."""
         if signal is Signal.LOG and self._reads_query:
             return
-        address, body = self._request(signal, _shortened(message))
+        address, body = self._request(signal, excerpt(message, _MESSAGE_LENGTH))
         for delay in RETRY_DELAYS:
             try:
                 self._attempt(address, body)
@@ -147,8 +145,3 @@ def _connection_problem(error: Exception) -> str:
     if isinstance(cause, OSError) and cause.strerror:
         return cause.strerror
     return "there was no valid HTTP response"
-
-
-def _shortened(message: str) -> str:
-    line = " ".join(printable(without_keys(without_credentials(message))).split())
-    return line if len(line) <= _MESSAGE_LENGTH else f"{line[: _MESSAGE_LENGTH - 3]}..."

@@ -16,6 +16,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.schedule import ScheduleOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
+from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.trial import Trial
 
 PLANNER = Planner()
 #: Seconds of random delay for a timer that fires at most once an hour. A more frequent one would skip runs with it.
@@ -23,6 +24,7 @@ RANDOM_DELAY = 900
 #: The least seconds that a data backup keeps for the steps before and after the work of the nodes.
 _LEAST_MARGIN = 300
 _TIME_LIMIT = "backup_data_time_limit"
+_INPUTS = ("__schedule_paths", "__schedule_calendar", "__schedule_locks")
 
 SERVICE = """\
 # Written by quorate.swarm.schedule; changes are lost.
@@ -86,6 +88,11 @@ class ScheduleStep:
 
 
 @dataclasses.dataclass(kw_only=True)
+class TrialPlan(Plan):
+    steps: dict[str, Trial] = dataclasses.field(default_factory=dict)
+
+
+@dataclasses.dataclass(kw_only=True)
 class SchedulePlan(Plan):
     steps: dict[str, ScheduleStep] = dataclasses.field(default_factory=dict)
 
@@ -123,7 +130,30 @@ class _ControlHost:
     locks: str  #: the flock commands of the schedules that are installed
 
 
-@PLANNER.phase(required=["__schedule_paths", "__schedule_calendar", "__schedule_locks"])
+@PLANNER.phase(required=_INPUTS)
+def trial(play: Play) -> TrialPlan:
+    """Validate the options, and describe the trial that each host must pass before anything is written."""
+    options, result = play.options_for(ScheduleOptions), TrialPlan()
+    if options.state == "absent":
+        return result
+    if not options.trial:
+        return TrialPlan(lines=["The command was not tried, because schedule_trial is false"])
+    for host in _control_hosts(play):
+        result.steps[host.name] = Trial(
+            method=_validated_method(options, host),
+            user=options.user,
+            directory=_directory(options),
+            program=options.program,
+            inventory=options.inventory,
+            playbook=options.playbook,
+            arguments=list(map(str, options.arguments)),
+            environment=_environment(options),
+            environment_file=options.environment_file,
+        )
+    return result
+
+
+@PLANNER.phase(required=_INPUTS)
 def plan(play: Play) -> SchedulePlan:
     """Decide for each host whether to install a timer or a cron job, and what to remove."""
     options, result = play.options_for(ScheduleOptions), SchedulePlan()
@@ -150,12 +180,19 @@ def _control_hosts(play: Play) -> t.Iterator[_ControlHost]:
         yield _ControlHost(name, systemd, cron, timer, inventory, calendar, locks.stdout)
 
 
+def _validated_method(options: ScheduleOptions, host: _ControlHost) -> t.Literal["systemd", "cron"]:
+    """What runs the schedule on a host. Raises Refused if an option is invalid for it."""
+    is_crontab = bool(CRONTAB.fullmatch(options.calendar))
+    by_cron = options.method == "cron" or (options.method == "auto" and (is_crontab or not host.has_systemd))
+    for cause, remedy in _option_problems(options, host, by_cron=by_cron):
+        raise Refused(f"schedule {options.playbook}", cause, remedy)
+    return "cron" if by_cron else "systemd"
+
+
 def _installation(options: ScheduleOptions, host: _ControlHost) -> tuple[ScheduleStep, list[str]]:
     """The step that installs the schedule, and the lines that announce it. Raises Refused."""
     playbook, is_crontab = options.playbook, bool(CRONTAB.fullmatch(options.calendar))
-    by_cron = options.method == "cron" or (options.method == "auto" and (is_crontab or not host.has_systemd))
-    for cause, remedy in _option_problems(options, host, by_cron=by_cron):
-        raise Refused(f"schedule {playbook}", cause, remedy)
+    by_cron = _validated_method(options, host) == "cron"
     step = ScheduleStep(lock=_lock(options))
     command = _command(options, host)
     if by_cron:
@@ -200,6 +237,8 @@ def _option_problems(options: ScheduleOptions, host: _ControlHost, *, by_cron: b
     for unit in options.on_failure:
         if not re.fullmatch(r"[A-Za-z0-9@%:_.-]+[.][a-z]+", unit):
             yield f"{unit} is not a valid unit name, such as notify@%n.service", "Set schedule_on_failure"
+    if any(re.search(r"swarm_heartbeat_url\W+https?:", str(argument)) for argument in options.arguments):
+        yield "all users could read swarm_heartbeat_url in schedule_arguments", "Pass it in a file, with -e @FILE"
     for word in (*_command(options, host), *_environment(options), options.directory, options.environment_file):
         if not word.isprintable():
             yield f"{word!r} contains a control character", "Remove line breaks and other control characters"

@@ -16,3 +16,4 @@ schedule_environment_file: ""
 schedule_persistent: true
 schedule_timeout: 14400
 schedule_lock_timeout: 3600
+schedule_trial: true

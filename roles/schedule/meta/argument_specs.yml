@@ -104,3 +104,11 @@ argument_specs:
             Anyone who can read the inventory can then block the schedule.
           - By default this is on only if a schedule on the host already locks this inventory.
         type: bool
+      schedule_trial:
+        description:
+          - Check first that O(schedule_user) can load the playbook and its settings, and log in to its hosts.
+          - The trial has the environment of the timer or cron job, and runs no task of the playbook. Turn it off if
+            Ansible or the hosts are set up later.
+        type: bool
+        default: true
+        version_added: 1.1.0

@@ -26,6 +26,27 @@
   changed_when: false
   check_mode: false
 
+- name: Plan the trial
+  quorate.swarm.swarm_plan:
+    operation: schedule
+    phase: trial
+  register: __schedule_trials
+  run_once: true
+
+- name: Try the command as the schedule would run it
+  quorate.swarm.swarm_schedule_trial:
+    method: "{{ __schedule_trials.steps[inventory_hostname].method }}"
+    user: "{{ __schedule_trials.steps[inventory_hostname].user }}"
+    directory: "{{ __schedule_trials.steps[inventory_hostname].directory }}"
+    environment: "{{ __schedule_trials.steps[inventory_hostname].environment }}"
+    environment_file: "{{ __schedule_trials.steps[inventory_hostname].environment_file }}"
+    program: "{{ __schedule_trials.steps[inventory_hostname].program }}"
+    inventory: "{{ __schedule_trials.steps[inventory_hostname].inventory }}"
+    playbook: "{{ __schedule_trials.steps[inventory_hostname].playbook }}"
+    arguments: "{{ __schedule_trials.steps[inventory_hostname].arguments }}"
+  any_errors_fatal: true # the plan below is for all hosts
+  when: inventory_hostname in __schedule_trials.steps
+
 - name: Plan the schedule
   quorate.swarm.swarm_plan:
     operation: schedule

@@ -8,9 +8,11 @@ from __future__ import annotations
 import shutil
 import time
 from collections.abc import Callable
+from pathlib import Path
 
 from simulated_swarm import NEW, OLD, Json
 
+from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.preflight import Findings
 from simulated.call import Call, Failed
 from simulated.engine import run_engine
 
@@ -80,10 +82,18 @@ def age(call: Call, words: list[str]) -> tuple[int, str]:
     return 0, ""
 
 
+def systemd_run(call: Call, words: list[str]) -> tuple[int, str]:
+    """The trial of a schedule, which finds nothing wrong."""
+    log = next(word.partition("file:")[2] for word in words if "StandardOutput=" in word)
+    Path(log).write_text(Findings(call.name).as_line())
+    return 0, ""
+
+
 #: Each takes the call and the arguments, and returns the exit status and the output.
 PROGRAMS: dict[str, Callable[[Call, list[str]], tuple[int, str]]] = {
     "age": age,
     "apt-get": lambda call, words: (0, ""),
     "systemctl": systemctl,
     "systemd-analyze": lambda call, words: (0, ""),
+    "systemd-run": systemd_run,
 }

@@ -30,3 +30,4 @@ class ScheduleOptions:
     timeout: int = 14400
     lock_timeout: int = 3600
     lock_inventory: bool | None = None
+    trial: bool = True

@@ -46,7 +46,7 @@ def planned(
     paths = {"m1": {"results": [{"stat": {"exists": exists}} for exists in (systemd, crontab, timer, inventory)]}}
     calendar = {"m1": options.pop("when", WHEN)}
     locks = {"m1": {"stdout": options.pop("installed", "")}}
-    return module.plan(
+    return options.pop("phase", module.plan)(
         play({"m1": {}}, task_results={"paths": paths, "calendar": calendar, "locks": locks}, **{**OPTIONS, **options})
     )
 
@@ -77,6 +77,13 @@ def test_a_cron_job_takes_the_place_of_a_timer() -> None:
     assert ("units" in step, step["removes"]) == (False, ["timer"])
 
 
+def test_only_an_installation_has_a_trial() -> None:
+    step = planned(phase=module.trial, systemd=False).steps["m1"]
+    assert (step.method, step.directory, step.environment) == ("cron", "/etc/quorate", ["ANSIBLE_FORKS=20"])
+    assert planned(phase=module.trial, state="absent").steps == {}
+    assert planned(phase=module.trial, trial=False).steps == {}
+
+
 def test_what_is_there_is_removed() -> None:
     assert encode(planned(timer=True, state="absent").steps["m1"]) == {"removes": ["timer", "job"]}
     assert encode(planned(crontab=False, state="absent", inventory=False).steps["m1"]) == {"removes": []}
@@ -89,6 +96,8 @@ def test_what_is_there_is_removed() -> None:
         ({"method": "cron", "cron": "daily"}, "Set schedule_cron"),
         ({"directory": "infra"}, "Set schedule_directory to an absolute path"),
         ({"environment_file": "/a\nb"}, "contains a control character"),
+        ({"arguments": ["-e", "swarm_heartbeat_url=https://monitor.example/x"]}, "Pass it in a file"),
+        ({"phase": module.trial, "user": "-x"}, "-x is not a valid user name"),
         ({"timeout": -1}, "schedule_timeout is negative"),
         ({"when": {"rc": 1, "stderr": "Failed to parse it\n"}}, "Failed to parse it. Set schedule_calendar"),
         ({"name": "../evil"}, "../evil is not a valid unit name"),

@@ -1,0 +1,44 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs the module of the same name, and judges the output of its commands."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
+from ansible_collections.quorate.swarm.plugins.module_utils.results.schedule_trial import TrialResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
+from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.invocation import Invocation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.preflight import given_settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.trial import Trial
+
+
+class ActionModule(ansible_internals.QuickPackingAction):
+    """The output stays out of the result and the log, because Ansible's errors quote the files of the inventory."""
+
+    def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:
+        result: Json = super().run(tmp, task_vars)
+        is_local = self._connection.transport.rpartition(".")[2] == "local"
+        try:
+            trial = decode(Trial, self._task.args)
+            given = given_settings(CompatSettings.of(self, task_vars, role=trial.role), trial.role)
+            options = {**self._task.args, "preflight": trial.preflight_arguments(given)}
+            with ansible_internals.raw_output_hidden(self):
+                answer = self._execute_module(module_args=options, task_vars=task_vars)
+            if answer.get("failed"):
+                return {**result, **answer}
+            remedy = Invocation.current().remedy_for(trial) if is_local else ""
+            lines = trial.judge(decode(TrialResult, answer), given, remedy)
+        except SwarmError as error:
+            if options_to_add := error.details.get("arguments"):  # in a result, its quotes would be escaped
+                self._display.display(printable(f"  To run Ansible as you do now, add: {options_to_add}"))
+            return {**result, **ansible_internals.untrusted(failure(error))}
+        for line in lines:
+            self._display.display(printable(f"  {task_vars['inventory_hostname']}: {line}"))
+        return {**result, "changed": False, "lines": ansible_internals.untrusted(lines)}

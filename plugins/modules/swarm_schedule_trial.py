@@ -1,0 +1,127 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: swarm_schedule_trial
+short_description: "Internal: check that a schedule could run its playbook"
+version_added: 1.1.0
+description:
+  - Internal. This module is a step of the roles of this collection, and is not meant for your own playbooks.
+  - It runs C(ansible-playbook) twice, as the timer or cron would. The first run loads the playbook without running a task.
+    The second one logs in to the hosts, and runs M(quorate.swarm.swarm_preflight).
+  - It changes no schedule, and runs in check mode too.
+extends_documentation_fragment:
+  - quorate.swarm.attributes
+options:
+  method:
+    description: What will start the command.
+    type: str
+    choices: [systemd, cron]
+    required: true
+  user:
+    description: User who runs the playbook.
+    type: str
+    required: true
+  directory:
+    description: Working directory.
+    type: str
+    required: true
+  environment:
+    description: Environment variables, each as C(NAME=VALUE).
+    type: list
+    elements: str
+    default: []
+  environment_file:
+    description: File with environment variables, for systemd.
+    type: str
+    default: ""
+  program:
+    description: The C(ansible-playbook) to run.
+    type: str
+    required: true
+  inventory:
+    description: Absolute path of the inventory.
+    type: str
+    required: true
+  playbook:
+    description: Fully qualified name or absolute path of the playbook.
+    type: str
+    required: true
+  arguments:
+    description: The arguments that follow the playbook.
+    type: list
+    elements: str
+    default: []
+  preflight:
+    description: The arguments that replace the playbook in the second run. The action plugin sets them.
+    type: list
+    elements: str
+    default: []
+"""
+
+EXAMPLES = r"""
+- name: Try the command of the nightly backup
+  quorate.swarm.swarm_schedule_trial:
+    method: systemd
+    user: ansible
+    directory: /etc/quorate
+    program: ansible-playbook
+    inventory: /etc/quorate/inventory.yml
+    playbook: quorate.swarm.backup
+"""
+
+RETURN = r"""
+lines: {description: What the trial has shown., returned: success, type: list, elements: str}
+"""
+
+import functools
+import itertools
+import typing as t
+
+from ..module_utils.host.scheduled_command import ScheduledCommand
+from ..module_utils.module import Host, run
+from ..module_utils.results.schedule_trial import TrialResult, TrialRun
+
+ARGUMENTS: dict[str, t.Any] = {
+    "method": {"type": "str", "choices": ["systemd", "cron"], "required": True},
+    "user": {"type": "str", "required": True},
+    "directory": {"type": "str", "required": True},
+    "environment": {"type": "list", "elements": "str", "default": []},
+    "environment_file": {"type": "str", "default": ""},
+    "program": {"type": "str", "required": True},
+    "inventory": {"type": "str", "required": True},
+    "playbook": {"type": "str", "required": True},
+    "arguments": {"type": "list", "elements": "str", "default": []},
+    "preflight": {"type": "list", "elements": "str", "default": []},
+}
+#: flock starts the program as in the schedule, but does not wait for a running backup.
+LAUNCHER = ["timeout", "--verbose", "--kill-after=10", "600", "/usr/bin/flock", "--close", "--shared", "/dev/null"]
+#: By default Ansible only warns of an inventory that it cannot read.
+STRICT_INVENTORY = "ANSIBLE_INVENTORY_UNPARSED_FAILED=true"
+
+
+def try_out(host: Host) -> TrialResult:
+    params = host.params
+    verbatim = functools.partial(host.module.run_command, expand_user_and_vars=False)
+    environment = [*params["environment"], STRICT_INVENTORY]
+    command = ScheduledCommand(verbatim, params["user"], params["directory"], environment, params["environment_file"])
+    start = command.by_cron if params["method"] == "cron" else command.by_systemd
+    program = [*LAUNCHER, params["program"], "-i", params["inventory"], "--check"]
+    loading = TrialRun(*start([*program, "--list-hosts", params["playbook"], *params["arguments"]]))
+    if loading.rc != 0:
+        return TrialResult(loading, None)
+    # Words before the first option are further playbooks, which must not run.
+    options = itertools.dropwhile(lambda word: not word.startswith("-"), params["arguments"])
+    return TrialResult(loading, TrialRun(*start([*program, *params["preflight"], *options])))
+
+
+def main() -> None:
+    run(try_out, ARGUMENTS)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,158 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the trial of a schedule checks from inside ansible-playbook: the settings, and the files that they name."""
+
+from __future__ import annotations
+
+import dataclasses
+import hashlib
+import json
+import os
+import re
+import shutil
+import typing as t
+from pathlib import Path
+
+from ansible.errors import AnsibleError
+from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import described
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repositories import (
+    COPIES,
+    copies_of,
+    main_repository,
+    repository_in_use,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import MAIN, POINTS, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import escrow_of, escrow_variables
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.heartbeat import Monitor
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import message_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings import heartbeat_urls
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import SHARED_ROLE, options_of, spec_of
+
+#: Starts a line of findings. Another version of the collection may read that line, so its fields can only be added to.
+_MARKER = "quorate.swarm preflight 1: "
+#: The entry points of the role swarm whose variables a role reads, besides main.
+_ENTRY_POINTS = {
+    "backup": ("copy", "heartbeat"),
+    "backup_data": ("repository", "data", "heartbeat"),
+    "copy_archive": ("copy",),
+    "verify_backup": ("fetch", "repository", "data", "heartbeat"),
+}
+_VERIFIES_DATA = ("verify_backup_data", "verify_backup_data_select", "swarm_recovery_point")
+
+
+@dataclasses.dataclass
+class Findings:
+    """What the preflight found for one host."""
+
+    host: str
+    login_error: str = ""
+    problem: str = ""  #: with its remedy
+    notes: list[str] = dataclasses.field(default_factory=list)
+    fingerprints: dict[str, str] = dataclasses.field(default_factory=dict)
+    overridden: list[str] = dataclasses.field(
+        default_factory=list
+    )  #: compared variables that the schedule sets with -e
+
+    def as_line(self) -> str:
+        return _MARKER + json.dumps(encode(self))
+
+    @classmethod
+    def in_output(cls, output: str) -> list[Findings]:
+        lines = re.findall(rf"{re.escape(_MARKER)}(\{{.*\}})", output)
+        return [decode(cls, json.loads(line)) for line in lines]
+
+
+def given_settings(settings: Settings, role: str) -> dict[str, str]:
+    """The fingerprints of the variables that a role reads, and that this run was given with -e."""
+    given = {settings.aliases.get(name, name) for name in settings.extra_vars} - {"swarm_unrelated_variables"}
+    fingerprints = {}
+    for name in sorted(given.intersection(_names_read_by(role))):
+        try:
+            fingerprints[name] = _fingerprint(_value(settings, name))
+        except Refused:  # it may use variables of the nodes; then only the same -e in the schedule satisfies it
+            fingerprints[name] = ""
+    return fingerprints
+
+
+def inspect(settings: Settings, compared: t.Sequence[str], login: Json, vault_secrets: t.Sequence[t.Any]) -> Findings:
+    """Check the settings of the role that is about to run, if there is one. Nothing is written."""
+    findings = Findings(settings.variables["inventory_hostname"])
+    if login.get("failed") or login.get("unreachable"):
+        findings.login_error = str(login.get("module_stderr") or message_of(login)).strip() or "the login failed"
+    if not settings.roles:
+        return findings
+    role = settings.roles[0]
+    try:
+        findings.fingerprints = {name: _fingerprint(_value(settings, name)) for name in compared}
+        findings.overridden = list(given_settings(settings, role))
+        values = {name: _value(settings, name) for name in _names_read_by(role)}
+        if values.get(heartbeat_urls.VARIABLE):
+            Monitor.parse(values[heartbeat_urls.VARIABLE])
+        for copy in values.get("swarm_copies") or ():
+            described(copy)
+        if escrow := escrow_of(escrow_variables(settings), vault_secrets):
+            escrow.entries()
+        for repository in _repositories(settings, role, values):
+            _require_usable(repository)
+            if repository.is_directory:
+                findings.notes.append(f"{repository.variable} is {repository.location}")
+    except SwarmError as error:
+        findings.problem = str(error)
+    return findings
+
+
+def _names_read_by(role: str) -> list[str]:
+    return [*options_of(role), *options_of(SHARED_ROLE, "main", *_ENTRY_POINTS.get(role, ()))] if role else []
+
+
+def _value(settings: Settings, name: str) -> t.Any:
+    """A variable, decrypted and of its documented type. Errors do not quote it."""
+    try:
+        value = json.loads(json.dumps(settings.get(name), default=str))
+    except AnsibleError:
+        cause = "it cannot be decrypted, or its template is invalid or uses an undefined variable"
+        raise Refused(f"read {name}", cause, "Correct it, or add --vault-password-file to schedule_arguments") from None
+    if value is None:
+        return None
+    checked = ArgumentSpecValidator({name: spec_of(name)}).validate({name: value})
+    if checked.error_messages:
+        allowed = ", ".join(spec_of(name).get("choices", ())) or f"a value of type {spec_of(name).get('type')}"
+        raise Refused(f"use {name}", "its value is invalid", f"Use {allowed}")
+    return checked.validated_parameters[name]
+
+
+def _fingerprint(value: t.Any) -> str:
+    """Short, so that it tells values apart but does not identify a password."""
+    return hashlib.sha256(json.dumps(value, sort_keys=True).encode()).hexdigest()[:6]
+
+
+def _repositories(settings: Settings, role: str, values: Json) -> list[Repository]:
+    if role == "backup_data":
+        main = main_repository(settings)
+        return [main, *(copy.repository for copy in copies_of(settings.get(COPIES), main))]
+    if role == "verify_backup" and any(values[name] for name in _VERIFIES_DATA):
+        return [repository_in_use(settings)]
+    return []
+
+
+def _require_usable(repository: Repository) -> None:
+    """It need not exist yet, and a backend is not contacted."""
+    attempted = f"use {repository.variable}"
+    needs_server = repository.is_directory and repository.variable == MAIN
+    for program in ("restic", "rclone") if needs_server else ("restic",):
+        if not shutil.which(program):
+            raise Refused(attempted, f"{program} is not on the PATH", "Install it, or set PATH in schedule_environment")
+    if not repository.local_path:
+        return
+    points = Path(repository.local_path, POINTS).absolute()
+    nearest = next(path for path in (points, *points.parents) if os.path.exists(path))
+    if not os.path.isdir(nearest) or not os.access(nearest, os.W_OK | os.X_OK):
+        remedy = f"Make schedule_user the owner of the directory {repository.local_path}"
+        raise Refused(attempted, f"this user cannot write in {nearest}", remedy)

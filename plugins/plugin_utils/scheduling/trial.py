@@ -1,0 +1,135 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The trial of a schedule: what it runs, and whether its output shows that the schedule can run."""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+import re
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
+from ansible_collections.quorate.swarm.plugins.module_utils.results.schedule_trial import TrialResult, TrialRun
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.excerpt import excerpt
+from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.preflight import Findings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import ROLES
+
+PREFLIGHT = "quorate.swarm.internal.preflight"
+_PLAYBOOKS = ROLES.parent / "playbooks"
+#: How a playbook of this collection chooses its hosts.
+_HOSTS = re.compile(
+    r"play_hosts', '(?P<role>\w+)'(?P<workers>, workers=true)?"
+    r"(, named_by='(?P<named_by>\w+)')?(, default='(?P<default>\w+)')?\)"
+)
+#: A message of Ansible, which ends before the excerpt of a file.
+_MESSAGE = re.compile(r"^(?:ERROR!|\[ERROR\]:|fatal:) .*(?:\n(?!\[|Origin:).+)*", re.MULTILINE)
+_REMEDIES = {
+    "failed to execute": "Set schedule_program to the absolute path of an ansible-playbook that this user can run",
+    "playbook: .* could not be found": "Correct schedule_playbook, or install the collection for this user, or set "
+    "ANSIBLE_COLLECTIONS_PATH in schedule_environment",
+    "vault|decrypt": "Add --vault-password-file, with a file that this user can read, to schedule_arguments",
+    "No inventory was parsed": "Check as this user that ansible-inventory can read schedule_inventory",
+    "": "Correct the inventory, schedule_arguments or schedule_environment",
+}
+_LOGIN_REMEDY = "This user needs the host keys, an SSH key that works without an agent, and sudo without a prompt"
+
+
+@dataclasses.dataclass(frozen=True)
+class Trial:
+    """The options of swarm_schedule_trial."""
+
+    method: str
+    user: str
+    directory: str
+    program: str
+    inventory: str
+    playbook: str
+    arguments: list[str] = dataclasses.field(default_factory=list)
+    environment: list[str] = dataclasses.field(default_factory=list)
+    environment_file: str = ""
+
+    @property
+    def role(self) -> str:
+        """Empty for the user's own playbook, whose hosts and variables are not known."""
+        return self._hosts["role"]
+
+    @property
+    def _hosts(self) -> dict[str, str]:
+        path = _PLAYBOOKS / f"{self.playbook.rpartition('.')[2]}.yml"
+        is_ours = self.playbook.startswith("quorate.swarm.") and path.exists()
+        found = _HOSTS.search(path.read_text(encoding="utf-8")) if is_ours else None
+        return found.groupdict("") if found else dict.fromkeys(_HOSTS.groupindex, "")
+
+    def preflight_arguments(self, compared: t.Iterable[str]) -> list[str]:
+        request = {**self._hosts, "workers": bool(self._hosts["workers"]), "compared": list(compared)}
+        return ["-e", json.dumps({"__preflight": request}), PREFLIGHT]
+
+    def judge(self, result: TrialResult, given: t.Mapping[str, str], exact_remedy: str = "") -> list[str]:
+        """Return the lines of the report. Raises Refused.
+
+        Args:
+            result: What the commands have printed.
+            given: The fingerprints of the settings that the scheduling run was given with -e.
+            exact_remedy: The arguments that make the schedule run Ansible as the scheduling run does, if it differs.
+        """
+        run = result.preflight or result.loading
+        if result.preflight and re.search(rf"{PREFLIGHT}\s+could\s+not\s+be\s+found", run.output):
+            unchecked = "Logins and settings were not checked, which needs quorate.swarm 1.1.0 for that user"
+            return [f"{self.user} can load {self.playbook} and the inventory. {unchecked}"]
+        if run.rc != 0:
+            error = _error_of(run)
+            remedy = next(text for pattern, text in _REMEDIES.items() if re.search(pattern, error, re.IGNORECASE))
+            raise self._refusal(error, remedy, exact_remedy)
+        hosts = sorted(Findings.in_output(run.output), key=lambda findings: findings.host)
+        if not hosts:
+            remedy = "Set schedule_program to ansible-playbook, or to a script that passes on its arguments and output"
+            raise self._refusal(f"{self.program} printed no result", remedy)
+        self._require_settings(hosts, given)
+        if not self.role:
+            return [f"{self.user} can load {self.playbook} and the inventory. Logins and settings were not checked"]
+        lost = [f"cannot log in to {each.host}: {excerpt(each.login_error)}" for each in hosts if each.login_error]
+        if len(lost) == len(hosts):
+            raise self._refusal(f"it {lost[0]}", _LOGIN_REMEDY, exact_remedy)
+        reached = abridged([each.host for each in hosts if not each.login_error])
+        return [
+            f"{self.user} can load {self.playbook} and its settings, and log in to {reached}",
+            *(f"WARNING: {self.user} {line}" for line in lost),
+            *sorted({f"for {self.user}, {note}" for each in hosts for note in each.notes}),
+        ]
+
+    def _require_settings(self, hosts: list[Findings], given: t.Mapping[str, str]) -> None:
+        compared = [each for each in hosts if each.fingerprints]
+        missing = [
+            name
+            for name, fingerprint in given.items()
+            if not any(name in each.overridden or each.fingerprints.get(name) == fingerprint for each in compared)
+        ]
+        if compared and missing:
+            cause = f"it does not get the value of {', '.join(missing)} that this run was given with -e"
+            raise self._refusal(cause, f"Set that value in {self.inventory}, or add -e @FILE to schedule_arguments")
+        for each in hosts:
+            if each.problem:
+                remedy = "A schedule reads its settings from the inventory and schedule_arguments"
+                raise self._refusal(f"{each.host}: {excerpt(each.problem)}", remedy)
+
+    def _refusal(self, cause: str, remedy: str, exact_remedy: str = "") -> Refused:
+        unchanged = "No schedule was changed; -e schedule_trial=false skips the trial"
+        if exact_remedy:
+            remedy += ". To run Ansible as you do now, repeat this command with the arguments printed above"
+        return Refused(
+            f"schedule {self.playbook}",
+            f"a trial as {self.user} failed: {cause}",
+            f"{remedy}. {unchanged}",
+            arguments=exact_remedy,
+        )
+
+
+def _error_of(run: TrialRun) -> str:
+    """Ansible's last error, or else the last line."""
+    output = re.sub(r"\x1b\[[0-9;]*m", "", run.output).strip()
+    candidates = _MESSAGE.findall(output) or output.splitlines() or [f"exit status {run.rc}"]
+    usage_error = re.search(r"^ansible-playbook: error: .*", output, re.MULTILINE)
+    return excerpt(usage_error[0] if usage_error else candidates[-1])

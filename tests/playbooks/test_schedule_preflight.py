@@ -1,0 +1,29 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The playbook that the trial of a schedule runs, and the verdict on its output."""
+
+from __future__ import annotations
+
+import pytest
+from cases import RED
+from conftest import Site
+
+from ansible_collections.quorate.swarm.plugins.module_utils.results.schedule_trial import TrialResult, TrialRun
+from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.trial import Trial
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("callback", ["default", "quorate.swarm.summary"])
+def test_the_hosts_and_the_repository_of_a_data_backup_are_named(site: Site, callback: str) -> None:
+    site.callback = callback
+    site.world.add_swarm(RED, ["m1"], ["w1"])
+    site.world.hosts["w1"]["unreachable"] = "No route to host"
+    trial = Trial("cron", "ops", "/", "ansible-playbook", "/inventory", "quorate.swarm.backup_data")
+    *options, playbook = trial.preflight_arguments([])
+    options += ["--check", "--tags=own", "swarm_data_repository=~/data"]
+    run = site.play(playbook.removeprefix("quorate.swarm."), *options)
+    passed, lost, place = trial.judge(TrialResult(TrialRun(0, ""), TrialRun(run.status, run.output)), {})
+    assert passed.endswith("and log in to m1")
+    assert lost.startswith("WARNING: ops cannot log in to w1") and "No route to host" in lost
+    assert place == f"for ops, swarm_data_repository is {site.controller}/data"

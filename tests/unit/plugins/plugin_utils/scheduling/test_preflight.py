@@ -1,0 +1,92 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import pytest
+from ansible.errors import AnsibleError
+
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.preflight import (
+    Findings,
+    given_settings,
+    inspect,
+)
+
+
+def render(value):
+    if "{{" in str(value):
+        raise AnsibleError(value)
+    return value
+
+
+def settings(role, extra_vars=None, **variables):
+    known = {"inventory_hostname": "m1", **variables, **(extra_vars or {})}
+    return CompatSettings(known, render, (role,) if role else (), extra_vars or {})
+
+
+def findings(role, **variables):
+    return inspect(settings(role, **variables), [], {}, [])
+
+
+@pytest.fixture(autouse=True)
+def programs(tmp_path, monkeypatch):
+    for name in ("restic", "rclone"):
+        (tmp_path / name).touch(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path))
+    monkeypatch.setenv("HOME", str(tmp_path))
+
+
+@pytest.mark.parametrize("role", ["", "backup", "verify_backup", "health", "report", "rotate_unlock_key"])
+def test_the_defaults_pass_and_unused_secrets_are_not_read(role):
+    unused = {} if role == "backup" else {"swarm_copies": "{{ vaulted }}"}
+    assert findings(role, **unused) == Findings("m1")
+
+
+@pytest.mark.parametrize(
+    ("role", "variables", "words"),
+    [
+        ("backup", {"backup_method": "s3cret"}, "backup_method: its value is invalid"),
+        ("backup", {"swarm_heartbeat_url": "s3cret"}, "not an http or https URL"),
+        ("backup", {"swarm_copies": "s3cret{{ x }}"}, "Could not read swarm_copies"),
+        ("backup", {"swarm_copies": ["/srv"], "swarm_escrow_program": "~/gone"}, "gone"),
+        ("backup_data", {}, "swarm_data_repository: it is not set"),
+        ("backup_data", {"swarm_data_repository": "~/restic/data"}, "cannot write in"),
+        ("backup_data", {"swarm_data_repository": "~/data", "swarm_data_copies": ["~/data"]}, "entry 1"),
+        ("verify_backup", {"verify_backup_data": "true"}, "swarm_data_repository: it is not set"),
+    ],
+)
+def test_a_problem_names_the_variable_and_not_its_value(role, variables, words):
+    problem = findings(role, **variables).problem
+    assert words in problem
+    assert "s3cret" not in problem
+
+
+def test_a_directory_is_named_and_not_created(tmp_path):
+    found = findings("backup_data", swarm_data_repository="~/data")
+    assert (found.problem, found.notes) == ("", [f"swarm_data_repository is {tmp_path}/data"])
+    assert not (tmp_path / "data").exists()
+
+
+def test_only_a_directory_needs_rclone(tmp_path):
+    (tmp_path / "rclone").unlink()
+    assert "rclone is not on the PATH" in findings("backup_data", swarm_data_repository="~/data").problem
+    assert not findings("backup_data", swarm_data_repository={"repository": "s3:host/b", "password": "x"}).problem
+
+
+def test_a_string_from_the_command_line_equals_the_typed_value():
+    typed = {"swarm_copies": "/srv", "swarm_wait_timeout": "7", "schedule_user": "ops", "swarm_data_select": "all"}
+    given = given_settings(settings("backup", typed), "backup")
+    assert set(given) == {"swarm_copies", "swarm_wait_timeout"}
+    assert inspect(settings("backup", swarm_copies=["/srv"], swarm_wait_timeout=7), given, {}, []).fingerprints == given
+    assert not inspect(settings("backup"), given, {}, []).fingerprints.items() & given.items()
+
+
+def test_a_failed_login_quotes_sudo():
+    login = {"failed": True, "msg": "MODULE FAILURE", "module_stderr": "sudo: a password is required\n"}
+    assert inspect(settings("backup"), [], login, []).login_error == "sudo: a password is required"
+
+
+def test_a_given_setting_may_use_variables_that_the_control_host_lacks():
+    assert given_settings(settings("backup", {"swarm_copies": "/srv/{{ site }}"}), "backup") == {"swarm_copies": ""}

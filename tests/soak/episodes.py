@@ -17,7 +17,7 @@ from helpers.gossip import wait_for_rotations
 from helpers.restore import knows_of_loss
 from soak import promises
 from soak.promises import Run, Violation
-from soak.records import Record
+from soak.records import SUFFIX, Record, copies_in
 from soak.session import DEPLOYMENT, FULL, KILLED, OVERLAP, SLOW, Abandoned, Request, Session
 from soak.stacks import SECRET
 from soak.world import World, within
@@ -142,10 +142,10 @@ def _replace(session: Session, names: Sequence[str], *, keep_addresses: bool) ->
             world.provision(name)
 
 
-def _restore(session: Session, names: Sequence[str], *, keep_addresses: bool) -> None:
+def _restore(session: Session, names: Sequence[str], *, keep_addresses: bool, **source: object) -> None:
     """Lose these hosts, among them all managers, and restore the newest recovery point."""
     world = session.world
-    variables: dict[str, object] = {"swarm_recovery_point": "latest"}
+    variables: dict[str, object] = {"swarm_recovery_point": "latest", **source}
     if not keep_addresses:
         variables["restore_move_address"] = True
         variables["restore_lost_managers"] = [world.addresses[name] for name in world.managers]
@@ -444,3 +444,52 @@ def replay(session: Session) -> None:
     variables = {"swarm_recovery_point": "latest", "replay_start": True}
     records = [_latest(session)[stream] for stream in world.ledger.due()]
     session.operate(Request("replay", variables, asked=world.services, restores=records, joins=names))
+
+
+@episode(KILLED, KILLED, OVERLAP, weight=2)
+def second_repository(session: Session) -> None:
+    """It catches up with an earlier point, and all later backups of the history copy to it."""
+    _back_up(session)
+    session.add_second_repository()
+    session.operate(Request("backup_data"))
+
+
+@episode(KILLED, SLOW, weight=2)
+def lost_repository(session: Session) -> None:
+    """All hosts are lost with the first repository."""
+    session.add_second_repository()
+    _back_up(session, anew=True)
+    source = session.lose_repository()
+    _restore(session, list(session.world.lab.hosts), keep_addresses=session.rng.random() < 0.5, **source)
+
+
+@episode(weight=0.5)
+def list_backups(session: Session) -> None:
+    _back_up(session)
+    if session.controller.has("list_backups"):
+        run = session.look(Request("list_backups", {"list_backups_require_all": True}))
+        for point in [*session.points, *(session.second.points() if session.second else ())]:
+            session.require(point.id in run.output, f"{point.id} is listed")
+
+
+@episode(KILLED, SLOW)
+def restore_files(session: Session) -> None:
+    """One volume goes into a directory of any host. Every history has a service with such a volume."""
+    world = session.world
+    _back_up(session)
+    if not session.controller.has("restore_files"):
+        return
+    names = [
+        name for name in ("pinned_db", "unpinned_db", "slots_db", "dumps_db", "cached_db") if name in world.services
+    ]
+    service, host = world.services[session.rng.choice(names)], session.rng.choice(world.hosts)
+    variables = {
+        "restore_files_source": service.mounts[0]["Source"].replace("{{.Task.Slot}}", "1"),
+        "restore_files_directory": "/opt/restored",
+        "restore_files_host": host.name,
+    }
+    session.look(Request("restore_files", variables))
+    record = _latest(session)[service.streams("1")[0]]
+    files = (host.disk / "opt/restored").glob(f"*.restored-*/*{SUFFIX}")
+    is_restored = any(copy.has(record) for file in files for copy in copies_in(file.read_bytes()))
+    session.require(is_restored, f"the restored files have {record}")

@@ -22,6 +22,7 @@ from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
 from cryptography.hazmat.primitives.poly1305 import Poly1305
 from helpers.data import PASSWORD, point_of
 from soak.records import Copy, copies_in
+from soak.stacks import EXCLUDED
 
 from quorate_lab.process import execute
 
@@ -33,19 +34,26 @@ class Point:
     id: str
     is_complete: bool
     copies: tuple[Copy, ...]
+    has_excluded: bool
 
 
 class Repository:
     def __init__(self, directory: Path) -> None:
         self.directory = directory
+        self._password = f"{PASSWORD}-{directory.name}"
+        self._with_excluded: set[str] = set()
         self._read: dict[tuple[str, str], list[Copy]] = {}
         directory.mkdir()
         execute(["mount", "-t", "tmpfs", "-o", f"size={_SIZE},mode=700", "repository", str(directory)])
         for part in ("points", "volumes"):
-            _initialize(directory / part, _password(part))
+            _initialize(directory / part, _password(self._password, part))
 
-    def variables(self) -> dict[str, object]:
-        return {"swarm_data_repository": {"directory": str(self.directory), "password": PASSWORD, "keep_last": 2}}
+    def setting(self) -> dict[str, object]:
+        """The value of swarm_data_repository, or an entry of swarm_data_copies."""
+        return {"directory": str(self.directory), "password": self._password, "keep_last": 2}
+
+    def destroy(self) -> None:
+        execute(["umount", "--lazy", str(self.directory)])
 
     def files(self) -> list[str]:
         return sorted(str(path) for path in self.directory.rglob("*") if path.is_file() and path.parent.name != "locks")
@@ -65,22 +73,26 @@ class Repository:
             return []
         stored = {path.name for path in self.directory.glob("volumes/snapshots/*")}
         found = []
-        for snapshot in json.loads(self._restic("points", "snapshots", "--json") or "[]"):
+        for snapshot in json.loads(self._restic("points", "snapshots", "--json", "--tag=quorate-swarm-point") or "[]"):
             manifest = json.loads(self._restic("points", "dump", snapshot["id"], "/manifest.json") or "{}")
             parts = {(copy["snapshot"], copy["entry"]) for copy in manifest.get("copies", [])}
             copies = [copy for part in sorted(parts) if part[0] in stored for copy in self._copies(*part)]
-            found.append(Point(point_of(snapshot), "complete" in snapshot["tags"], tuple(copies)))
+            has_excluded = any(part[0] in self._with_excluded for part in parts)
+            found.append(Point(point_of(snapshot), "complete" in snapshot["tags"], tuple(copies), has_excluded))
         return sorted(found, key=lambda point: point.id)
 
     def _copies(self, snapshot: str, entry: str) -> list[Copy]:
         if (snapshot, entry) not in self._read:
-            self._read[snapshot, entry] = copies_in(self._restic("volumes", "dump", snapshot, f"/{entry}"))
+            content = self._restic("volumes", "dump", snapshot, f"/{entry}")
+            self._read[snapshot, entry] = copies_in(content)
+            if EXCLUDED.encode() in content:
+                self._with_excluded.add(snapshot)
         return self._read[snapshot, entry]
 
     def _restic(self, part: str, *args: str) -> bytes:
         """What restic prints; nothing if it fails."""
         command = ["restic", "--no-cache", "--no-lock", f"--repo={self.directory / part}", *args]
-        environment = {"PATH": os.environ["PATH"], "RESTIC_PASSWORD": _password(part)}
+        environment = {"PATH": os.environ["PATH"], "RESTIC_PASSWORD": _password(self._password, part)}
         result = subprocess.run(command, env=environment, capture_output=True, check=False, timeout=120)
         return result.stdout if result.returncode == 0 else b""
 
@@ -89,11 +101,11 @@ class Repository:
 
 
 @functools.cache
-def _password(part: str) -> str:
+def _password(given: str, part: str) -> str:
     if part == "points":
-        return PASSWORD
+        return given
     salt = b"quorate.swarm volumes"
-    return hashlib.scrypt(PASSWORD.encode(), salt=salt, n=32768, r=8, p=1, maxmem=64 << 20, dklen=32).hex()
+    return hashlib.scrypt(given.encode(), salt=salt, n=32768, r=8, p=1, maxmem=64 << 20, dklen=32).hex()
 
 
 def _initialize(directory: Path, password: str) -> None:

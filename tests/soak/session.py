@@ -31,6 +31,7 @@ KILLED, DEPLOYMENT, OVERLAP, SLOW, FULL = "killed", "deployment", "overlap", "sl
 _KEPT = "quorate-swarm-node.key"
 #: Seconds that the applications get after a run, before a problem counts.
 _GRACE = 15
+_SECRET = ("swarm_data_repository", "swarm_data_copies")
 #: Their confirmation is for a part of their work only.
 _ACT_UNCONFIRMED = ("bring_nodes_back", "unlock")
 
@@ -96,12 +97,14 @@ class Session:
     """
     Attributes:
         acknowledged: For each complete recovery point, the records that were acknowledged before it began.
+        second: The repository to which backups copy their points, once an episode has added it.
     """
 
     def __init__(self, world: World, controller: Controller, result: Result, logs: Path) -> None:
         self.world = world
         self.controller = controller
         self.repository = Repository(world.lab.files.directory / "repository")
+        self.second: Repository | None = None
         self.escrow = Escrow(controller.home)
         self.points: list[Point] = []
         self.acknowledged: dict[str, list[Record]] = {}
@@ -154,6 +157,32 @@ class Session:
             raise Abandoned
         return run
 
+    def add_second_repository(self) -> Repository:
+        if self.second is None:
+            self.note("add a second repository")
+            self.second = Repository(self.repository.directory.with_name(f"copy-{self._started}"))
+        return self.second
+
+    def lose_repository(self) -> dict[str, object]:
+        """Destroy the first repository, and go on with the second. Returns the variables that read it as a copy."""
+        second = self.add_second_repository()
+        variables = {**self._repositories(), "swarm_data_use_copy": "second"}
+        self.note("lose the first repository")
+        self.repository.destroy()
+        self.repository, self.second, self.points = second, None, second.points()
+        return variables
+
+    def _repositories(self) -> dict[str, object]:
+        copies = {"swarm_data_copies": [{**self.second.setting(), "name": "second"}]} if self.second else {}
+        return {"swarm_data_repository": self.repository.setting(), **copies}
+
+    def look(self, request: Request) -> Run:
+        """Run the main playbook of an episode, which must leave the swarm and its backups as they are."""
+        before = self._fingerprint()
+        run = self.operate(request)
+        self.report(promises.changes_nothing(before, self._fingerprint()))
+        return run
+
     def paste(self, command: str) -> None:
         """Execute a printed remedy on a manager."""
         before = self.world.problems()
@@ -179,6 +208,7 @@ class Session:
     def _fingerprint(self) -> dict[str, str]:
         files = {
             "the repository": self.repository.files(),
+            "the second repository": self.second.files() if self.second else [],
             "the escrow": self.escrow.entries(),
             "the copies of archives": sorted(map(str, self.controller.home.glob("copies/**/*"))),
         }
@@ -227,7 +257,7 @@ class Session:
 
     def _start(self, request: Request, mode: str = "") -> Process:
         variables = {
-            **self.repository.variables(),
+            **self._repositories(),
             **self.escrow.configuration,
             "swarm_data_select": "all",
             "swarm_data_bind_mounts": True,
@@ -246,7 +276,7 @@ class Session:
 
     def _finish(self, process: Process, request: Request, mode: str = "") -> Run:
         run = process.finish()
-        words = " ".join(f"{name}={value}" for name, value in request.variables.items())
+        words = " ".join(f"{name}={value}" for name, value in request.variables.items() if name not in _SECRET)
         text = " ".join(filter(None, (request.playbook, words, mode and f"({mode})")))
         seconds = round(time.monotonic() - process.began)
         self._add(Step(text, request.playbook, mode, run.status, seconds, process.log.name))
@@ -270,6 +300,7 @@ class Session:
             self.report(promises.closed_ports_are_named(run, before.state, state))
         if "data" in request.playbook or request.playbook == "remove_points" or not is_alone:
             self._judge_repository(request, before)
+            self._judge_second(run, before, is_alone=is_alone)
         copies = [copy for machine in state.machines.values() for copy in machine.copies]
         copies += [copy for point in self.points for copy in point.copies]
         old = [copy.last for machine in before.state.machines.values() for copy in machine.copies]
@@ -296,6 +327,8 @@ class Session:
             if not request.selected or self.world.services[record.service].stack in request.selected
         ]
         for point in self.points:
+            if point.has_excluded:
+                self.report([Violation(4, f"the point {point.id} has excluded files")])
             if point.is_complete:
                 records = self.acknowledged.setdefault(point.id, selected)
                 self.report(promises.point_is_whole(point.id, point.copies, records))
@@ -307,6 +340,17 @@ class Session:
         ]
         copies = [copy for point in self.points for copy in point.copies]
         self.report(promises.keeps_last_copies(beginnings, copies, "in the repository"))
+
+    def _judge_second(self, run: Run, before: Before, *, is_alone: bool) -> None:
+        """Whenever a run ends, each complete point of the second repository is whole."""
+        if self.second is None:
+            return
+        copied = {point.id: point for point in self.second.points() if point.is_complete}
+        for key, point in copied.items():
+            self.report(promises.point_is_whole(f"{key} of the copy", point.copies, self.acknowledged.get(key, ())))
+        if run.status == 0 and is_alone:
+            new = {point.id for point in self.points} - {point.id for point in before.points}
+            self.require(new <= copied.keys(), "the second repository has the new point")
 
     def _lost_keys(self, *, was_killed: bool) -> Iterator[Violation]:
         keys = [entry["key"] for entry in self.escrow.entries()]

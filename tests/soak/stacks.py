@@ -25,6 +25,8 @@ PAGE_SIZE = 20000
 _SERVER = f"head -c {PAGE_SIZE} /dev/zero > /tmp/page; httpd -h /tmp; trap 'exit 0' TERM; sleep 1d & wait"
 _BACKUP = "quorate.swarm.backup"
 _SECOND = 10**9
+#: The content of the files that no recovery point may have.
+EXCLUDED = "excluded-from-backups"
 
 
 @dataclass(frozen=True)
@@ -36,6 +38,7 @@ class Service:
         pin: What keeps it on its home: `hostname`, `id`, `label`, or nothing.
         replicas: 0 for a global service.
         preparation: A script for its home, before the first deployment.
+        prologue: What each task runs first.
         directories: What provisioning creates on a host that replaces its home.
     """
 
@@ -49,6 +52,7 @@ class Service:
     is_published: bool = False
     preparation: str = ""
     directories: tuple[str, ...] = ()
+    prologue: str = ""
 
     @property
     def stack(self) -> str:
@@ -74,7 +78,7 @@ class Service:
         slot = "{{.Task.Slot}}" if self.replicas else "{{.Node.Hostname}}"
         container: Json = {
             "Image": self.image,
-            "Command": ["sh", "-c", WRITER if self.mounts else _SERVER],
+            "Command": ["sh", "-c", self.prologue + WRITER if self.mounts else _SERVER],
             "Env": [f"SERVICE={self.name}", f"SLOT={slot}", f"MOUNTS={' '.join(self.targets)}", f"LEDGER={ledger}"],
             "Mounts": list(self.mounts),
             "StopGracePeriod": 2 * _SECOND,
@@ -185,9 +189,19 @@ def built(rng: random.Random, hosts: Sequence[str]) -> list[Service]:
     return [_pinned("built_app", rng, hosts, _volume("built_data"), **more)]
 
 
+def cached(rng: random.Random, hosts: Sequence[str]) -> list[Service]:
+    """Two services exclude the caches of one volume. One also excludes the records of the other, which must be kept."""
+    prologue = f"mkdir -p /data/cache /data/a/b; echo {EXCLUDED} | tee /data/cache/page /data/a/b/upload.tmp"
+    patterns = "/data/cache,*.tmp"
+    labels = {f"{_BACKUP}.method": rng.choice(("live", "pause")), f"{_BACKUP}.exclude": patterns}
+    database = _pinned("cached_db", rng, hosts, _volume("cached_data"), labels=labels, prologue=prologue)
+    labels = {**labels, f"{_BACKUP}.exclude": f"{patterns},cached_db*"}
+    return [database, Service("cached_web", database.mounts, database.homes, database.pin, labels=labels)]
+
+
 LAYOUTS: dict[str, Callable[[random.Random, Sequence[str]], list[Service]]] = {
     layout.__name__: layout
-    for layout in (pinned, unpinned, slots, shared, subpath, nested, bound, linked, everywhere, dumps, built)
+    for layout in (pinned, unpinned, slots, shared, subpath, nested, bound, linked, everywhere, dumps, built, cached)
 }
 
 

@@ -18,6 +18,7 @@ from quorate_lab.slots import borrowed_lab
 _LABEL = "quorate.swarm.backup"
 _LABELS = {
     "files": {_LABEL: "files", f"{_LABEL}.exclude": "*.log"},
+    "live": {_LABEL: "live", f"{_LABEL}.exclude": "*.log", f"{_LABEL}.method": "live"},
     "dumped": {
         _LABEL: "dumped",
         f"{_LABEL}.dump": "cat /data/file",
@@ -48,14 +49,14 @@ def test_nfs_volumes_are_restored_while_the_engine_has_unmounted_them(runner: Ru
         runner.playbook(lab, "backup_data", variables, env=environment, timeout=1800)
         (point,) = repository.points()
         copies = {each["source"]: (each["method"], each["options"]) for each in repository.manifest(point)["copies"]}
-        assert copies == {"files": ("pause", {}), "dumped": ("dump", {})}
+        assert copies == {"files": ("pause", {}), "live": ("live", {}), "dumped": ("dump", {})}
 
         host.run("echo spoilt | tee /srv/export/*/file")
         request = {"restore_data": "all", "restore_data_network": True, "restore_data_confirmed": True}
         run = runner.playbook(lab, "restore_data", {**variables, **request}, env=environment, timeout=1800)
         for name in _LABELS:
-            script = "cd /data; ls; cat file .quorate-swarm-*/file; stat -c %u ."
+            script = "cd /data; ls; cat file .quorate-swarm-*/file; stat -c %u:%a .; stat -c %a file"
             seen = host.docker("exec", services.container(host, name), "sh", "-c", script)
-            assert seen.split() == ["file", "saved", "spoilt", "70"]
+            assert seen.split() == ["file", "saved", "spoilt", "70:755", "644"]
             assert f"its previous data is in {name}:/.quorate-swarm-before-restore-" in run.stdout
         assert "quorate-swarm-network" not in host.run("cat /proc/mounts; ls /var/lib/docker").stdout

@@ -142,7 +142,7 @@ class DataRepository:
         try:
             self._restic.run(["restore", "--quiet", "--no-lock", *options, f"--target={directory}", snapshot])
         except ResticFailed as error:
-            if not selinux.only_labels_were_kept(error.messages):
+            if not selinux.only_attributes_were_kept(error.messages):
                 raise
         suspect = links.links_with_replacement(directory)
         if suspect:

@@ -4,7 +4,8 @@
 """Restore files without SELinux labels on a host that labels every file.
 
 Since 0.17, restic removes the extended attributes that a file lacks in its snapshot. SELinux refuses that for the label,
-and restic then restores the rest of the file and exits with 1 (internal/fs/node_xattr.go).
+and restic then restores the rest of the file and exits with 1 (internal/fs/node_xattr.go). NFS 4 does the same for
+the ACL that it shows on every file.
 """
 
 from __future__ import annotations
@@ -15,7 +16,9 @@ import re
 from pathlib import Path
 
 LABEL = "security.selinux"
-_KEPT_LABEL = re.compile(r".*: xattr\.LRemove .* security\.selinux: permission denied ?")
+_KEPT = re.compile(
+    r".*: xattr\.LRemove .* (security\.selinux: permission denied|system\.nfs4_[ds]?acl: invalid argument) ?"
+)
 
 
 def labels_files(directory: Path) -> bool:
@@ -32,8 +35,8 @@ def has_labels(tree: bytes) -> bool:
     return any(each["name"] == LABEL for node in nodes for each in node.get("extended_attributes") or ())
 
 
-def only_labels_were_kept(messages: str) -> bool:
-    """Whether restic restore has finished, and has reported no error but labels that it could not remove."""
+def only_attributes_were_kept(messages: str) -> bool:
+    """Whether restic restore has finished, and has reported no error but labels and ACLs that it could not remove."""
     reported, dummy, total = messages.rpartition("Fatal: There were ")
     errors = reported.split("ignoring error for ")[1:]
-    return total == f"{len(errors)} errors" and all(map(_KEPT_LABEL.fullmatch, errors))
+    return total == f"{len(errors)} errors" and all(map(_KEPT.fullmatch, errors))

@@ -140,3 +140,10 @@ def test_labels_are_left_alone_only_if_the_snapshot_has_none(
     node = restic(version, cat=f"echo {shlex.quote(top)}", restore=f'echo "$@" > {tmp_path}/arguments')
     node.restore_tree("a" * 64, tmp_path)
     assert ("--exclude-xattr=security.selinux" in (tmp_path / "arguments").read_text().split()) is excluded
+
+
+def test_an_acl_that_nfs_does_not_remove_fails_no_restore(restic, tmp_path):
+    kept = "ignoring error for /data: xattr.LRemove /out/data system.nfs4_acl: invalid argument\n"
+    node = restic("0.17.3", restore=f"touch {tmp_path}/done; " + fails_with(kept + "Fatal: There were 1 errors\n"))
+    node.restore_tree("a" * 64, tmp_path)
+    assert (tmp_path / "done").exists()

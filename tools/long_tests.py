@@ -29,10 +29,10 @@ RESULTS = BUILD / "long"
 SHARDS = {
     "lab": "lab long_tests faults soak* dnf docker_sdk secrets engine prepare bad_input typed_input",
     "backup": "backup* fleet retention_series realistic_backup",
-    "copies": "quick_start offsite* schedule awx_* existing_repo released_repo",
+    "copies": "quick_start data_copies offsite* schedule* awx_* existing_repo released_repo",
     "data-backup": "data_backup data_completeness data_evidence data_interrupted data_pause data_repository data_streams",
-    "data-restore": "restore_data* data_kinds data_layouts data_location data_placement data_registry released_data",
-    "databases": "database_recipes data_disaster",
+    "data-restore": "restore_data* restore_files data_kinds data_layouts data_location data_placement data_registry released_data",
+    "databases": "database_recipes data_disaster controller_lost data_network",
     "restore": "restore restore_escrow restore_plans restore_refusals restore_rollback hand_made late_worker hold",
     "addresses": "address move new_address",
     "quorum": "recover recovery_options info_and_quorum realistic_recover_quorum realistic_restore",

@@ -7,16 +7,13 @@ from __future__ import annotations
 
 import re
 import shutil
-import subprocess
-import sys
 import tarfile
 from pathlib import Path
 
 from conftest import LabFactory
-from helpers.runner import check_no_secret, collections_path
+from helpers.new_user import environment, run_as_new_user
+from helpers.runner import collections_path
 
-from quorate_lab import Lab
-from quorate_lab.inventory import SSH_OPTIONS
 from quorate_lab.process import wait_until
 
 PAGE = Path(__file__).resolve().parents[2] / "docs/quick_start.md"
@@ -26,21 +23,6 @@ HOSTS = {"manager1.example.com": "m1", "worker1.example.com": "w1"}
 
 def blocks(language: str) -> str:
     return "".join(re.findall(rf"(?ms)^```{language}\n(.*?)^```", PAGE.read_text()))
-
-
-def environment(lab: Lab, home: Path) -> dict[str, str]:
-    """A user who has Ansible, and whose ssh configuration knows the hosts."""
-    configuration = home / "ssh_config"
-    entries = [f"Host {name}\n  HostName {lab.host(host).address}\n" for name, host in HOSTS.items()]
-    configuration.write_text("".join([*entries, f"Host *\n  IdentityFile {lab.files.key}\n"]))
-    return {
-        "HOME": str(home),
-        "PATH": f"{Path(sys.executable).parent}:/usr/local/bin:/usr/bin:/bin",
-        "LC_ALL": "C.UTF-8",
-        "ANSIBLE_SSH_CONTROL_PATH_DIR": str(lab.files.control_socket("m1").parent),  # the home is too deep for a socket
-        "ANSIBLE_REMOTE_USER": "root",
-        "ANSIBLE_SSH_COMMON_ARGS": " ".join(("-F", str(configuration), *SSH_OPTIONS)),
-    }
 
 
 def test_the_quick_start_ends_with_a_restorable_backup(lab_factory: LabFactory, tmp_path: Path) -> None:
@@ -57,16 +39,8 @@ def test_the_quick_start_ends_with_a_restorable_backup(lab_factory: LabFactory, 
     (checkout / "inventory").write_text(blocks("ini"))
     assert set(re.findall(r"\w+\.example\.com", PAGE.read_text())) == set(HOSTS)
 
-    shell = ["setpriv", "--pdeathsig=KILL", "bash", "-exc", blocks("console")]
-    log = tmp_path / "output"
-    with log.open("w") as output:  # not a pipe, which ssh's control master would keep open
-        streams = {"stdin": subprocess.DEVNULL, "stdout": output, "stderr": subprocess.STDOUT}
-        done = subprocess.run(shell, cwd=checkout, env=environment(lab, home), check=False, **streams)
-    check_no_secret(log.read_text(), shell)
-    print(log.read_text())
-    assert done.returncode == 0
-
-    assert "volume notes of w1" in log.read_text().partition("quorate.swarm.verify_backup")[2]
+    output = run_as_new_user(blocks("console"), checkout, environment(lab, home, HOSTS))
+    assert "volume notes of w1" in output.partition("quorate.swarm.verify_backup")[2]
     assert (home / "swarm-data/password").is_file()
     (archive,) = (home / "swarm-backups").rglob("*.tar.gz")
     with tarfile.open(archive) as state:

@@ -60,7 +60,7 @@ class ActionModule(QuickPackingAction):
         if is_controller and (refusal := volatile_refusal(settings, local_path(options))):
             return {**result, **failure(refusal)}
         if facts := options.pop("sheet_facts", None):
-            options["sheet"] = recovery_sheet(facts, settings)
+            options["sheet"] = {"text": recovery_sheet(facts, settings)}
         if archive.endswith(ENCRYPTED) and not kept:
             try:
                 archive = decrypted(archive, identity)

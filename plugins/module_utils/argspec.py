@@ -98,8 +98,6 @@ DEAD_MAN: dict[str, t.Any] = {"dead_man_timeout": {"type": "int", "default": 300
 
 #: The most that an engine, a service manager and a clock take alike.
 _MOST = 2**31 - 1
-#: Options whose text has several lines.
-_PAGES = ("sheet",)
 
 
 def checked_arguments(module: AnsibleModule) -> dict[str, t.Any]:
@@ -111,7 +109,7 @@ def checked_arguments(module: AnsibleModule) -> dict[str, t.Any]:
             problem = f"is {value}; use a number from 0 to {_MOST}"
         elif name == "timeout" and value == 0 and "docker_host" in module.params:
             problem = "is 0; give the engine at least 1 second to answer"
-        elif name not in _PAGES and any(re.search(r"[\x00-\x1f\x7f]", text) for text in texts):
+        elif any(re.search(r"[\x00-\x1f\x7f]", text) for text in texts):
             problem = "contains a line break or another control character; remove it"
         elif argument["type"] == "path" and texts and not os.path.isabs(value):
             problem = "is not an absolute path; it must begin with /"

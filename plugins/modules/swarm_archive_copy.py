@@ -43,10 +43,15 @@ options:
     type: int
   sheet:
     description:
-      - Text of the recovery sheet to store with a new archive. It becomes C(RECOVERY-CLUSTER_ID.txt) in a directory, and
+      - The recovery sheet to store with a new archive. It becomes C(RECOVERY-CLUSTER_ID.txt) in a directory, and
         C(RECOVERY.txt) in a snapshot.
-    type: str
+    type: dict
     version_added: 1.1.0
+    suboptions:
+      text:
+        description: Its content.
+        type: str
+        required: true
   sheet_facts:
     description: Internal. The facts of the swarm from which O(sheet) is written for P(quorate.swarm.backup#role).
     type: dict
@@ -146,7 +151,7 @@ ARGUMENTS: dict[str, t.Any] = {
     "age_identity": {"type": "path"},
     "place": {"type": "int"},
     "sheet_facts": {"type": "dict"},
-    "sheet": {"type": "str"},
+    "sheet": {"type": "dict", "options": {"text": {"type": "str", "required": True}}},
     "checksum": {"type": "str"},
     "initialize": {"type": "bool", "default": False},
     **{name: {"type": "int"} for name in KEEP},

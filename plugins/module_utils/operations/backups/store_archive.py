@@ -46,7 +46,8 @@ def store_archive(host: Host, place: Place, archive: Path) -> ArchiveCopyResult:
     remove_leftovers(archive.parent)
     is_new = not place.has(archive.name, checksum)
     if is_new:
-        place.store(archive, series_of(rules), host.params.get("sheet") or "")
+        sheet = host.params.get("sheet")
+        place.store(archive, series_of(rules), sheet["text"] if sheet else "")
     _verify(place, archive.name, checksum)
     pruning = _prune(host, place, archive.name, rules)
     return ArchiveCopyResult(

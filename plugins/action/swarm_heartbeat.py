@@ -11,6 +11,7 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.heartbeat import Monitor, Signal
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.heartbeat_verdict import OPERATIONS, failure_reason
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.heartbeat_urls import (
@@ -18,7 +19,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.heartbeat_u
     host_variables,
     urls_of,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 ARGUMENTS: Json = {"operation": {"type": "str", "required": True, "choices": list(OPERATIONS)}}
 _LINES = {
@@ -39,7 +39,7 @@ class ActionModule(ActionBase):
         dummy, args = self.validate_argument_spec(argument_spec=ARGUMENTS)
         if self._task.check_mode:
             return result
-        operation, settings = args["operation"], Settings.of(self, task_vars)
+        operation, settings = args["operation"], CompatSettings.of(self, task_vars)
         try:
             found = urls_of(settings, self._loader)
         except SwarmError as error:

@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
+
 DOCUMENTATION = r"""
 name: heartbeat_wanted
 author:
@@ -36,11 +38,10 @@ import typing as t
 from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.heartbeat_urls import is_wanted
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 
 class LookupModule(LookupBase):
     """A condition on the variable itself would render it, and an error would then show the URL."""
 
     def run(self, terms: list[str], variables: t.Any = None, **options: t.Any) -> list[bool]:
-        return [is_wanted(Settings.of(self, variables))]
+        return [is_wanted(CompatSettings.of(self, variables))]

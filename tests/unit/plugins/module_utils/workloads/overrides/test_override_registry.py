@@ -188,6 +188,7 @@ OTHER_NAMES = {
     "backup": "set by the user; also a playbook",
     "disposable": "set by the user",
     "backup_data": "playbook",
+    "internal.preflight": "playbook",
     "summary": "callback",
     "data.": "node label",
     "maintained": "node label",

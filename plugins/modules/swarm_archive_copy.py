@@ -44,7 +44,7 @@ options:
   sheet:
     description:
       - The recovery sheet to store with a new archive. It becomes C(RECOVERY-CLUSTER_ID.txt) in a directory, and
-        C(RECOVERY.txt) in a snapshot.
+        a file with the archive's name and the ending C(.txt) in a snapshot.
     type: dict
     version_added: 1.1.0
     suboptions:

@@ -135,7 +135,8 @@ def test_playbook(lab: Lab, playbook: RunPlaybook, tmp_path: Path) -> None:
     assert len(made) == 3
     assert set(archives(taken)) == made - {oldest} | {f"{DIRECTORY}/notes.txt"}
     copies = {path.name for path in collected.iterdir() if not path.name.endswith(".series.json")}
-    assert copies == {Path(path).name for path in archives(taken)}
+    (sheet,) = collected.glob("RECOVERY-*.txt")
+    assert copies == {sheet.name, *(Path(path).name for path in archives(taken))}
     assert "1 older removed" in summary(run)[0]
 
 

@@ -24,6 +24,7 @@ from helpers.backup import (
     manifest_of,
     nodes,
     repeated,
+    restore_needs,
     summary,
     untouched,
     wait_until_healthy,
@@ -102,6 +103,8 @@ def test_unlocked_again_and_the_key_shows_nowhere(lab: Lab, playbook: RunPlayboo
 
     # it is in nothing that was printed, returned, kept in a variable or archived
     assert taken.name in summary(run)[0]
+    (needed,) = restore_needs(run)
+    assert "needs the unlock key uk1:" in needed
     assert manifest["unlock_key_fingerprint"] in run.stdout, "the manifest is not among what was shown"
     unpacked = subprocess.run(
         ["gunzip", "--stdout", collected / Path(archive).name], check=True, stdout=subprocess.PIPE

@@ -102,7 +102,8 @@ def test_the_sheet_restores_the_only_node_at_its_old_address_from_a_copy_of_arch
         run_as_new_user("ansible-playbook -i m1, quorate.swarm.backup -e @site.json -e backup_method=hot", old, env)
         (sheet,) = (file.read_text() for file in old.glob("copies/RECOVERY-*.txt"))
         restic = {**env, **bucket.environment, "RESTIC_PASSWORD": PASSWORD}
-        assert sheet in run_as_new_user(f"restic -r {bucket.repository()} dump latest /RECOVERY.txt", old, restic)
+        run_as_new_user(f"restic -r {bucket.repository()} restore latest --target snapshot", old, restic)
+        assert [file.read_text() for file in old.glob("snapshot/swarm_*.txt")] == [sheet]
 
         shutil.rmtree(old)
         replace_all_hosts(lab, [])

@@ -22,7 +22,7 @@ from typing import Any
 
 import pytest
 from conftest import LabFactory
-from helpers.backup import archives, create_service, is_healthy, summary
+from helpers.backup import archives, create_service, is_healthy, restore_needs, summary
 from helpers.restore import identity, local
 from helpers.runner import STATS, AnsibleRun, RunPlaybook, collections_path
 
@@ -113,6 +113,8 @@ def left_on_the_way(host: Host) -> list[Path]:
 def test_each_destination_gets_the_archive_and_applies_its_retention(scene: Scene, playbook: RunPlaybook) -> None:
     first = run(scene, playbook, "backup", {**ALONE, "swarm_copies": scene.copies()})
     (line,) = summary(first)
+    needed = [each.partition(" needs ")[2] for each in restore_needs(first)]
+    assert needed == ["the age identity of a recipient", "its password", "its password"]
     assert "copied to /srv/encrypted on store and " in line
     assert "and restic repository /srv/restic and restic repository " in line
     ran = run(scene, playbook, "backup", {**ALONE, "swarm_copies": scene.copies()})

@@ -15,7 +15,6 @@ from ..host.disk import replace_file
 from .manifest import cluster_of_name, time_of_name
 from .restic_program import ResticProgram
 from .retention import UNRECORDED, archive_copies
-from .sheet_file import STORED_SHEET
 
 #: The tag of every snapshot of an archive.
 TAG = "quorate-swarm"
@@ -84,7 +83,7 @@ class Restic:
         tags = f"{TAG},swarm={cluster_of_name(archive.name)},{_SERIES}{series}"
         # By a relative path the archive lies at the top of the snapshot, wherever it was on this host.
         with _beside(archive, sheet) as names:
-            command = ["backup", "--quiet", "--time", created, "--tag", tags, *names, archive.name]
+            command = ["backup", "--quiet", "--time", created, "--tag", tags, archive.name, *names]
             self._restic.run(command, directory=archive.parent)
         self.stored.add(archive.name)
 
@@ -105,7 +104,8 @@ def _beside(archive: Path, sheet: str) -> t.Iterator[list[str]]:
     if not sheet:
         yield []
         return
-    path = archive.with_name(STORED_SHEET)
+    # restic sorts the paths of a snapshot, and the archive must stay the first.
+    path = archive.with_name(f"{archive.name.partition('.')[0]}.txt")
     replace_file(path, sheet.encode())
     try:
         yield [path.name]

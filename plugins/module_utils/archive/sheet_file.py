@@ -9,7 +9,7 @@ from pathlib import Path
 
 from ..host.disk import replace_file
 
-#: Its name in a snapshot of restic.
+#: Its name in the snapshot of a recovery point.
 STORED_SHEET = "RECOVERY.txt"
 
 

@@ -415,5 +415,10 @@ def changes(run: AnsibleRun) -> list[str]:
 
 
 def summary(run: AnsibleRun) -> list[str]:
-    """What a backup has said of each swarm."""
-    return run.told("Report the result for each swarm")
+    """What a backup has said of each swarm, besides restore_needs()."""
+    return [line for line in run.told("Report the result for each swarm") if line not in restore_needs(run)]
+
+
+def restore_needs(run: AnsibleRun) -> list[str]:
+    """What a backup has said that a restore needs."""
+    return [line for line in run.told("Report the result for each swarm") if line.startswith("A restore ")]

@@ -106,10 +106,15 @@ def test_a_killed_run_leaves_nothing_that_looks_finished(lab, run, destination):
     assert names() - before == {result["volume"] or result["path"]}
 
 
-def test_backups_and_health_ignore_restored_volumes(run):
+def test_a_restored_volume_is_ignored_until_a_service_runs_on_it(lab, run):
+    host = lab.host("m1")
+    assert ".restored-" not in json.dumps(
+        run("health", "swarm_data_select=all", "health_fault_tolerance=0").stats["quorate_health"]
+    )
+    used = min(name for name in volumes(host) if name.startswith("app.restored-"))
+    host.docker("service", "update", "--no-resolve-image", f"--mount-add=source={used},target=/data", "app")
     run("backup_data", "swarm_data_select=all")
-    assert restore(run, "")["sources"] == ["app", "db"]
-    assert ".restored-" not in run("health", "swarm_data_select=all", "health_fault_tolerance=0").stdout
+    assert restore(run, "")["sources"] == ["app", used, "db"]
 
 
 def test_the_list_has_every_place_and_the_verification(run, storage):
@@ -122,7 +127,7 @@ def test_the_list_has_every_place_and_the_verification(run, storage):
     assert [each["place"] for each in found["points"]] == 2 * [str(storage / "data")] + 2 * ["vault"]
     assert {each["state"] for each in found["points"]} == {"complete"}
     assert [each["verification"] and each["verification"]["copies"] for each in found["points"]] == [
-        2,
+        3,
         None,
         None,
         None,

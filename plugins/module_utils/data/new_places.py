@@ -81,7 +81,7 @@ class NewEntry:
 
 
 class NewVolume:
-    """A local volume whose label keeps it out of backups. It has neither the options nor the labels of the original."""
+    """A local volume that backups ignore until it is used. It has neither the options nor the labels of the original."""
 
     def __init__(self, volumes: Volumes, name: str, file_name: str) -> None:
         """`file_name` is for content that is a single file."""

@@ -158,7 +158,7 @@ def _add_extracted(result: FilesReport, extracted: Extracted, step: ExtractStep,
     result.lines.append(f"{'Restored' if is_done else 'Will restore'} {size_text(extracted.size)} to {place} on {host}")
     if extracted.volume and is_done:
         result.lines.append(
-            f"Its files are in {extracted.destination}. Backups ignore this volume, so remove it when you are done"
+            f"Its files are in {extracted.destination}. Backups ignore this volume until a container mounts it"
         )
     if not extracted.has_owners:
         result.lines.append(

@@ -28,7 +28,7 @@ argument_specs:
         type: str
         default: ""
       restore_files_as_volume:
-        description: Restore into a new volume C(NAME.restored-POINT) instead. Backups ignore that volume.
+        description: Restore into a new volume C(NAME.restored-POINT) instead. Backups ignore it until it is used.
         type: bool
         default: false
       restore_files_host:

@@ -14,10 +14,14 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.data import trees
+from ansible_collections.quorate.swarm.plugins.module_utils.data.lineage import write_lineage
+from ansible_collections.quorate.swarm.plugins.module_utils.data.locations import Volumes
 from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import DataRepository
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.client import Engine
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.data.survey import data_facts
 from ansible_collections.quorate.swarm.plugins.modules import swarm_data_extract, swarm_data_files_info
 from ansible_collections.quorate.swarm.tests.unit.backup_node import Node, Repository
-from ansible_collections.quorate.swarm.tests.unit.data_node import Link, files, write
+from ansible_collections.quorate.swarm.tests.unit.data_node import DataNode, Link, files, write
 from ansible_collections.quorate.swarm.tests.unit.fake_docker import Image
 from ansible_collections.quorate.swarm.tests.unit.released_repository import tree_of
 
@@ -204,3 +208,16 @@ def test_only_the_wanted_files_need_room(extract):
 )
 def test_bad_input_is_refused(extract, options, message):
     assert message in extract(**options)["msg"]
+
+
+def test_a_restored_volume_counts_as_data_once_it_is_mounted_or_was_backed_up(tmp_path, api, monkeypatch, run_module):
+    node = DataNode(tmp_path, api, monkeypatch, run_module)
+    for name in ("idle", "mounted", "saved"):
+        node.add_volume(name, labels={"quorate.swarm.volume": "restored"})
+    node.start("app", "mounted")
+    node.containers[0].update(State="exited")
+    api.answers["/images/json"] = [200, []]
+    engine = Engine(f"unix://{tmp_path}/none.sock")
+    volumes = Volumes(engine, node.root)
+    write_lineage(volumes, volumes.locate({"kind": "volume", "source": "saved"}), "1" * 24)
+    assert [each.name for each in data_facts(engine, False, node.root).volumes] == ["mounted", "saved"]

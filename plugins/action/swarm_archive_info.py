@@ -14,11 +14,12 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies impor
     entry_at,
     source_options,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.first_contact import FirstContactAction
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.module_action import CompatModuleAction
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.swarm import SwarmOptions
 
 
-class ActionModule(CompatModuleAction):
+class ActionModule(CompatModuleAction, FirstContactAction):
     """Reads the entry of swarm_copies here, so that its secrets are in no task."""
 
     _supports_async = False
@@ -35,6 +36,7 @@ class ActionModule(CompatModuleAction):
                 **options,
                 "directory": settings.get("swarm_backup_directory") or SwarmOptions.swarm_backup_directory,
             }
+        self._require_answer(task_vars)
         result = super()._execute(options, task_vars)
         result.pop("invocation", None)  # since ansible-core 2.22 it has the passwords
         return result

@@ -11,6 +11,7 @@ from pathlib import Path
 
 from ansible_collections.quorate.swarm.plugins.module_utils.argspec import register_secret
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
+from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.first_contact import FirstContactAction
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.module_action import CompatModuleAction
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import tunnel
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repositories import main_repository, repository_in_use
@@ -18,7 +19,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository impo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.persistence import require_persistent
 
 
-class ActionModule(CompatModuleAction):
+class ActionModule(CompatModuleAction, FirstContactAction):
     """Gives the module access to the volumes of swarm_data_repository or a copy, unless the task names a repository."""
 
     _supports_async = False
@@ -26,6 +27,8 @@ class ActionModule(CompatModuleAction):
     def _execute(self, options: Json, task_vars: t.Any) -> Json:
         if self._module == "data_extract" and self._task.delegate_to == "localhost":
             require_persistent(self._settings(task_vars), options.get("directory", ""))
+        elif self._module == "data_extract":
+            self._require_answer(task_vars)
         if options.keys() & {"repository", "environment"} or self._needs_no_repository(options):
             result = super()._execute(options, task_vars)
         else:

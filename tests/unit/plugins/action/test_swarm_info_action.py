@@ -19,7 +19,7 @@ from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
 from ansible.plugins.connection import local
 
-from ansible_collections.quorate.swarm.plugins.action import swarm_info
+from ansible_collections.quorate.swarm.plugins.action import swarm_archive_info, swarm_data_backup, swarm_info
 from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls import module_action
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys import escrow as escrows
@@ -88,6 +88,21 @@ def test_a_frozen_host_is_unreachable() -> None:
         plugin.run(task_vars={"inventory_hostname": "m2"})
     assert plugin.resets == ["reset"]
     assert plugin._connection._shell.tmpdir is None
+
+
+@pytest.mark.parametrize(
+    ("module", "action"), [("swarm_archive_info", swarm_archive_info), ("swarm_data_extract", swarm_data_backup)]
+)
+def test_a_long_module_is_not_sent_to_a_frozen_host_but_has_no_time_limit(module, action):
+    class LongRunner(Runner, action.ActionModule):
+        pass
+
+    plugin = LongRunner(module, {"repository": "/srv/restic"}, lambda options: {"alarm": signal.alarm(0)})
+    plugin._low_level_execute_command = lambda command, **more: {"rc": 0}
+    assert plugin.run(task_vars={"inventory_hostname": "m2"}) == {"alarm": 0}
+    plugin._low_level_execute_command = lambda command, **more: frozen(command)
+    with pytest.raises(AnsibleConnectionFailure, match="m2 accepted the connection"):
+        plugin.run(task_vars={"inventory_hostname": "m2"})
 
 
 class WaitingConnection(local.Connection):

@@ -104,7 +104,7 @@ def test_unlocked_again_and_the_key_shows_nowhere(lab: Lab, playbook: RunPlayboo
     # it is in nothing that was printed, returned, kept in a variable or archived
     assert taken.name in summary(run)[0]
     (needed,) = restore_needs(run)
-    assert "needs the unlock key uk1:" in needed
+    assert f"needs the unlock key uk1:{digest[:32]}" in needed
     assert manifest["unlock_key_fingerprint"] in run.stdout, "the manifest is not among what was shown"
     unpacked = subprocess.run(
         ["gunzip", "--stdout", collected / Path(archive).name], check=True, stdout=subprocess.PIPE

@@ -249,5 +249,6 @@ def _copier(source: Repository, target: Repository) -> t.Iterator[ResticProgram]
         yield target.restic_with_source(source, source.address(VOLUMES), source.environment)
         return
     password = secrets.token_hex(16)
-    with relaying(source, password) as server:
+    with contextlib.ExitStack() as stack:
+        server = stack.enter_context(relaying(source, password))
         yield target.restic_with_source(source, address_of(server.port, password), {})

@@ -36,23 +36,21 @@ def relaying(repository: Repository, password: str) -> t.Iterator[Server]:
     """Raises SwarmError and OSError."""
     if not can_relay(repository):
         raise relay_refusal(repository)
-    if repository.backend == "rest":
-        with rest_relay.serving(repository.address(VOLUMES), password, repository.controller_environment) as relay:
-            yield relay
-        return
-    own_password = secrets.token_hex(16)
-    with _rclone_serving(repository, own_password) as rclone:
-        with rest_relay.serving(address_of(rclone.port, own_password), password, {}) as relay:
-            yield relay
-        relay.last_error = rclone.last_error or relay.last_error
+    with contextlib.ExitStack() as stack:
+        rclone, address, environment = None, repository.address(VOLUMES), repository.controller_environment
+        if repository.backend != "rest":
+            own_password = secrets.token_hex(16)
+            rclone = _start_rclone(stack, repository, own_password)
+            address, environment = address_of(rclone.port, own_password), {}
+        relay = stack.enter_context(rest_relay.serving(address, password, environment))
+        yield relay
+        if rclone and rclone.last_error:
+            relay.last_error = rclone.last_error
 
 
-@contextlib.contextmanager
-def _rclone_serving(repository: Repository, password: str) -> t.Iterator[Server]:
+def _start_rclone(stack: contextlib.ExitStack, repository: Repository, password: str) -> Server:
     if repository.local_path:
-        with without_damaged_index(Path(repository.local_path, VOLUMES)) as path, serving(path, password) as server:
-            yield server
-    else:
-        remote = rclone_remote.remote_of(repository, VOLUMES)
-        with serving(remote.path, password, remote.environment) as server:
-            yield server
+        path = stack.enter_context(without_damaged_index(Path(repository.local_path, VOLUMES)))
+        return stack.enter_context(serving(path, password))
+    remote = rclone_remote.remote_of(repository, VOLUMES)
+    return stack.enter_context(serving(remote.path, password, remote.environment))

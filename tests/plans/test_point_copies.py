@@ -17,7 +17,7 @@ from interpreter import Run
 from simulated.restic import Restic
 from test_plans import Site
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import failure
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import Listing, failure
 
 CONTENT = sorted(text for volumes in DATA.values() for text in volumes.values())
 
@@ -159,3 +159,15 @@ def test_an_unknown_copy_is_refused_instead_of_reading_the_repository(scene):
     run = Run(scene.site.world, "restore_data", {**options, "restore_data": "all", "restore_data_confirmed": True})
     assert "has no such entry. Use the number or the name of one of: 1 (far)" in run.failures["m1"]
     assert data_of(scene.site) == DATA
+
+
+def test_a_point_that_the_repository_cannot_list_is_not_taken_for_copied(scene):
+    """restic skips a damaged snapshot file, and exits with 0."""
+    listing = Restic.listing
+
+    def skipping(restic, *options):
+        is_damaged = restic.folder.match("repository/points")
+        return Listing([], is_whole=False, unreadable=("0abc",)) if is_damaged else listing(restic, *options)
+
+    with mock.patch.object(Restic, "listing", skipping):
+        assert "points/snapshots/0abc" in scene.back_up(1, scene.copy("far")).failures["m1"]

@@ -217,10 +217,16 @@ class _Update:
     def _note_gaps(self) -> None:
         """What the copy should have and does not, although nothing has failed."""
         source, present = self._source, {each.id for each in self._inventory.points}
+        if unreadable := source.inventory.unreadable:
+            self._outcome.problems.append(
+                f"Points may be missing, because restic cannot read {', '.join(unreadable)} in swarm_data_repository. "
+                "Repair or delete these files."
+            )
         for listed in source.inventory.points[:1]:
             if listed.id not in present and listed not in source.sound.contents:
                 cause = " ".join(source.sound.problems[:1]) or "Its time has not come."
-                self._outcome.problems.append(f"The newest recovery point {listed.id} was not copied. {cause}")
+                remedy = "Remove it with quorate.swarm.remove_points."
+                self._outcome.problems.append(f"The newest recovery point {listed.id} was not copied. {cause} {remedy}")
         for listed in self._inventory.points:
             if len(self._inventory.snapshots.data.get(listed.id, ())) < listed.data_snapshots:
                 self._outcome.problems.append(

@@ -167,13 +167,13 @@ def test_nightly_workflow(awx, lab, buckets, monitors):
 
 def test_data_is_backed_up_copied_verified_and_listed(awx, buckets, monitors):
     succeed(awx, "Swarm nightly data backup")
-    succeed(awx, "Swarm weekly data verification")
     points = [
         point
         for bucket in buckets.values()
         for point in Repository(bucket.repository("data"), bucket.environment).points()
     ]
     assert [point.is_complete for point in points] == [True, True]
+    succeed(awx, "Swarm weekly data verification")
     listed = awx.launch("Swarm list backups").artifacts["quorate_list_backups"]
     assert ([point["id"] for point in listed["points"]], listed["unread"]) == ([point.id for point in points], [])
     assert monitors["BACKUP_DATA"].states == monitors["VERIFY_DATA"].states == ["up"]

@@ -10,3 +10,4 @@ minor_changes:
 bugfixes:
   - verify_backup - report an archive whose unlock key is missing as not verified, and name ``swarm_unlock_keys``.
   - Mask all of a password that contains ``@`` in the address of a repository.
+  - restore_data - refuse to replace storage in ``swarm_shared_volumes`` from several nodes at once.

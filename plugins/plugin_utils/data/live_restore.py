@@ -90,6 +90,7 @@ class LiveRestore:
     def _add_target(self, copy: Copy, node: Node) -> None:
         target = Target(copy, self._swarm.hosts[node.id], self._data_on(copy, node).source)
         self.network.require_same_kind(target)
+        self.network.add_if_declared(target)
         self.targets.append(target)
         self._restored.add((target.host, target.data))
         near = (service.name for service in self._swarm.mounts.near(target.data, node))

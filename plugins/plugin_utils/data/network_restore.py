@@ -10,6 +10,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import (
     LocalData,
+    is_named,
     paths_overlap,
     remote_of_path,
 )
@@ -33,6 +34,7 @@ class NetworkRestore:
     def __init__(self, swarm: SwarmData) -> None:
         self._swarm = swarm
         self._targets: list[Target] = []
+        self._declared: dict[LocalData, str] = {}  #: the host that replaces each
         self.users: set[str] = set()
         self.names: dict[str, set[LocalData]] = collections.defaultdict(set)
 
@@ -70,6 +72,20 @@ class NetworkRestore:
             cause = f"the copy is of local data, but on {target.host} that name is network storage"
             remedy = f"Leave it out with -e restore_data_nodes={target.copy.node_id}=none, or {_EXTRACT}"
             raise Refused(f"restore {target.data}", cause, remedy)
+
+    def add_if_declared(self, target: Target) -> None:
+        """Storage in swarm_shared_volumes has a copy from each node, but may be one directory for all of them."""
+        source, patterns = target.data.source, self._swarm.workloads.policy.shared
+        names = [source, *(f"{use.service}:{source}" for use in target.copy.uses)]
+        if not any(is_named(name, patterns) for name in names):
+            return
+        first = self._declared.setdefault(target.data, target.host)
+        if first != target.host:
+            cause = f"it is in swarm_shared_volumes, and {first} would replace it at the same time"
+            remedy = f"Restore it from one node at a time, with -e restore_data_nodes={target.copy.node_id}=none"
+            raise Refused(f"restore {target.data} on {target.host}", cause, remedy)
+        for node in self._swarm.nodes.values():
+            self.users.update(service.name for service, dummy in self._swarm.mounts.naming(target.data, node))
 
     def _remote(self, copy: Copy, node_id: str, data: LocalData) -> str:
         """A node reports the links in a path only while a container has it, so the recorded real path counts too."""

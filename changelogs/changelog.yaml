@@ -9,86 +9,86 @@ releases:
   1.0.0:
     changes:
       bugfixes:
-        - Modules no longer start an engine with damaged swarm state, which could
-          delete or truncate it, or stop one that could not start again.
-        - A run fails if no host matches, or if Ansible has cut an ``-e`` value at
-          a space.
-        - Standalone containers and tasks with the restart condition ``none`` are
-          started again after an engine restart.
         - A rejoined node keeps its labels, addresses and placement constraints, also
           after an interruption. Advertised addresses behind NAT are accepted.
+        - A run fails if no host matches, or if Ansible has cut an ``-e`` value at
+          a space.
+        - Modules no longer start an engine with damaged swarm state, which could
+          delete or truncate it, or stop one that could not start again.
+        - Read archives from read-only and locked restic repositories.
+        - Standalone containers and tasks with the restart condition ``none`` are
+          started again after an engine restart.
+        - The AWX example fails its workflow when a job fails.
         - backup - the manager comes back if its disk fills up while the engine is
           stopped.
+        - bring_back, replay - keep subnets, VXLAN IDs and node constraints, report
+          what is left out, and refuse another swarm's archive unless ``bring_back_allow_other_swarm``
+          is set.
+        - history - report changes of every field, and print times with their zone.
+        - maintain - follow the order of the plan, wait for apt's locks, and run notified
+          handlers after a failure.
+        - replay - no longer skip services with "job" in a label, variable or path.
         - restore - ``restore_at`` no longer applies later removals, and fails if
           the running swarm does not match it.
         - restore, recover_quorum - fail if a worker cannot join, support plugin services,
           and start no root CA rotation.
-        - swarm_info - a TLS error is no longer reported as ``daemon_down``, which
-          fencing took for a stopped manager.
         - swarm_archive_fetch - ``latest`` refuses to choose between swarms, unless
           ``swarm_archive_cluster_id`` is set.
-        - bring_back, replay - keep subnets, VXLAN IDs and node constraints, report
-          what is left out, and refuse another swarm's archive unless ``bring_back_allow_other_swarm``
-          is set.
-        - replay - no longer skip services with "job" in a label, variable or path.
-        - history - report changes of every field, and print times with their zone.
-        - maintain - follow the order of the plan, wait for apt's locks, and run notified
-          handlers after a failure.
-        - Read archives from read-only and locked restic repositories.
-        - The AWX example fails its workflow when a job fails.
+        - swarm_info - a TLS error is no longer reported as ``daemon_down``, which
+          fencing took for a stopped manager.
       deprecated_features:
         - swarm_restore - ``lend_address`` has the effect of ``move_address``. ``interface``
           and ``prefix`` are ignored, and ``lent`` is always false.
       major_changes:
+        - Operations never start a task away from its local data. ``swarm_disposable_volumes``,
+          ``swarm_shared_volumes`` and ``swarm_allow_empty_volumes`` make exceptions.
         - backup_data - new playbook. It stores volumes, bind mounts, dumps and images
           with the swarm state as one recovery point. With ``swarm_recovery_point``,
           ``restore`` and ``replay`` bring the data back before any task starts.
-        - restore_data - new playbook. It restores a volume, service or stack in a
-          running swarm.
+        - prepare - new playbook. It installs the requirements on the nodes.
         - repair - new playbook. It repairs a damaged raft log, snapshot, task database
           or certificate without a backup.
-        - prepare - new playbook. It installs the requirements on the nodes.
         - restore, move_manager, recover_quorum - change the address of the only manager
           without a second host. Nodes keep their IDs.
-        - Operations never start a task away from its local data. ``swarm_disposable_volumes``,
-          ``swarm_shared_volumes`` and ``swarm_allow_empty_volumes`` make exceptions.
+        - restore_data - new playbook. It restores a volume, service or stack in a
+          running swarm.
       minor_changes:
-        - backup - ``backup_method`` defaults to ``auto``, which makes a hot backup
-          if a stop would interrupt an application or the quorum. ``backup_cluster_id``
-          limits a run to one swarm.
-        - verify_backup - ``verify_backup_data`` restores data into scratch volumes
-          and runs each service's check command.
-        - health, report - show the last backup and verification of each volume, also
-          as metrics and alerts.
-        - health - test the ports and clocks of the nodes, and explain stuck tasks
-          and engines that cannot start.
-        - restore - ``restore_nodes`` maps lost nodes to hosts with other names. The
-          first run lists all obstacles.
-        - bring_nodes_back - give workers the addresses of moved managers instead
-          of rejoining them.
-        - bootstrap - ``swarm_listen_address`` and ``swarm_data_path_address`` set
-          these addresses, also for a rejoin.
-        - maintain - add ``maintain_handlers``, and support dnf5 and version locks.
-        - The callback ``quorate.swarm.summary`` prints only the plan, the progress,
-          the result and the errors.
         - A misspelt variable is an error with ``-e``, and a warning otherwise. ``swarm_unrelated_variables``
           exempts your own.
         - A single host given as ``-i HOST,`` needs no inventory file.
         - Archives can also be directories, zip files or repacked tar files.
+        - The AWX example backs up, verifies and restores data.
+        - The callback ``quorate.swarm.summary`` prints only the plan, the progress,
+          the result and the errors.
         - The variables, roles, modules and options of both builds of 0.1.0 are accepted,
           some with a deprecation warning.
-        - The AWX example backs up, verifies and restores data.
+        - backup - ``backup_method`` defaults to ``auto``, which makes a hot backup
+          if a stop would interrupt an application or the quorum. ``backup_cluster_id``
+          limits a run to one swarm.
+        - bootstrap - ``swarm_listen_address`` and ``swarm_data_path_address`` set
+          these addresses, also for a rejoin.
+        - bring_nodes_back - give workers the addresses of moved managers instead
+          of rejoining them.
+        - health - test the ports and clocks of the nodes, and explain stuck tasks
+          and engines that cannot start.
+        - health, report - show the last backup and verification of each volume, also
+          as metrics and alerts.
+        - maintain - add ``maintain_handlers``, and support dnf5 and version locks.
+        - restore - ``restore_nodes`` maps lost nodes to hosts with other names. The
+          first run lists all obstacles.
+        - verify_backup - ``verify_backup_data`` restores data into scratch volumes
+          and runs each service's check command.
       release_summary: Backups of application data, repair without a backup, and operations
         that keep tasks with their local data.
       removed_features:
         - place_command filter - use the module ``quorate.swarm.swarm_archive_fetch``.
         - report_page filter - use the role ``quorate.swarm.report``.
       security_fixes:
+        - Limit the unpacked size and path depth of archives.
         - Unlock keys given as one string are no longer printed with ``-vvv``.
         - history - hide fields that may contain passwords, unless ``history_show_fields``
           names them.
         - restore - warn when an archive brings back a revoked root CA or join token.
-        - Limit the unpacked size and path depth of archives.
         - verify_backup - the engine of a test restore no longer sees the host's devices,
           plugins or writable kernel settings.
     modules:
@@ -171,64 +171,87 @@ releases:
   1.1.0:
     changes:
       bugfixes:
+        - A drain keeps a service's own ``node.id!=`` constraint.
+        - A playbook that needs confirmation changes nothing without it. ``restore``
+          and ``recover_quorum`` used to start, unlock and join nodes.
+        - AWX example - ``configure.yml`` creates all schedules, and keeps the variables
+          of the inventory. A failure is reported under any limit, also for health
+          and key rotation. Survey defaults no longer override the inventory.
+        - Data backups fail at once on a full repository disk, with restic before
+          0.14, or if restic would corrupt a symbolic link. Files cut short by a full
+          disk or power failure no longer block the repository.
+        - Data restores handle nested copies and mounts, linked and bound volumes,
+          pre-created directories, SELinux hosts and both image stores.
+        - Dumps made with the examples of 1.0.0 are restored into the service's ``PGDATA``,
+          get MariaDB's health check login, and are refused if truncated (SQLite).
+        - Engine restarts remove leftover VXLAN interfaces, which kept tasks from
+          starting.
+        - Extra variables of one operation, such as ``bring_nodes_back_host`` or ``rejoin_manager_host``,
+          no longer redirect the steps of ``restore``, ``recover_quorum``, ``repair``,
+          ``move_manager``, ``renew_trust`` and ``report``.
+        - Mask all of a password that contains ``@`` in the address of a repository.
+        - Messages name ``-K`` for a missing sudo password, the valid hosts for a
+          wrong ``restore_host``, and ``--limit`` for managers that it leaves out
+          of a health check.
+        - Operations refuse to overwrite a damaged label of a temporary change, or
+          one of a newer release.
+        - Overlapping runs no longer stop an engine or service that another run relies
+          on.
+        - Playbooks set the linear strategy, and roles refuse one that lets hosts
+          run ahead. With ``free``, plans were made from partial results.
+        - Roles that join nodes apply ``docker_host`` and the other connection options
+          when they read the join token.
+        - backup - a manual backup no longer deletes the history of a schedule, and
+          copies of several swarms no longer collide.
         - backup_data - a dump no longer loses its end if restic reads slowly. A failure
           in a pipeline fails the command, and so does a restore command that leaves
           input unread.
+        - backup_data - each swarm uses the selection of its own hosts.
         - backup_data - fail if selected data is lost or its task has left it, until
           ``backup_data_give_up`` names it.
         - backup_data - pause and copy a volume instead of dumping it if it has another
           writer or is mounted by subpath.
         - backup_data - retention keeps the last readable copy of all data, and removes
           nothing after an incomplete listing.
-        - backup_data - each swarm uses the selection of its own hosts.
-        - Data backups fail at once on a full repository disk, with restic before
-          0.14, or if restic would corrupt a symbolic link. Files cut short by a full
-          disk or power failure no longer block the repository.
-        - swarm_copies - store the copy if only ``RESTIC_REPOSITORY`` names the repository.
-          It was reported as made, but not stored.
-        - backup - a manual backup no longer deletes the history of a schedule, and
-          copies of several swarms no longer collide.
-        - A playbook that needs confirmation changes nothing without it. ``restore``
-          and ``recover_quorum`` used to start, unlock and join nodes.
+        - bring_back, replay - a service that was archived during a drain or rebalance
+          comes back without the temporary constraint or replica count.
+        - health - no remedy separates a task from its data.
+        - health, swarm_info - a task does not count as running if its node is down
+          or it is in a crash loop.
+        - history, report - no longer list a change of ``membership`` after the first
+          update of a node.
+        - maintain, drain_managers, remove_node - no longer wait until the timeout
+          for a task that no other node can take.
+        - move_manager - ``move_manager_hosts`` accepts subscripts and regular expressions.
+        - remove_points - do not count a point whose data is missing as complete,
+          in the list or in the warning that no complete point will be left.
+        - repair - rejoin a manager that was rolled back to a machine snapshot, and
+          keep ``tasks.db`` after an unrelated failure.
         - restore - a newer swarm state could be deleted instead of quarantined, or
           be replaced without ``restore_replace_state``.
-        - restore, replay - one failed copy or image no longer keeps other services
-          down. ``latest`` includes data that the newest point did not select. A host
-          that replaces several nodes gets the labels of all.
-        - Data restores handle nested copies and mounts, linked and bound volumes,
-          pre-created directories, SELinux hosts and both image stores.
-        - Dumps made with the examples of 1.0.0 are restored into the service's ``PGDATA``,
-          get MariaDB's health check login, and are refused if truncated (SQLite).
         - restore, recover_quorum, bring_nodes_back - restart a worker that has other
           gossip keys, and fail if one stays cut off. Replace tasks that their service
           name does not reach.
-        - restore, recover_quorum, repair - an unresponsive engine is not fenced while
-          its socket, service or start timer is active.
-        - unlock, repair, bring_nodes_back, bring_back - keep tasks on their data.
-          They could start on empty volumes when the quorum returned.
-        - Overlapping runs no longer stop an engine or service that another run relies
-          on.
-        - maintain, drain_managers, remove_node - no longer wait until the timeout
-          for a task that no other node can take.
-        - repair - rejoin a manager that was rolled back to a machine snapshot, and
-          keep ``tasks.db`` after an unrelated failure.
-        - health, swarm_info - a task does not count as running if its node is down
-          or it is in a crash loop.
-        - health - no remedy separates a task from its data.
-        - Engine restarts remove leftover VXLAN interfaces, which kept tasks from
-          starting.
-        - move_manager - ``move_manager_hosts`` accepts subscripts and regular expressions.
         - restore, recover_quorum, move_manager - fail if tasks that were held during
           the outage cannot be released. A held service keeps its ``update_config``.
-        - bring_back, replay - a service that was archived during a drain or rebalance
-          comes back without the temporary constraint or replica count.
-        - Operations refuse to overwrite a damaged label of a temporary change, or
-          one of a newer release.
-        - A drain keeps a service's own ``node.id!=`` constraint.
-        - history, report - no longer list a change of ``membership`` after the first
-          update of a node.
-        - Roles that join nodes apply ``docker_host`` and the other connection options
-          when they read the join token.
+        - restore, recover_quorum, repair - an unresponsive engine is not fenced while
+          its socket, service or start timer is active.
+        - restore, replay - one failed copy or image no longer keeps other services
+          down. ``latest`` includes data that the newest point did not select. A host
+          that replaces several nodes gets the labels of all.
+        - restore_data - refuse to replace storage in ``swarm_shared_volumes`` from
+          several nodes at once.
+        - restore_data - refuse to restore one node's local data over a path that
+          is now on a network file system.
+        - schedule - try the command as its user before installing it, instead of
+          reporting success for a timer or cron job that cannot run. Set ``schedule_trial=false``
+          if Ansible or the hosts are set up later.
+        - swarm_copies - store the copy if only ``RESTIC_REPOSITORY`` names the repository.
+          It was reported as made, but not stored.
+        - unlock, repair, bring_nodes_back, bring_back - keep tasks on their data.
+          They could start on empty volumes when the quorum returned.
+        - verify_backup - report an archive whose unlock key is missing as not verified,
+          and name ``swarm_unlock_keys``.
       deprecated_features:
         - The filters ``archive_copies``, ``cron_fields``, ``host_addresses``, ``name_list``,
           ``needs_become``, ``prometheus_metrics``, ``schedule_command``, ``superseded_copies``
@@ -245,37 +268,67 @@ releases:
         - remove_points - new playbook. It lists or removes recovery points, also
           on a full disk.
       minor_changes:
+        - A warning about several hosts is printed once. Plans announce no stopping
+          tasks on empty hosts, and timelines name only phases that had work.
+        - AWX example - add off-site copies, heartbeats, age and rclone, export and
+          import of the escrow, and templates for ``prepare``, ``unlock``, ``list_backups``
+          and ``restore_files``.
+        - Add the retention rule ``keep_yearly`` and the metric ``quorate_swarm_data_backup_copied``.
+        - In an execution environment, an escrow file is read-only unless ``swarm_persistent_paths``
+          lists its directory. Reports and metrics on the job's own disk cause a warning.
+        - Plans name the published ports that will close. ``backup_method=auto`` avoids
+          that, unless ``backup_managers_take_traffic`` is false.
+        - Playbooks and modules start faster, and recoveries make fewer module calls.
+        - Retention prunes only what was stored under the same rules, unless ``swarm_prune_all_series``
+          is set.
+        - The collection installs from a checkout with ``ansible-galaxy collection
+          install .``, and the links of its manual work in the installed copy.
+        - The manual is shorter, has a glossary, and quotes the error messages. ``ansible-doc``
+          marks deprecated and internal names.
+        - backup, backup_data - store a recovery sheet beside each copy, and name
+          the secrets that a restore needs.
+        - backup, backup_data, verify_backup - report success and failure to ``swarm_heartbeat_url``,
+          as Healthchecks and Uptime Kuma expect.
+        - backup_data - a repository accepts ``node_repository``, ``node_environment``,
+          ``limit_upload`` and ``limit_download``.
+        - backup_data - back up a network volume or a path on a network file system
+          once, from one node, if its exact name is selected. It was skipped before.
+        - backup_data - copy recovery points to ``swarm_data_copies``. Other playbooks
+          read a copy with ``swarm_data_use_copy``.
+        - backup_data - leave paths out with the label ``quorate.swarm.backup.exclude``
+          or with ``swarm_data_exclude``.
+        - backup_data - mark the copies that are not the current data of any task
+          in the report.
         - backup_data - recovery points have manifest version 2, which 1.0.0 cannot
           read. The image of a dumped service is saved too. A hanging dump ends within
           ``backup_data_time_limit``, which ``schedule`` sets.
-        - Retention prunes only what was stored under the same rules, unless ``swarm_prune_all_series``
-          is set.
-        - restore, replay, restore_data - ``swarm_data_from`` chooses among the copies
-          of several nodes.
-        - restore_data - ``restore_data_cancel`` cancels an unfinished restore.
-        - restore, recover_quorum, bring_nodes_back - reconnect overlay networks at
-          once.
-        - recover_quorum - with ``recover_quorum_force=false``, a confirmed run only
-          starts and unlocks managers.
         - bring_nodes_back - ``bring_nodes_back_send_back`` moves tasks back to their
           data.
         - health - report lost or abandoned data, closed published ports, broken overlay
           networks, missing IPVS or iptables rules, a replaced swarm and a blocked
           CA rotation.
-        - Plans name the published ports that will close. ``backup_method=auto`` avoids
-          that, unless ``backup_managers_take_traffic`` is false.
-        - swarm_info - add the subsets ``applications``, ``overlay`` and ``storage``.
-          ``ansible-doc`` marks the new options of all modules.
-        - The collection installs from a checkout with ``ansible-galaxy collection
-          install .``, and the links of its manual work in the installed copy.
-        - Playbooks and modules start faster, and recoveries make fewer module calls.
         - health - report what an interrupted operation has left on a service, with
           the command that finishes or undoes it.
-        - A warning about several hosts is printed once. Plans announce no stopping
-          tasks on empty hosts, and timelines name only phases that had work.
+        - list_backups - new playbook and role that list the archives and recovery
+          points of every place, with time, size, content, state and last verification,
+          also when no node answers.
+        - recover_quorum - with ``recover_quorum_force=false``, a confirmed run only
+          starts and unlocks managers.
+        - remove_points - name the repository in the plan, and list points as ``list_backups``
+          does.
         - report - tables fit the page, also on narrow screens.
-        - The manual is shorter, has a glossary, and quotes the error messages. ``ansible-doc``
-          marks deprecated and internal names.
+        - restore, recover_quorum, bring_nodes_back - reconnect overlay networks at
+          once.
+        - restore, replay, restore_data - ``swarm_data_from`` chooses among the copies
+          of several nodes.
+        - restore_data - ``restore_data_cancel`` cancels an unfinished restore.
+        - restore_data - restore network storage with ``restore_data_network=true``.
+        - restore_files - new playbook and role that list the files of a recovery
+          point, and restore files or a whole volume into a directory or a new volume,
+          without stopping or overwriting anything.
+        - swarm_info - add the subsets ``applications``, ``overlay`` and ``storage``.
+          ``ansible-doc`` marks the new options of all modules.
+        - verify_backup - read a rotating part of the whole repository with ``verify_backup_read_parts``.
       release_summary: Reliable dumps, database recipes, and a check of the applications
         after every operation. If any service has a dump, make a new recovery point
         after the upgrade. Read ``docs/porting.md`` first.
@@ -285,14 +338,58 @@ releases:
         - swarm_copies - refuse an address such as ``s3:host/bucket`` in place of
           a directory. Archives were written to a local directory of that name; delete
           it.
+    fragments:
+      - awx.yml
+      - data-copies.yml
+      - excludes-and-network-storage.yml
+      - heartbeat.yml
+      - list-backups-restore-files.yml
+      - schedule-trial.yml
     modules:
+      - description: 'Internal: list the archives of a directory or a restic repository'
+        name: swarm_archive_info
+        namespace: ''
+      - description: 'Internal: restore files of a volume into a directory or a new
+          volume'
+        name: swarm_data_extract
+        namespace: ''
+      - description: 'Internal: list the files in the backup of a volume'
+        name: swarm_data_files_info
+        namespace: ''
       - description: 'Internal: reconnect the gossip of a restarted manager'
         name: swarm_gossip
+        namespace: ''
+      - description: 'Internal: report the outcome of a backup or verification to
+          a monitor'
+        name: swarm_heartbeat
         namespace: ''
       - description: 'Internal: read a join token from a manager'
         name: swarm_join_token_info
         namespace: ''
+      - description: 'Internal: check the settings of a playbook without running it'
+        name: swarm_preflight
+        namespace: ''
+      - description: 'Internal: list the recovery points of each repository'
+        name: swarm_recovery_point_info
+        namespace: ''
+      - description: 'Internal: check that a schedule could run its playbook'
+        name: swarm_schedule_trial
+        namespace: ''
       - description: 'Internal: move tasks back to the nodes that have their data'
         name: swarm_send_back
         namespace: ''
+    objects:
+      role:
+        - description: List archives and recovery points
+          name: list_backups
+          namespace: null
+        - description: List or restore files of a recovery point, without replacing
+            anything
+          name: restore_files
+          namespace: null
+    plugins:
+      lookup:
+        - description: 'Internal: whether the running role sends a heartbeat'
+          name: heartbeat_wanted
+          namespace: null
     release_date: '2026-12-27'

@@ -47,6 +47,8 @@ FIGURES = (
     *DATA_FIGURES,
     "data_planning",
     "data_retention",
+    "data_listing",
+    "data_copy",
     "final_check",
     "maintenance",
     "swarm_info",

@@ -116,6 +116,16 @@ CLAIMS = (
     Claim("`backup_data`, memory", "data_memory", "the whole", "^backup_data, .* files"),
     Claim("Data restore plan, 300 services", "data_planning", "300 services", "restore"),
     Claim("Retention, 50,000 snapshots", "data_retention", "50,000 snapshots"),
+    Claim("Listing, 1,000 recovery points", "data_listing", "1,000 points"),
+    Claim(
+        "Copy of a 1 GB point, local disk",
+        "data_copy",
+        "swarm_data_copies",
+        "local",
+        cause="listing, checking and reading back start restic many times, and each start derives its key",
+    ),
+    Claim("Copy of a 1 GB point, 100 Mbit/s", "data_copy", "swarm_data_copies", "Mbit"),
+    Claim("Next copy, 1 % changed", "data_copy", "second copy", "changed"),
     Claim("Application check", "final_check", "added", "four nodes", cause="it runs one more module on every host"),
     Claim(
         "`maintain`, nine nodes",
@@ -153,6 +163,9 @@ METHODS = {
     "data_memory": "Peak of the module with 100,000 files, without restic. Baseline: a tenth of them.",
     "data_planning": "Controller CPU time. Baseline: 30 services.",
     "data_retention": "Storing a point that expires all others but one. Baseline: 5,000 snapshots.",
+    "data_listing": "Five volumes in each point, with an empty cache and without the start of Ansible. Baseline: 100 points.",
+    "data_copy": "The step of `backup_data` with its checks, into an empty repository. Baselines: `restic copy` of the data alone; the first copy. "
+    "The link is restic's own limit, and the change is in ten places of one file. The checks add a nearly constant time, so a faster disk raises the ratio.",
     "final_check": "Time added to an operation on four nodes. Baseline: the operation without it.",
     "maintenance": "Upgrade from Engine 26.1 to 28.5. Baseline: an SSH loop that drains, upgrades and waits.",
     "swarm_info": "5,000 tasks. Baseline: `docker node ls && docker service ls`.",

@@ -1,0 +1,122 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a copy of a recovery point costs beside plain restic copy, and what the next one transfers after a small change.
+
+The time is that of the step of backup_data that updates the copy, with its checks. Both write to an empty repository in a
+directory: at the speed of the disk, and with restic's limit set to a link of 100 Mbit/s.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import functools
+import hashlib
+import json
+import os
+import random
+import shutil
+import time
+from pathlib import Path
+
+from common import MEGABYTE, Bench, Series, execute
+from data_retention import identifier
+
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data import copying, storing
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import Catalog
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.data_snapshots import DATA_TAG, SEALING_TAG
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import (
+    Ledger,
+    PointArchive,
+    created_of,
+    tags_of,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import VOLUMES, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+from ansible_collections.quorate.swarm.tests.unit.data_swarms import copy_of, point_of
+
+DEFAULT_ROUNDS = 3
+#: 100 Mbit/s in KiB/s.
+LINK = 12207
+OURS, PLAIN = "swarm_data_copies", "restic copy"
+#: The change is spread over so many places of the file.
+PLACES = 10
+
+
+class Scene:
+    def __init__(self, directory: Path, megabytes: int) -> None:
+        self.directory, self.file, self.copy = directory, directory / "volume", directory / "copy"
+        self.random = random.Random(1)
+        with self.file.open("wb") as file:
+            for dummy in range(megabytes):
+                file.write(self.random.randbytes(MEGABYTE))
+        self.main = Repository.parse(self.entry("main"))
+        Catalog(self.main).prepare(check_mode=False)
+        Catalog(Repository.parse(self.entry("empty"))).prepare(check_mode=False)
+        self.back_up(0)
+
+    def entry(self, name: str, limit: int = 0) -> dict[str, object]:
+        keys = {"environment": {"RESTIC_CACHE_DIR": str(self.directory / name / "cache")}, "limit_upload": limit}
+        return {"directory": str(self.directory / name), "password": "benchmark", "keep_last": 14, **keys}
+
+    def back_up(self, hour: int) -> None:
+        name, archive = identifier(hour), self.directory / "archive"
+        archive.write_bytes(self.random.randbytes(MEGABYTE // 10))
+        tags = ",".join([DATA_TAG, SEALING_TAG, *tags_of("blue", name)])
+        printed = self.main.restic(VOLUMES).read(["backup", "--json", "--quiet", f"--tag={tags}", str(self.file)])
+        snapshot = json.loads(printed.splitlines()[-1])["snapshot_id"]
+        point = dataclasses.replace(
+            point_of(dataclasses.replace(copy_of("db", "w1"), snapshot=snapshot, lineage="db")),
+            id=name,
+            created=created_of(name),
+            archive=PointArchive("archive.tar.gz", hashlib.sha256(archive.read_bytes()).hexdigest(), "m1"),
+            ledger=Ledger(),
+        )
+        self.point = storing.store(Catalog(self.main), point, archive, self.directory).point
+
+    def ours(self, limit: int = 0) -> None:
+        source = copying.Source(Catalog(dataclasses.replace(self.main)), "blue", "sheet", lambda: str(self.directory))
+        settings = Settings({OURS: [self.entry("copy", limit)]}, lambda value: value)
+        (outcome,) = copying.update_copies(source, settings, takes_all=False, check_mode=False).copies
+        if outcome.problems or outcome.copied != [self.point.id]:
+            raise RuntimeError(outcome)
+
+    def plain(self, limit: int) -> None:
+        passwords = dict.fromkeys(("RESTIC_PASSWORD", "RESTIC_FROM_PASSWORD"), self.main.node_password)
+        places = [f"--from-repo={self.main.address(VOLUMES)}", f"--repo={self.copy / VOLUMES}"]
+        options = ["--quiet", f"--cache-dir={self.copy}/cache", f"--limit-upload={limit}"]
+        execute(["restic", "copy", *places, *options, *self.point.snapshots], {**os.environ, **passwords})
+
+    def seconds(self, subject: str, limit: int) -> float:
+        shutil.rmtree(self.copy, ignore_errors=True)
+        shutil.copytree(self.directory / "empty", self.copy)
+        os.sync()
+        began = time.monotonic()
+        (self.ours if subject == OURS else self.plain)(limit)
+        return time.monotonic() - began
+
+    def megabytes(self) -> float:
+        """restic never replaces a file, so the growth of the copy is what was transferred."""
+        files = (path for part in ("points", "volumes") for path in (self.copy / part).rglob("*") if path.is_file())
+        return sum(path.stat().st_size for path in files) / MEGABYTE
+
+    def change_one_percent(self) -> None:
+        size = self.file.stat().st_size
+        with self.file.open("r+b") as file:
+            for place in range(PLACES):
+                file.seek(size * place // PLACES)
+                file.write(self.random.randbytes(size // 100 // PLACES))
+
+
+def measure(bench: Bench) -> list[Series]:
+    with bench.directory() as directory:
+        scene, found = Scene(directory, bench.megabytes), []
+        for case, limit, more in (("local disk", 0, 0), ("100 Mbit/s", LINK, 1 - bench.count)):
+            subjects = {name: functools.partial(scene.seconds, name, limit) for name in (PLAIN, OURS)}
+            found.append(Series(case, "s", PLAIN, bench.rounds(subjects, more=more), goals={OURS: 1.3}))
+        first = scene.megabytes()  # the last subject was ours
+        scene.change_one_percent()
+        scene.back_up(1)
+        scene.ours()
+        sizes = {"first copy": [first], "second copy": [scene.megabytes() - first]}
+        return [*found, Series("1 % changed", "MB", "first copy", sizes, goals={"second copy": 0.05})]

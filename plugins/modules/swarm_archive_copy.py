@@ -45,13 +45,9 @@ options:
     description:
       - The recovery sheet to store with a new archive. It becomes C(RECOVERY-CLUSTER_ID.txt) in a directory, and
         a file with the archive's name and the ending C(.txt) in a snapshot.
+      - The key C(text) has its content.
     type: dict
     version_added: 1.1.0
-    suboptions:
-      text:
-        description: Its content.
-        type: str
-        required: true
   sheet_facts:
     description: Internal. The facts of the swarm from which O(sheet) is written for P(quorate.swarm.backup#role).
     type: dict
@@ -151,7 +147,7 @@ ARGUMENTS: dict[str, t.Any] = {
     "age_identity": {"type": "path"},
     "place": {"type": "int"},
     "sheet_facts": {"type": "dict"},
-    "sheet": {"type": "dict", "options": {"text": {"type": "str", "required": True}}},
+    "sheet": {"type": "dict"},
     "checksum": {"type": "str"},
     "initialize": {"type": "bool", "default": False},
     **{name: {"type": "int"} for name in KEEP},

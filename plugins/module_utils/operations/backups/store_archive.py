@@ -46,8 +46,7 @@ def store_archive(host: Host, place: Place, archive: Path) -> ArchiveCopyResult:
     remove_leftovers(archive.parent)
     is_new = not place.has(archive.name, checksum)
     if is_new:
-        sheet = host.params.get("sheet")
-        place.store(archive, series_of(rules), sheet["text"] if sheet else "")
+        place.store(archive, series_of(rules), _sheet_text(host))
     _verify(place, archive.name, checksum)
     pruning = _prune(host, place, archive.name, rules)
     return ArchiveCopyResult(
@@ -56,6 +55,14 @@ def store_archive(host: Host, place: Place, archive: Path) -> ArchiveCopyResult:
         removed=pruning.removed,
         other_series=pruning.other_series,
     )
+
+
+def _sheet_text(host: Host) -> str:
+    """A suboption would make Ansible crash on a value that is no dictionary, so the key is checked here."""
+    sheet = host.params.get("sheet") or {"text": ""}
+    if not isinstance(sheet.get("text"), str):
+        raise Refused("store the recovery sheet", "sheet has no text", "Give its content as the key text")
+    return str(sheet["text"])
 
 
 def _verify(place: Place, name: str, checksum: str) -> None:

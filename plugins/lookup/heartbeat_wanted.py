@@ -4,8 +4,6 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
-
 DOCUMENTATION = r"""
 name: heartbeat_wanted
 author:
@@ -37,6 +35,7 @@ import typing as t
 
 from ansible.plugins.lookup import LookupBase
 
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.heartbeat_urls import is_wanted
 
 

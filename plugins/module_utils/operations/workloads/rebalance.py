@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Rebalance services one at a time, and stop at the first failure.
 
-spread.py decides which services are uneven.
+workloads/spread.py decides which services are uneven.
 """
 
 from __future__ import annotations
@@ -28,9 +28,9 @@ from ...workloads.impact import Event, Fate, Impact, impact_of
 from ...workloads.overrides.placing_label import PLACING
 from ...workloads.overrides.registry import overrides_of
 from ...workloads.overrides.scaled_label import SCALED, scaled_back, scaled_up
+from ...workloads.spread import Spread, judge
 from ...workloads.workload import read_workloads
 from .hold import force_updated
-from .spread import Spread, judge
 
 _SECOND = 1e9
 

@@ -12,7 +12,7 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import Place, may_run, rooms
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads.spread import even_spread, judge
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.spread import even_spread, judge
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import ENGINES, api_node, api_service, api_task, recorded
 
 GIGABYTE = 1 << 30

@@ -9,11 +9,11 @@ import collections
 import dataclasses
 import typing as t
 
-from ...encoding import Json
-from ...engine.model import Task, is_job
-from ...engine.placement import Place, is_active, rooms
-from ...workloads.overrides.placing_label import PLACING
-from ...workloads.overrides.registry import overrides_of
+from ..encoding import Json
+from ..engine.model import Task, is_job
+from ..engine.placement import Place, is_active, rooms
+from .overrides.placing_label import PLACING
+from .overrides.registry import overrides_of
 
 
 def even_spread(

@@ -36,8 +36,15 @@ options:
     description: Optional programs to install as well. The task fails if restic is older than 0.14.
     type: list
     elements: str
-    choices: [age, restic, zstd]
+    choices: [age, restic, rsync, zstd]
     default: []
+  recommended_programs:
+    description: Like O(programs), but one that cannot be installed is only named in RV(limitations).
+    type: list
+    elements: str
+    choices: [age, restic, rsync, zstd]
+    default: []
+    version_added: 1.1.0
   wheels:
     description: A directory on this host with wheels for the virtual environment. By default, pip uses its package index.
     type: path
@@ -59,7 +66,7 @@ problems: {description: What was missing or broken before., returned: success, t
 packages: {description: "Packages installed with apt or dnf, without their dependencies.", returned: success, type: list, elements: str}
 environment: {description: Path of the virtual environment. Null if the host has none., returned: success, type: str}
 environment_changed: {description: "Whether the environment was created, replaced or removed.", returned: success, type: bool}
-limitations: {description: Unsupported setups found on this host., returned: success, type: list, elements: str}
+limitations: {description: Unsupported setups and missing recommended programs., returned: success, type: list, elements: str}
 """
 
 import typing as t
@@ -71,6 +78,7 @@ from ..module_utils.operations.hosts.prepare import Preparation
 ARGUMENTS: dict[str, t.Any] = {
     "method": {"type": "str", "choices": ["auto", "packages", "venv"], "default": "auto"},
     "programs": {"type": "list", "elements": "str", "choices": list(OPTIONAL_PROGRAMS), "default": []},
+    "recommended_programs": {"type": "list", "elements": "str", "choices": list(OPTIONAL_PROGRAMS), "default": []},
     "wheels": {"type": "path"},
 }
 

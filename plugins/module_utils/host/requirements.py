@@ -50,7 +50,7 @@ PROGRAMS = {
     "timeout": Requirement("timeout", "coreutils", "coreutils"),
     "unshare": Requirement("unshare", "util-linux", "util-linux"),
 }
-OPTIONAL_PROGRAMS = {name: Requirement(name, name, name) for name in ("age", "restic", "zstd")}
+OPTIONAL_PROGRAMS = {name: Requirement(name, name, name) for name in ("age", "restic", "rsync", "zstd")}
 REQUIREMENTS = {**LIBRARIES, **PROGRAMS, **OPTIONAL_PROGRAMS}
 #: The first restic that opens a repository of format 2. Debian 11 packages 0.11.
 OLDEST_RESTIC = (0, 14)

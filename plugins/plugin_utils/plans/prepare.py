@@ -24,6 +24,7 @@ _OLD_PYTHON = ("future feature annotations is not defined", "requires a minimum 
 @dataclasses.dataclass(kw_only=True)
 class PreparePlan(Plan):
     steps: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: the optional programs, by host
+    may_move_data: list[str] = dataclasses.field(default_factory=list)  #: the hosts that should have rsync
 
 
 @dataclasses.dataclass(frozen=True)
@@ -39,6 +40,12 @@ def plan(play: Play) -> PreparePlan:
     """Give each host the optional programs that the configured copies and data backups need there."""
     decided = PreparePlan(steps={host: [] for host in play.hosts})
     managers, workers = play.members("swarm_managers_group"), play.members("swarm_workers_group")
+    nodes = {
+        host
+        for group in ("swarm_managers_group", "swarm_workers_group")
+        for host in play.groups.get(play.options[group], ())
+    }
+    decided.may_move_data = [*managers, *workers] if len(nodes) > 1 else []
     programs = {*_programs_of_copies(play.shared, managers), *_programs_of_data(play.shared, [*managers, *workers])}
     for host, program in sorted(programs):
         if program == "rclone":

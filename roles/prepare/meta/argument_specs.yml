@@ -17,10 +17,10 @@ argument_specs:
       prepare_programs:
         description:
           - Additional programs to install on all hosts. Those that C(swarm_copies) and C(swarm_data_repository) need
-            are installed anyway.
+            are installed anyway, and so is rsync for C(move_data) if there are several nodes.
         type: list
         elements: str
-        choices: [age, restic, zstd]
+        choices: [age, restic, rsync, zstd]
         default: []
       prepare_wheels:
         description:

@@ -9,6 +9,7 @@
   quorate.swarm.swarm_requirements:
     method: "{{ lookup('quorate.swarm.setting', 'prepare_method') }}"
     programs: "{{ __prepare_plan.steps[inventory_hostname] + lookup('quorate.swarm.setting', 'prepare_programs') }}"
+    recommended_programs: "{{ ['rsync'] if inventory_hostname in __prepare_plan.may_move_data else [] }}"
     wheels: "{{ prepare_wheels | default(omit, true) }}"
   register: __prepare_installed
   ignore_unreachable: true

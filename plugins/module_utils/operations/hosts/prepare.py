@@ -9,7 +9,7 @@ import functools
 import os
 import sys
 
-from ...errors import DaemonFailed, MissingLibrary, PermissionDenied, Refused
+from ...errors import DaemonFailed, MissingLibrary, PermissionDenied, Refused, SwarmError
 from ...host import environment_builder, private_environment
 from ...host.daemon import Daemon
 from ...host.library_probe import MISSING
@@ -63,7 +63,17 @@ class Preparation:
             if libraries:
                 remedy += ". For the libraries, prepare_method=auto uses a virtual environment instead"
             raise MissingLibrary(_ATTEMPTED, cause, remedy, requirements=[*libraries, *programs])
+        self._install_recommended()
         return self._result
+
+    def _install_recommended(self) -> None:
+        for name in (each for each in self._host.params["recommended_programs"] if not find_program(each)):
+            try:
+                problem = "" if self._install([REQUIREMENTS[name].package]) else "no repository has it"
+            except SwarmError as error:
+                problem = error.cause
+            if problem:
+                self._result.limitations.append(f"{name} is recommended, but could not be installed: {problem}")
 
     def _begin_change(self) -> None:
         if os.geteuid() != 0:

@@ -135,3 +135,13 @@ def test_unavailable_programs_fail_together_after_the_rest_is_installed(machine,
     result = run_module(main, programs="restic, age")
     assert "restic is not installed; age is not installed" in result["msg"]
     assert (result["failed"], result["changed"], machine.done) == (True, True, ["venv"])
+
+
+@pytest.mark.parametrize("obstacle", [None, "no repository has it", "installing needs root"])
+def test_a_recommended_program_is_installed_or_named(machine, run_module, monkeypatch, obstacle):
+    monkeypatch.setattr(prepare, "find_program", lambda name: None)
+    monkeypatch.setattr(prepare.os, "geteuid", lambda: int(obstacle == "installing needs root"))
+    machine.has_packages = obstacle is None
+    result = run_module(main, recommended_programs="rsync")
+    assert not result.get("failed") and result["packages"] == ([] if obstacle else ["rsync"])
+    assert (f"rsync is recommended, but could not be installed: {obstacle}" in result["limitations"]) is bool(obstacle)

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+LOOPBACK = "127.0.0.1"
+
 
 def split_address(address: str) -> tuple[str, int]:
     """Host and port of `ip:port`, `[ip6]:port` or a bare address; the port is 2377 when there is none."""

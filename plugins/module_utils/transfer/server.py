@@ -1,0 +1,109 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Let one other node read the offered data with rsync. It cannot write, choose a path or follow links."""
+
+from __future__ import annotations
+
+import contextlib
+import errno
+import json
+import os
+import re
+import signal
+import socket
+import ssl
+import threading
+import time
+import typing as t
+from pathlib import Path
+
+from ..address import LOOPBACK
+from ..data.programs import started
+from ..data.trees import remove_tree
+from ..errors import CopyFailed, Refused
+from . import channel
+from .rsync import NO_LIMIT
+from .session import Session
+
+_OFFERS = "offers"
+#: What the options in rsync.py become for the sending side. The letters after `e.` are capabilities of the protocol.
+_HARMLESS = re.compile(
+    r"-[nlHogDtpAXrcSz]+e\d*\.\w*|--(numeric-ids|inplace|new-compress|compress-level=\d|info=\w+|log-format=%i)"
+)
+_LONGEST_REQUEST = 4096
+#: Connections at one time. The target needs two.
+_MOST_CLIENTS = 32
+
+
+def offer(session: Session, paths: t.Mapping[str, Path]) -> None:
+    """Replace the files and directories that can be read, by the names under which the client asks for them."""
+    session.write(_OFFERS, {name: str(path) for name, path in paths.items()})
+
+
+def start(session: Session, address: str, port: int, *, idle_timeout: float) -> tuple[str, int]:
+    """Start the server, and return its address and port. It removes the session when its client has been silent too long."""
+    with _listener(address, port) as listener:
+
+        def work() -> None:
+            serve(session, listener, idle_timeout)
+            remove_tree(session.directory)
+            os.killpg(0, signal.SIGKILL)
+
+        session.start_worker(work, inherited=[listener.fileno()])
+        bound = listener.getsockname()
+    return bound[0], bound[1]
+
+
+def _listener(address: str, port: int) -> socket.socket:
+    """Behind NAT, a host does not have its advertised address. Only the controller can reach the server then."""
+    try:
+        return socket.create_server((address, port), family=socket.AF_INET6 if ":" in address else socket.AF_INET)
+    except (OSError, OverflowError) as error:
+        if getattr(error, "errno", 0) == errno.EADDRNOTAVAIL and address != LOOPBACK:
+            return _listener(LOOPBACK, port)
+        raise Refused(f"listen on port {port} of {address}", str(error), "Choose another move_data_port") from error
+
+
+def serve(session: Session, listener: socket.socket, idle_timeout: float) -> None:
+    """Answer requests until the trusted node has sent none for so many seconds."""
+    context = channel.tls_context(str(session.directory), is_server=True)
+    last_request, capacity = time.monotonic(), threading.Semaphore(_MOST_CLIENTS)
+
+    def answer(plain: socket.socket) -> None:
+        nonlocal last_request
+        plain.settimeout(channel.CONNECT_TIMEOUT)
+        # The client reports every failure.
+        with contextlib.suppress(OSError, ValueError, TypeError, LookupError, CopyFailed), plain:
+            connection = context.wrap_socket(plain, server_side=True)
+            last_request = time.monotonic()
+            _answer(session, connection)
+        capacity.release()
+
+    listener.settimeout(min(1, idle_timeout))
+    while time.monotonic() - last_request < idle_timeout:
+        with contextlib.suppress(socket.timeout, ConnectionError):
+            plain = listener.accept()[0]
+            if capacity.acquire(blocking=False):
+                threading.Thread(target=answer, args=[plain], daemon=True).start()
+            else:
+                plain.close()
+
+
+def _answer(session: Session, connection: ssl.SSLSocket) -> None:
+    with connection, connection.makefile("rb") as stream:
+        request = json.loads(stream.readline(_LONGEST_REQUEST))
+        if not request:
+            connection.sendall(channel.ACCEPTED)
+            return
+        # NAME rsync --server --sender OPTIONS . PATH
+        path, options = Path(session.read(_OFFERS)[request[0]]), request[4:-2]
+        if request[1:4] != ["rsync", "--server", "--sender"] or not all(map(_HARMLESS.fullmatch, options)):
+            return
+        directory, entry = (path, "") if path.is_dir() else (path.parent, path.name)
+        argv = ["rsync", "--server", "--sender", *options, ".", f"./{entry}"]
+        with started(
+            argv, attempted="send", remedy="", timeout=NO_LIMIT, pipes=["stdin", "stdout"], directory=directory
+        ) as sender:
+            connection.sendall(channel.ACCEPTED)
+            channel.pump(connection, sender.output.fileno(), sender.input.fileno())

@@ -304,6 +304,10 @@ releases:
           ``backup_data_time_limit``, which ``schedule`` sets.
         - bring_nodes_back - ``bring_nodes_back_send_back`` moves tasks back to their
           data.
+        - drain_managers, rebalance, remove_node - add ``drain_managers_move_data``,
+          ``rebalance_move_data`` and ``remove_node_move_data``, which move local
+          data instead of refusing.
+        - health - add the findings ``data_move_unfinished`` and ``data_move_undone``.
         - health - report lost or abandoned data, closed published ports, broken overlay
           networks, missing IPVS or iptables rules, a replaced swarm and a blocked
           CA rotation.
@@ -312,6 +316,10 @@ releases:
         - list_backups - new playbook and role that list the archives and recovery
           points of every place, with time, size, content, state and last verification,
           also when no node answers.
+        - move_data - new playbook and role that move services to other nodes with
+          their volumes and bind mounts.
+        - prepare - install rsync on swarms with several nodes, and warn if it is
+          unavailable.
         - recover_quorum - with ``recover_quorum_force=false``, a confirmed run only
           starts and unlocks managers.
         - remove_points - name the repository in the plan, and list points as ``list_backups``
@@ -344,6 +352,7 @@ releases:
       - excludes-and-network-storage.yml
       - heartbeat.yml
       - list-backups-restore-files.yml
+      - move_data.yml
       - schedule-trial.yml
     modules:
       - description: 'Internal: list the archives of a directory or a restic repository'
@@ -355,6 +364,12 @@ releases:
         namespace: ''
       - description: 'Internal: list the files in the backup of a volume'
         name: swarm_data_files_info
+        namespace: ''
+      - description: 'Internal: hand services over to the node that gets their data'
+        name: swarm_data_handover
+        namespace: ''
+      - description: 'Internal: move volumes and bind mounts from one node to another'
+        name: swarm_data_move
         namespace: ''
       - description: 'Internal: reconnect the gossip of a restarted manager'
         name: swarm_gossip
@@ -383,6 +398,9 @@ releases:
         - description: List archives and recovery points
           name: list_backups
           namespace: null
+        - description: Move services to other nodes with their data
+          name: move_data
+          namespace: null
         - description: List or restore files of a recovery point, without replacing
             anything
           name: restore_files
@@ -392,4 +410,4 @@ releases:
         - description: 'Internal: whether the running role sends a heartbeat'
           name: heartbeat_wanted
           namespace: null
-    release_date: '2026-12-27'
+    release_date: '2026-12-28'

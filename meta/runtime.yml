@@ -17,6 +17,8 @@ action_groups:
     - swarm_data_adopt
     - swarm_data_backup
     - swarm_data_extract
+    - swarm_data_handover
+    - swarm_data_move
     - swarm_data_restore
     - swarm_data_services
     - swarm_data_verify
@@ -73,6 +75,8 @@ plugin_routing:
       action_plugin: quorate.swarm.swarm_data_backup
     swarm_data_files_info:
       action_plugin: quorate.swarm.swarm_data_backup
+    swarm_data_handover:
+      action_plugin: quorate.swarm.swarm_info
     swarm_data_restore:
       action_plugin: quorate.swarm.swarm_data_backup # which adds the repository
     swarm_data_services:

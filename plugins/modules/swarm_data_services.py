@@ -95,7 +95,8 @@ ARGUMENTS: dict[str, t.Any] = {
 
 def change(host: Host) -> DataServicesResult:
     survey(host.engine).require_manager()
-    return services.stop(host) if host.params["state"] == "stopped" else services.start(host)
+    step = services.stop if host.params["state"] == "stopped" else services.start
+    return step(host, host.params["services"], host.params["recovery_point"])
 
 
 def main() -> None:

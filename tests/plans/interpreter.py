@@ -334,7 +334,9 @@ class Run:
 
     def _block(self, task: Json, scope: Json, hosts: list[str]) -> None:
         before = dict(self.failures)
-        for_all: Json = {key: task[key] for key in ("delegate_to", "run_once") if key in task}
+        for_all: Json = {
+            key: task[key] for key in ("delegate_to", "run_once", "ignore_errors", "ignore_unreachable") if key in task
+        }
         with contextlib.suppress(HostFailed):
             self._tasks([{**for_all, **inner} for inner in task["block"]], scope, hosts)
         failed = [host for host in hosts if host in self.failures and host not in before]

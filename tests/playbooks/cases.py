@@ -139,6 +139,21 @@ def restore_data(site: Site) -> Case:
     return Case(done, {**options, "restore_data": "service/queue", "restore_data_confirmed": True}, repeats=True)
 
 
+def move_data(site: Site) -> Case:
+    swarm_with_data(site)
+
+    def done() -> bool:
+        swarm, data = site.world.swarms[RED], data_of(site)
+        return (
+            data.get("m2", {}).get("db", "").rstrip("+") == data["w1"].get("db.before-move") == DATA["w1"]["db"]
+            and "db" not in data["w1"]
+            and swarm["applications"]["db"]["slots"] == [site.world.hosts["m2"]["node"]]
+            and not swarm["labels"]
+        )
+
+    return Case(done, {"move_data": "service/db", "move_data_target": "m2", "move_data_confirmed": True})
+
+
 def restore_files(site: Site) -> Case:
     options = swarm_with_data(site)
     site.add_recovery_point(options)
@@ -432,6 +447,6 @@ CASES: dict[str, Callable[[Site], Case]] = {
             schedule,
             unlock,
         ),
-        *(backup_data, list_backups, remove_points, restore_data, restore_files, verify_backup),
+        *(backup_data, list_backups, move_data, remove_points, restore_data, restore_files, verify_backup),
     )
 }

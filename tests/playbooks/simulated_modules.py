@@ -23,6 +23,7 @@ from simulated.info import swarm_info, swarm_quorum
 from simulated.keys import swarm_ca, swarm_unlock, swarm_unlock_key
 from simulated.member import swarm_address, swarm_join_token_info, swarm_member, swarm_node
 from simulated.move import swarm_move, swarm_reconnect
+from simulated.moving import swarm_data_handover, swarm_data_move
 from simulated.nodes import swarm_maintenance, swarm_rebalance
 from simulated.recover import swarm_recover, swarm_storage_info, swarm_unpark
 from simulated.repair import swarm_repair, swarm_worker_identity
@@ -58,6 +59,7 @@ MODULES: dict[str, Callable[[Call], Json]] = {
             swarm_send_back,
         ),
         *(swarm_data_adopt, swarm_data_backup, swarm_data_restore, swarm_data_services),
+        *(swarm_data_handover, swarm_data_move),
         *(swarm_archive_info, swarm_data_extract, swarm_data_files_info),
         *(swarm_rebalance, swarm_recover, swarm_restore, swarm_storage_info, swarm_unpark, swarm_unlock),
         *(swarm_repair, swarm_worker_identity, swarm_unlock_key, setup, systemd, cron, wait_for, package),

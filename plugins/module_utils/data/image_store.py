@@ -1,17 +1,19 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Find the disk on which an engine keeps its images."""
+"""Find the disk on which an engine keeps its images, and whether it could pull one."""
 
 from __future__ import annotations
 
 import contextlib
 import os
+import re
 import socket
 import struct
 from pathlib import Path
 
 from ..engine.client import Engine
+from ..errors import SwarmError, Unsettled
 
 #: containerd's defaults (containerd-config.toml(5)). Engines before 27 do not report the address.
 _ADDRESS = "/run/containerd/containerd.sock"
@@ -47,3 +49,16 @@ def _open_files(address: str) -> list[str]:
         with contextlib.suppress(FileNotFoundError):  # closed meanwhile
             files.append(os.readlink(descriptor))
     return files
+
+
+def pull_problem(engine: Engine, name: str) -> str:
+    """Why this host could not pull an image that it lacks, as a clause; empty if it could. Changes nothing."""
+    if re.fullmatch(r"(sha256:)?[0-9a-f]{12,64}", name):
+        return f"this host lacks image {name}, and an image cannot be pulled by its ID"
+    try:
+        engine.distribution(name)
+    except Unsettled:
+        return f"this host lacks image {name}, and its registry did not answer in time"
+    except SwarmError as error:
+        return f"this host lacks image {name}, and cannot pull it ({error.cause})"
+    return ""

@@ -22,6 +22,7 @@ from ..engine.storage import LocalData
 from ..host import mounts as mount_table
 from ..host.disk import replace_file
 from .locations import Location, Volumes
+from .trees import mount_point_of
 
 _VERSION = 1
 #: In the directory of a volume, beside its content.
@@ -83,10 +84,7 @@ def replace_record(file: Path, content: bytes | None) -> None:
 
 
 def _mount_of(location: Location) -> str:
-    if location.is_in_data_root:
-        return ""
-    mounts = mount_table.mount_points()
-    return str(next((each for each in (location.path, *location.path.parents) if each in mounts), ""))
+    return "" if location.is_in_data_root else mount_point_of(location.path)
 
 
 def read_lineage(volumes: Volumes, location: Location) -> str:

@@ -46,9 +46,12 @@ class Staging:
     moved, in either direction, and the directories above it stay where they are.
     """
 
+    #: Parts of the names of the workspace, and of the data that is set aside.
+    PURPOSE, REASON = "restore", "before-restore"
+
     def __init__(self, volumes: Volumes, location: Location, snapshot: str, holes: t.Iterable[Path] = ()) -> None:
         self._volumes, self.location, self._snapshot = volumes, location, snapshot
-        self.workspace = Workspace.for_restore(volumes, location)
+        self.workspace = Workspace.for_restore(volumes, location, self.PURPOSE)
         self.content = self.workspace.path / CONTENT
         self.holes = frozenset(holes)
         if self.is_half_moved:
@@ -137,10 +140,11 @@ class Staging:
         """Whether the directory itself must stay. One on network storage is treated like a mount point."""
         return self.workspace.path.parent == self.location.path
 
-    def _aside_name(self) -> str:
+    def _aside_name(self, reason: str = "") -> str:
+        suffix = trees.aside_suffix(reason or self.REASON)
         if self._is_mount_point:
-            return str(self.location.path / f"{trees.OWN_PREFIX}{trees.aside_suffix()}")
-        return f"{self.location.data.source if self.workspace.volume else self.location.path}.{trees.aside_suffix()}"
+            return str(self.location.path / f"{trees.OWN_PREFIX}{suffix}")
+        return f"{self.location.data.source if self.workspace.volume else self.location.path}.{suffix}"
 
     def _recorded_aside(self) -> str:
         if not self.set_aside:
@@ -157,9 +161,12 @@ class Staging:
         elif path.is_file() and not self.has_content:
             path.unlink()
         else:
-            target = self._unused_target(self._recorded_aside())
-            path.rename(target)  # onto a directory only if that is empty
-            sync_directory(target.parent)
+            self._rename_aside(path, self._recorded_aside())
+
+    def _rename_aside(self, path: Path, aside: str) -> None:
+        target = self._unused_target(aside)
+        path.rename(target)  # onto a directory only if that is empty
+        sync_directory(target.parent)
 
     def _unused_target(self, aside: str) -> Path:
         """The name is taken if the location got new content after an interrupted run had moved the old one."""
@@ -178,14 +185,17 @@ class Staging:
         if not path.is_dir():
             self._clear_path()
             path.mkdir()
-        if not self._has(EMPTIED):
-            self._empty(path)
-            trees.flush(path)
-            replace_file(self.workspace.path / EMPTIED, b"")
+        self._empty_once()
         self._fill(path)
         trees.flush(path)
         self.content.rename(self.workspace.path / REST)
         sync_directory(self.workspace.path)
+
+    def _empty_once(self) -> None:
+        if not self._has(EMPTIED):
+            self._empty(self.location.path)
+            trees.flush(self.location.path)
+            replace_file(self.workspace.path / EMPTIED, b"")
 
     def _empty(self, directory: Path) -> None:
         for name in trees.entries_of(directory):

@@ -24,7 +24,7 @@ _COPY = ("cp", "--archive", "--reflink=auto")
 #: Seconds for reading the metadata of a tree, or for flushing a file system.
 _PATIENCE = 3600
 #: The end of a name of aside_suffix(), with the number that a name gets if it is taken.
-_SET_ASIDE = re.compile(r"\.before-restore-\d{8}T\d{6}Z(\.\d+)?$")
+_SET_ASIDE = re.compile(r"\.(before-restore|before-move|failed-move)-\d{8}T\d{6}Z(\.\d+)?$")
 
 
 def entries_of(directory: Path) -> list[str]:
@@ -62,9 +62,9 @@ def _is_data(name: str) -> bool:
     return name != "lost+found" and not name.startswith(OWN_PREFIX)
 
 
-def aside_suffix() -> str:
-    """Ends the name of the data that a restore replaces now."""
-    return f"before-restore-{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}"
+def aside_suffix(reason: str = "before-restore") -> str:
+    """Ends the name of data that is set aside now."""
+    return f"{reason}-{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}"
 
 
 def is_set_aside(name: str) -> bool:
@@ -159,3 +159,9 @@ def remove_tree(path: Path) -> None:
     else:
         with contextlib.suppress(FileNotFoundError, NotADirectoryError):
             path.unlink()
+
+
+def mount_point_of(path: Path) -> str:
+    """The mount point at or above a real path, which need not exist."""
+    points = mount_table.mount_points()
+    return str(next((each for each in (path, *path.parents) if each in points), ""))

@@ -40,15 +40,15 @@ class Workspace:
         return cls.in_data_root(volumes, "backup", str(location))
 
     @classmethod
-    def for_restore(cls, volumes: Volumes, location: Location) -> Workspace:
+    def for_restore(cls, volumes: Volumes, location: Location, purpose: str = "restore") -> Workspace:
         """Where a rename reaches the data. The content of a volume may be on another disk, by a link or a mount."""
         if location.is_network:
             return cls._on_network(volumes, location)
         if location.path.is_dir() and is_mount_point(location.path):
-            return cls._hidden(volumes, location.path, "restore", location)
+            return cls._hidden(volumes, location.path, purpose, location)
         if location.is_in_data_root and can_rename(volumes.root / "volumes", location.path.parent):
-            return cls.in_data_root(volumes, "restore", str(location))
-        return cls._hidden(volumes, location.path.parent, "restore", location)
+            return cls.in_data_root(volumes, purpose, str(location))
+        return cls._hidden(volumes, location.path.parent, purpose, location)
 
     @classmethod
     def _on_network(cls, volumes: Volumes, location: Location) -> Workspace:

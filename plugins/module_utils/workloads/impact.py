@@ -127,25 +127,43 @@ class Impact:
         tasks = sum(len(effect.tasks) for effect in self.effects)
         return len(self.with_fate(Fate.LEAVES_DATA)), with_data, len(self.interrupted) + len(self.ports), tasks
 
-    def refusal(self, attempted: str, *, prefix: str = "") -> Refused | None:
+    def refusal(self, attempted: str, *, prefix: str = "", move_option: str = "") -> Refused | None:
         """The error for tasks that would start without their data. Planners give the prefix `swarm_` of the variables."""
         leaving = self.with_fate(Fate.LEAVES_DATA)
         if self.allow_empty or not leaving:
             return None
         causes = [f"{effect.where} ({effect.obstacle})" if effect.obstacle else effect.where for effect in leaving]
+        move = f"Set {move_option}=true to move the data first" if move_option else "Run quorate.swarm.move_data"
         return Refused(
             attempted,
             f"tasks would start on another node without their data: {'; '.join(causes)}",
-            f"Move the data and pin each service to its node, list the volumes in {prefix}disposable_volumes or "
+            f"{move}, list the volumes in {prefix}disposable_volumes or "
             f"{prefix}shared_volumes, or set {prefix}allow_empty_volumes=true",
             services=sorted({effect.service for effect in leaving}),
         )
 
-    def require_data_stays(self, attempted: str, *, prefix: str = "") -> None:
+    def require_data_stays(self, attempted: str, *, prefix: str = "", move_option: str = "") -> None:
         """Raise the refusal, if there is one."""
-        refusal = self.refusal(attempted, prefix=prefix)
+        refusal = self.refusal(attempted, prefix=prefix, move_option=move_option)
         if refusal is not None:
             raise refusal
+
+    def require_takers(self, attempted: str, *, allowed_by: str, move_option: str = "") -> None:
+        """Refuse a drain that would strand a service, naming the options that move its data or allow it."""
+        names = sorted({effect.service for effect in self.stranded})
+        if not names:
+            return
+        remedy = f"Make another node active, change the constraints, or set {allowed_by} to stop these tasks anyway"
+        if move_option and any(effect.data for effect in self.stranded):
+            remedy += f". To move services with their data, set {move_option}=true"
+        raise Refused(
+            attempted,
+            f"{len(names)} service(s) have tasks there that no other node can run: {', '.join(names)}; a task can move only if it has no local data, and "
+            "another node is ready and active, will not be drained too, meets the placement constraints, and is below the "
+            "limit of replicas per node",
+            remedy,
+            services=names,
+        )
 
     def with_idle_nodes(self, node_ids: t.Container[str]) -> Impact:
         """The impact if these nodes run nothing any more: nothing stops there, but their data still matters."""

@@ -9,9 +9,14 @@ import dataclasses
 import typing as t
 
 from ..errors import Refused
+from .move_record import HOME
 
-#: Labels with this prefix record the state of our own operations on one node, and are not passed on.
-OWN_LABELS = "quorate.swarm."
+
+def is_passed_on(label: str) -> bool:
+    """Our labels record the state of an operation on one node. Only those that constraints name go to its successor."""
+    return label.startswith(HOME) or not label.startswith("quorate.swarm.")
+
+
 #: The tasks of each of the nodes must be able to run, so the first of these that any node has applies.
 _AVAILABILITIES = ("active", "pause", "drain")
 
@@ -34,7 +39,7 @@ def merged_settings(
     values: dict[str, dict[str, str]] = {}
     for hostname, node in nodes.items():
         for label, value in node.labels.items():
-            if not label.startswith(OWN_LABELS):
+            if is_passed_on(label):
                 values.setdefault(label, {})[hostname] = value
     labels, conflicts = {}, []
     for label, by_node in sorted(values.items()):

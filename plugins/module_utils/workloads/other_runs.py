@@ -11,6 +11,7 @@ from ..encoding import Json
 from ..engine.model import Node
 from ..errors import Refused
 from ..moment import moment, seconds_of
+from .move_record import FINISH_MOVE, is_being_moved
 from .node_rules import MaintenanceRecord
 from .overrides.placing_label import recorded_slots
 from .overrides.restoring_label import being_restored, excluded_nodes, restored_point
@@ -20,7 +21,11 @@ _ABANDONED = 3600
 
 
 def restore_in_progress(attempted: str, services: t.Iterable[Json]) -> Refused | None:
-    """The refusal if restore_data has stopped any of these services."""
+    """The refusal if restore_data or move_data has stopped any of these services."""
+    services = list(services)
+    if names := being_restored(each for each in services if is_being_moved(each["Spec"])):
+        remedy = f"Run again when that run has ended. If it was interrupted: {FINISH_MOVE}"
+        return Refused(attempted, f"move_data has stopped {', '.join(names)}", remedy, services=names)
     names = being_restored(services)
     if not names:
         return None

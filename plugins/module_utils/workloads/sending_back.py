@@ -17,7 +17,7 @@ from .overrides.restoring_label import RESTORING
 _BUSY = {
     HOLD: "an operation holds its tasks",
     PARKED: "it is parked",
-    RESTORING: "a run of restore_data has not finished",
+    RESTORING: "a run of restore_data or move_data has not finished",
 }
 
 

@@ -11,6 +11,7 @@ import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import FINISH_MOVE, is_being_moved
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.parking_label import PARKED
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import RESTORING
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import data, network, tasks
@@ -147,6 +148,7 @@ class Comparison:
         """Services that were requested or ran before, and are gone or scaled to zero."""
         services = {service.name: service for service in self.now.swarm.view.facts.services or ()}
         restoring = self._labelled(RESTORING)
+        moving = {each["Spec"]["Name"] for each in self.now.workloads.services if is_being_moved(each["Spec"])}
         ran = [name for name, running in self._running_before.items() if running]
         for name in sorted({*self.expected.services, *ran}):
             service = services.get(name)
@@ -154,7 +156,8 @@ class Comparison:
                 remedy = "Deploy it again, or recreate it with quorate.swarm.bring_back"
                 yield Problem(SERVICE_MISSING, name, "the service does not exist", remedy, service=name)
             elif name in restoring:
-                yield Problem(SERVICE_STOPPED, name, "the service is stopped", FINISH_RESTORE, service=name)
+                remedy = FINISH_MOVE if name in moving else FINISH_RESTORE
+                yield Problem(SERVICE_STOPPED, name, "the service is stopped", remedy, service=name)
             elif service.mode == "replicated" and service.desired == 0 and not self.expected.may_have_no_replicas:
                 remedy = f"Once its data is in place, run: docker service scale {shlex.quote(name)}=REPLICAS"
                 yield Problem(SERVICE_STOPPED, name, "the service is scaled to 0", remedy, service=name)

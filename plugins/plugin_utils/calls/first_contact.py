@@ -18,5 +18,5 @@ class FirstContactAction(ModuleAction, abc.ABC):
         """Run an empty command under a time limit. Raises AnsibleConnectionFailure."""
         if self._task.timeout:  # it uses the same alarm
             return
-        with self._unreachable_if_frozen({"settle_timeout": 0}, task_vars):
+        with self._unreachable_if_frozen(self._answer_timeout(0, task_vars), task_vars):
             self._low_level_execute_command("true", sudoable=False)

@@ -98,20 +98,28 @@ class ModuleAction(ansible_internals.QuickPackingAction):
         with contextlib.ExitStack() as guards:
             if any(options.get(option) for option in (*KEY_OPTIONS, "return_key")):
                 guards.enter_context(ansible_internals.raw_output_hidden(self))
-            if self._module == "info" and not self._task.timeout and not self._task.async_val:
-                guards.enter_context(self._unreachable_if_frozen(options, task_vars))
+            seconds = self._time_limit(options, task_vars)
+            if seconds and not self._task.timeout and not self._task.async_val:
+                guards.enter_context(self._unreachable_if_frozen(seconds, task_vars))
             result: Json = self._execute_module(module_args=options, task_vars=task_vars, wrap_async=wrap_async)
         if not wrap_async:
             ansible_internals.remove_remote_tmp(self)
         return result
 
-    @contextlib.contextmanager
-    def _unreachable_if_frozen(self, options: Json, task_vars: t.Any) -> t.Iterator[None]:
-        """An open ssh connection (ControlPersist) has no timeout, so a frozen host would block the play for ever."""
+    def _time_limit(self, options: Json, task_vars: t.Any) -> int:
+        """Seconds after which the host counts as frozen; 0 if the module may take any time."""
+        if self._module != "info":
+            return 0
         settle = str(options.get("settle_timeout", 30))  # the module refuses an invalid one at once
-        usual = (int(settle) if re.fullmatch(r"\d{1,9}", settle) else 0) + _SPARE
+        return self._answer_timeout(int(settle) if re.fullmatch(r"\d{1,9}", settle) else 0, task_vars)
+
+    def _answer_timeout(self, wait: int, task_vars: t.Any) -> int:
         # The role health sets its own limit, health_ask_timeout.
-        seconds = int(self._templar.template(task_vars.get("__swarm_answer_timeout", 0))) or usual
+        return int(self._templar.template(task_vars.get("__swarm_answer_timeout", 0))) or wait + _SPARE
+
+    @contextlib.contextmanager
+    def _unreachable_if_frozen(self, seconds: int, task_vars: t.Any) -> t.Iterator[None]:
+        """An open ssh connection (ControlPersist) has no timeout, so a frozen host would block the play for ever."""
         try:
             with ansible_internals.connection_time_limit(self, seconds):
                 yield

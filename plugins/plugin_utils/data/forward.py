@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Forward a loopback port of a node to the controller, over an ssh connection that one task has for itself.
+"""Forward a port between a node and the controller, over an ssh connection that serves only that purpose.
 
 Ansible's shared connection would keep the forward, and compress what is encrypted. ssh can only fail on all forwards of a
 command or on none, and those of the user's configuration fail in a second connection, whose ports are taken. So the
@@ -15,14 +15,17 @@ import os
 import re
 import secrets
 import shlex
+import shutil
 import subprocess
 import tempfile
 import typing as t
 
 from ansible.errors import AnsibleConnectionFailure
 
+from ansible_collections.quorate.swarm.plugins.module_utils.address import LOOPBACK
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 
+_PREFIX = "quorate-ssh-"
 #: Ports of the node that are below the range from which Linux takes those of outgoing connections.
 _NODE_PORTS = range(20000, 32000)
 #: A random port of the node may be taken.
@@ -36,23 +39,18 @@ _SUITS_A_SOCKET = re.compile(r"[\w/.-]{1,50}", re.ASCII)
 
 
 @contextlib.contextmanager
-def forwarded(connection: t.Any, port: int) -> t.Iterator[int]:
+def forwarded(connection: t.Any, port: int, address: str = LOOPBACK) -> t.Iterator[int]:
     """Yield the port of the node. In the block, commands run over the connection with that forward, or fail.
 
     Raises:
         Refused: sshd forwards no port.
         AnsibleConnectionFailure: The node cannot be reached.
     """
-    parent = tempfile.gettempdir() if _SUITS_A_SOCKET.fullmatch(tempfile.gettempdir()) else "/tmp"
-    with tempfile.TemporaryDirectory(prefix="quorate-ssh-", dir=parent) as directory:
+    with tempfile.TemporaryDirectory(prefix=_PREFIX, dir=_socket_parent()) as directory:
         socket = os.path.join(directory, "socket")
-        own = [f"ControlPath={socket}", "ClearAllForwardings=yes", f"ControlPersist={_TIMEOUT}"]
         try:
-            with _options_first(connection, [*own, "ControlMaster=auto"]):
-                status, dummy, said = connection.exec_command("true", sudoable=False)
-            if not os.path.exists(socket):
-                raise AnsibleConnectionFailure(f"ssh exited with status {status}: {said.decode(errors='replace')}")
-            node_port = _forward(connection, socket, port)
+            own = _connect(connection, socket, _TIMEOUT)
+            node_port = _forward(connection, socket, "-R", address, port)
             # If the connection is lost, ssh must not open another one: the port might then be somebody else's.
             with _options_first(connection, [*own, "ControlMaster=no", "ProxyCommand=false"], keep_jump=False):
                 yield node_port
@@ -61,13 +59,51 @@ def forwarded(connection: t.Any, port: int) -> t.Iterator[int]:
                 _request(connection, socket, "exit")
 
 
-def _forward(connection: t.Any, socket: str, port: int) -> int:
+def open_relay(connection: t.Any, address: str, port: int, *, idle_timeout: int) -> tuple[str, int]:
+    """Forward a loopback port of the controller to an address of the node, beyond the end of the task.
+
+    Returns the name for close_relay(), and that port. Raises as forwarded() does.
+    """
+    directory = tempfile.mkdtemp(prefix=_PREFIX, dir=_socket_parent())
+    socket, name = os.path.join(directory, "socket"), os.path.basename(directory)
+    try:
+        _connect(connection, socket, idle_timeout)
+        return name, _forward(connection, socket, "-L", address, port)
+    except BaseException:
+        close_relay(connection, name)
+        raise
+
+
+def close_relay(connection: t.Any, name: str) -> None:
+    """End a relay, unless it has ended by itself."""
+    if re.fullmatch(rf"{_PREFIX}\w+", name):
+        directory = os.path.join(_socket_parent(), name)
+        _request(connection, os.path.join(directory, "socket"), "exit")
+        shutil.rmtree(directory, ignore_errors=True)
+
+
+def _socket_parent() -> str:
+    return tempfile.gettempdir() if _SUITS_A_SOCKET.fullmatch(tempfile.gettempdir()) else "/tmp"
+
+
+def _connect(connection: t.Any, socket: str, idle_timeout: int) -> list[str]:
+    """Open the connection, and return the options with which ssh uses it."""
+    own = [f"ControlPath={socket}", "ClearAllForwardings=yes", f"ControlPersist={idle_timeout}"]
+    with _options_first(connection, [*own, "ControlMaster=auto"]):
+        status, dummy, said = connection.exec_command("true", sudoable=False)
+    if not os.path.exists(socket):
+        raise AnsibleConnectionFailure(f"ssh exited with status {status}: {said.decode(errors='replace')}")
+    return own
+
+
+def _forward(connection: t.Any, socket: str, direction: str, address: str, port: int) -> int:
+    destination = f"[{address}]:{port}" if ":" in address else f"{address}:{port}"
     for dummy in range(_ATTEMPTS):
         node_port = secrets.choice(_NODE_PORTS)
-        problem = _request(connection, socket, "forward", "-R", f"127.0.0.1:{node_port}:127.0.0.1:{port}")
+        problem = _request(connection, socket, "forward", direction, f"{LOOPBACK}:{node_port}:{destination}")
         if not problem:
             return node_port
-        if "remote port forwarding failed" not in problem:
+        if "port forwarding failed" not in problem.lower():
             raise AnsibleConnectionFailure(f"ssh could not forward a port: {problem}")
     raise Refused(
         "reach the directory of swarm_data_repository from this node",

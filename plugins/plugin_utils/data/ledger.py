@@ -19,6 +19,7 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData, is_system_path
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import Claims, Status
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import HOME
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Machine, Match
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import (
     KnownData,
@@ -158,12 +159,20 @@ class Comparison:
 
     def _by_name(self, item: DataItem, namesakes: t.Iterable[KnownData]) -> str:
         """The lineage of an item whose record cannot exist yet, or cannot be read because its node is silent."""
-        for known in (each for each in namesakes if not each.is_retired):
+        present = (each for each in namesakes if not each.is_retired)
+        for known in sorted(present, key=lambda each: each.node_id != item.node.id):
             is_namesake = Machine.of(item.node).match(Machine(hostname=known.hostname)) >= Match.HOSTNAME
             has_rejoined = is_namesake and known.node_id not in self._swarm.facts
-            if known.node_id == item.node.id or (has_rejoined and not known.is_marked):
+            if known.node_id == item.node.id or (
+                not known.is_marked and (has_rejoined or self._was_moved(known, item))
+            ):
                 return known.lineage
         return ""
+
+    def _was_moved(self, known: KnownData, item: DataItem) -> bool:
+        """Whether move_data has brought data here that had no record to take along."""
+        is_home = any(HOME + claim.service in item.node.labels for claim in known.claims)
+        return is_home and all(each.key != (known.node_id, known.data) for each in self._swarm.items)
 
     def _may_exist(self, known: KnownData) -> bool:
         is_unseen = known.node_id in self._swarm.nodes and known.node_id not in self._swarm.facts

@@ -39,7 +39,8 @@ def this_run(operation: str, infos: HostInfos) -> Run:
 def overlap(run: Run, infos: HostInfos, attempted: str) -> Refused | None:
     """The refusal if another run has a data lock on these hosts. Two backups take turns on each host instead."""
     for host, holder in _holders(infos).items():
-        if holder.id not in (run.id, *run.replaces) and "restore_data" in (run.operation, holder.operation):
+        is_exclusive = not {"restore_data", "move_data"}.isdisjoint((run.operation, holder.operation))
+        if holder.id not in (run.id, *run.replaces) and is_exclusive:
             return holder.refusal(attempted, host)
     return None
 

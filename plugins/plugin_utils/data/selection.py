@@ -17,6 +17,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage impor
     is_named,
     is_system_path,
 )
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import FINISH_MOVE, is_being_moved
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import RESTORING
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.exclusion import Exclusion
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.groups import Group, NodeGroups
@@ -191,7 +192,9 @@ class Selection:
                     f"Service {name} has a dump or a recipe, but none of its mounts is backed up. Keep its database on "
                     f"a named local volume, or name its bind mount in the label {BACKUP}."
                 )
-            if name in owners and RESTORING in service.spec["Labels"]:
+            if name in owners and is_being_moved(service.spec):
+                yield f"The data of service {name} is being moved. {FINISH_MOVE}."
+            elif name in owners and RESTORING in service.spec["Labels"]:
                 yield f"The data of service {name} may be half restored. Run quorate.swarm.restore_data again."
             unmatched = [word for word in settings.patterns if word not in matched[name]]
             if unmatched and any(replica.node_id for replica in service.facts.replicas):

@@ -8,6 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Machine, Match
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import SwarmBackups
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.selection import Selection
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import ANONYMOUS, DataItem
@@ -57,20 +58,33 @@ def _is_origin(selection: Selection, item: DataItem, node_id: str, hostname: str
     return is_same_node and item.data.source in (source, source.replace(node_id, item.node.id))
 
 
+def _continues(item: DataItem, copy: Copy) -> bool:
+    """Whether an item is the data of a copy, which has been moved or restored to its node since."""
+    return item.lineage is not None and item.lineage.id == copy.lineage
+
+
 def _last_backup(selection: Selection, item: DataItem, backups: SwarmBackups) -> LastBackup | None:
     found = (
         LastBackup(copy.created, copy.method, copy.size, copy.point or point.id, point.is_complete)
         for point in backups.points
         for copy in point.copies
         if _is_origin(selection, item, copy.node_id, point.hostname(copy.node_id), copy.source)
+        or _continues(item, copy)
     )
     return next(found, None)
 
 
 def _last_verification(selection: Selection, item: DataItem, backups: SwarmBackups) -> LastVerification | None:
+    earlier = {
+        (point.id, copy.node_id, copy.source)
+        for point in backups.points
+        for copy in point.copies
+        if _continues(item, copy)
+    }
     found: t.Iterator[LastVerification] = (
         LastVerification(each.time, each.point, each.result)
         for each in backups.verified
         if _is_origin(selection, item, each.node_id, each.hostname, each.source)
+        or (each.point, each.node_id, each.source) in earlier
     )
     return max(found, key=lambda each: each.time, default=None)

@@ -8,6 +8,8 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import Policy
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import FINISH_MOVE, Move
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
@@ -33,3 +35,15 @@ def workloads_of(play: Play, view: HostInfo, infos: t.Iterable[HostInfo]) -> Wor
 def shared_volumes(workloads: Workloads, node_id: str) -> list[str]:
     """The option shared_volumes for a module that acts on this node from another host, and so cannot see its mounts."""
     return [*workloads.policy.shared, *workloads.shared.get(node_id, ())]
+
+
+def unfinished_move(view: HostInfo) -> Move | None:
+    """The move of data that a manager's swarm has recorded. Raises Refused if that record is unreadable."""
+    return Move.of(view.facts.cluster.spec.labels) if view.facts.cluster else None
+
+
+def require_no_move_on(attempted: str, view: HostInfo, node_ids: t.Collection[str]) -> None:
+    """Refuse to change a node that a move needs. While its services are stopped, no task shows that need."""
+    move = unfinished_move(view)
+    if move and (move.source in node_ids or move.target in node_ids):
+        raise Refused(attempted, f"the move of {move.names} has not finished", FINISH_MOVE)

@@ -10,11 +10,14 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, impact_of
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, Impact, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.other_runs import require_no_restore_on
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import expectations
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
+from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.move_plan import MovePlan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.request import MoveRequest
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.node_changes import NodeRef, node_refs
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import swarms
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
@@ -23,6 +26,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import (
     SITE_PREFIX,
+    require_no_move_on,
     shared_volumes,
     workloads_of,
 )
@@ -41,23 +45,55 @@ class DrainPlan(Plan):
 @PLANNER.phase(required=["__drain_managers_info"])
 def plan(play: Play) -> DrainPlan:
     """Select the managers to drain, and check that no task would leave its data behind."""
-    requested = set(play.options_for(DrainManagersOptions).nodes)
-    hosts = {info.node_id: host for host, info in play.infos.items()}
-    result, unmatched = DrainPlan(), set(requested)
-    for swarm in swarms.quorate_swarms(_ATTEMPTED, play.infos).values():
-        targets = _select_managers(swarm.view.nodes, requested, hosts)
-        if not targets:
-            continue
+    result, infos = DrainPlan(), {info.node_id: info for info in play.infos.values()}
+    for swarm, targets in _selected(play):
         workloads = workloads_of(play, swarm.view, swarm.infos.values())
-        impact = impact_of(workloads, [node.id for node in targets], Event.DRAIN)
-        impact.require_data_stays(_ATTEMPTED, prefix=SITE_PREFIX)
+        require_no_move_on(_ATTEMPTED, swarm.view, [node.id for node in targets])
+        impact = _checked_impact(play, workloads, targets)
         require_no_restore_on(_ATTEMPTED, workloads.services, [node.id for node in targets])
         for node in targets:
-            unmatched -= _aliases(node, hosts)
-            result.lines.append(_describe(node, play.infos.get(hosts.get(node.id, ""), HostInfo())))
+            result.lines.append(_describe(node, infos.get(node.id, HostInfo())))
             result.shared[node.id] = shared_volumes(workloads, node.id)
         result.lines += impact.lines()
         result.steps[str(swarm.host)] = node_refs(targets)
+    return result
+
+
+@PLANNER.phase(required=["__drain_managers_info"])
+def move_request(play: Play) -> MoveRequest:
+    """All data leaves the managers that will be drained."""
+    return MoveRequest(nodes=[node.id for dummy, targets in _selected(play) for node in targets])
+
+
+@PLANNER.phase(required=["__drain_managers_info", "__swarm_moves"])
+def before_move(play: Play) -> Plan:
+    """Move no data for a drain that would be refused."""
+    moves, result = play.required("moves", MovePlan), Plan()
+    for swarm, targets in _selected(play) if moves.moves else ():
+        impact = _checked_impact(
+            play, moves.without_moved(workloads_of(play, swarm.view, swarm.infos.values())), targets
+        )
+        result.lines += [f"Then {', '.join(node.name for node in targets)} will be drained", *impact.lines()]
+    return result
+
+
+def _checked_impact(play: Play, workloads: Workloads, targets: list[Node]) -> Impact:
+    impact, option = impact_of(workloads, [node.id for node in targets], Event.DRAIN), "drain_managers_move_data"
+    impact.require_data_stays(_ATTEMPTED, prefix=SITE_PREFIX, move_option=option)
+    if not play.options_for(DrainManagersOptions).allow_stranded:
+        impact.require_takers(_ATTEMPTED, allowed_by="drain_managers_allow_stranded", move_option=option)
+    return impact
+
+
+def _selected(play: Play) -> list[tuple[swarms.Swarm, list[Node]]]:
+    """The managers to drain in each swarm that has any."""
+    requested = set(play.options_for(DrainManagersOptions).nodes)
+    hosts = {info.node_id: host for host, info in play.infos.items()}
+    result, unmatched = [], set(requested)
+    for swarm in swarms.quorate_swarms(_ATTEMPTED, play.infos).values():
+        if targets := _select_managers(swarm.view.nodes, requested, hosts):
+            result.append((swarm, targets))
+            unmatched.difference_update(*(_aliases(node, hosts) for node in targets))
     if unmatched:
         names = ", ".join(sorted(unmatched))
         raise Refused(_ATTEMPTED, f"no swarm of this play has a manager {names}", "Nothing was changed")

@@ -10,6 +10,7 @@ import dataclasses
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.rebalance import RebalanceResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
+from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.request import MoveRequest
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.rebalance import RebalanceOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
@@ -39,6 +40,18 @@ def plan(play: Play) -> RebalancePlan:
         lines=[f"swarm {swarm.cluster_id}: {swarm.host} will look for uneven services" for swarm in swarms],
         steps={str(swarm.host): swarm.cluster_id for swarm in swarms},
     )
+
+
+@PLANNER.phase(required=["__rebalance_chosen"])
+def move_request(play: Play) -> MoveRequest:
+    """The chosen services are spread with their data. Only a manager has the labels that choose them."""
+    request = MoveRequest(minimum_moves=max(1, play.options_for(RebalanceOptions).minimum_moves))
+    for outcome in play.outcomes("chosen", RebalanceResult).values():
+        if outcome.value is None:
+            request.failures.append(f"{outcome.cause}.")
+        else:
+            request.services += [service.name for service in outcome.value.services]
+    return request
 
 
 @PLANNER.phase(required=["__rebalance_info", "__rebalance_outcome"])

@@ -16,6 +16,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check i
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import services_with_data_on
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
+from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.move_plan import MovePlan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.request import MoveRequest
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import node_changes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.steps import FinishPlan, NodeUpdate, delegated_info
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import swarms
@@ -26,6 +28,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner imp
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import quorum_line
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import (
     SITE_PREFIX,
+    require_no_move_on,
     shared_volumes,
     workloads_of,
 )
@@ -50,6 +53,28 @@ class RemovalPlan(Plan):
 @PLANNER.phase(required=["__remove_node_info"])
 def plan(play: Play) -> RemovalPlan:
     """Find the node, the manager that removes it, and the host that must leave."""
+    return _removal(play, None)
+
+
+@PLANNER.phase(required=["__remove_node_info"])
+def move_request(play: Play) -> MoveRequest:
+    """All data leaves the node, if the swarm still has it."""
+    node = _find_node(play.infos, play.options_for(RemoveNodeOptions).node)[1]
+    return MoveRequest(nodes=[node.id] if node else [])
+
+
+@PLANNER.phase(required=["__remove_node_info", "__swarm_moves"])
+def before_move(play: Play) -> Plan:
+    """Move no data for a removal that would be refused, and ask for one confirmation of both."""
+    moves = play.required("moves", MovePlan)
+    if not moves.moves:
+        return Plan()
+    removal, titles = _removal(play, moves), "; ".join(step.title for step in moves.moves)
+    return Plan(lines=removal.lines, intent=f"Data will move first: {titles}. {removal.pending_intent}")
+
+
+def _removal(play: Play, moves: MovePlan | None) -> RemovalPlan:
+    """The removal as it is possible now, or after these moves."""
     options, infos = play.options_for(RemoveNodeOptions), play.infos
     cluster_id, node = _find_node(infos, options.node)
     node_id = node.id if node else infos.get(options.node, HostInfo()).node_id
@@ -69,14 +94,20 @@ def plan(play: Play) -> RemovalPlan:
         result.demote = result.nodes if node.manager else []
 
     workloads = workloads_of(play, infos[through], infos.values())
-    impact = impact_of(workloads, [node_id], Event.DRAIN)
-    impact.require_data_stays(f"remove {name}", prefix=SITE_PREFIX)
+    if moves:
+        workloads = moves.without_moved(workloads)
+    elif node and node.state == "ready":
+        require_no_move_on(f"remove {name}", infos[through], [node_id])
+    impact, option = impact_of(workloads, [node_id], Event.DRAIN), "remove_node_move_data"
+    impact.require_data_stays(f"remove {name}", prefix=SITE_PREFIX, move_option=option)
+    if result.drain and not options.allow_stranded:
+        impact.require_takers(f"drain {name}", allowed_by="remove_node_allow_stranded", move_option=option)
     if node and node.state == "ready":
         require_no_restore_on(f"remove {name}", workloads.services, [node_id])
     result.shared_volumes = shared_volumes(workloads, node_id)
     result.lines = [f"{name}: {through} will remove it from swarm {cluster_id}"]
     given_up = services_with_data_on(Observation(play, _swarm_of(infos, through)), node_id)
-    if given_up:
+    if given_up and not moves:
         result.lines.append(f"{name} has the current data of {', '.join(given_up)}, which will be given up")
     result.lines += impact.lines()
     if node and node.state == "ready" and not options.drain:

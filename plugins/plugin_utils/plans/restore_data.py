@@ -39,6 +39,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.res
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import require_no_move_on
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import recreation
 
 PLANNER = Planner(settings=["data"])
@@ -109,6 +110,7 @@ def begin(play: Play) -> Request:
     run = this_run("restore_data", swarm.infos)
     if refusal := overlap(run, swarm.infos, ATTEMPTED):
         raise refusal
+    require_no_move_on(ATTEMPTED, swarm.view, [node.id for node in swarm.view.nodes])
     request = Request(cancels=options.cancel, manager=str(swarm.host), cluster_id=swarm.cluster_id, run=run)
     data = SwarmData(play, swarm)
     if options.cancel or stopped_services(data):

@@ -26,7 +26,7 @@ SHARED_OPTIONS: dict[str, tuple[str, frozenset[str]]] = {
         frozenset(
             "address backup backup_info bring_back engine history info maintenance member move reconnect recover "
             "repair restore unlock unlock_key storage_info unpark worker_identity data_adopt data_backup data_restore "
-            "data_extract data_verify gossip".split()
+            "data_extract data_move data_verify gossip".split()
         ),
     ),
     "wait_timeout": (
@@ -34,7 +34,7 @@ SHARED_OPTIONS: dict[str, tuple[str, frozenset[str]]] = {
         frozenset(
             "backup backup_info bring_back ca hold maintenance member move node rebalance reconnect recover "
             "repair restore unlock unlock_key storage_info unpark data_backup data_restore data_services send_back "
-            "gossip".split()
+            "data_handover data_move gossip".split()
         ),
     ),
     "unlock_keys": (

@@ -27,3 +27,11 @@ argument_specs:
           - The role then waits only 15 seconds for running jobs, which continue on the drained node.
         type: bool
         default: false
+      drain_managers_move_data:
+        description:
+          - Move services with local data off the managers first, as the role C(move_data) does.
+          - The variables of that role apply. Moves need C(move_data_confirmed=true).
+          - Give this option with C(-e), so that the playbook includes the workers.
+        type: bool
+        default: false
+        version_added: 1.1.0

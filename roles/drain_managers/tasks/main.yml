@@ -1,42 +1,12 @@
 ---
-- name: Inspect every manager
-  quorate.swarm.swarm_info:
-    gather: [nodes, identity, containers, applications, overlay]
-  register: __drain_managers_info
-  ignore_unreachable: true
-  ignore_errors: true # noqa ignore-errors -- the planner handles failures
+- name: Inspect the swarm
+  ansible.builtin.import_tasks: look.yml
 
-- name: Plan the drains
-  quorate.swarm.swarm_plan:
-    operation: drain_managers
-  register: __drain_managers_plan
-  run_once: true
+- name: Move local data first
+  ansible.builtin.include_tasks: move_data.yml
+  when: drain_managers_move_data | bool
 
-- name: Check that other nodes can run every service
-  quorate.swarm.swarm_node: &drain
-    node: "{{ item.id }}"
-    availability: drain
-    avoid: "{{ __drain_managers_targets | map(attribute='id') }}"
-    shared_volumes: "{{ __drain_managers_plan.shared[item.id] }}"
-    allow_stranded: "{{ drain_managers_allow_stranded }}"
-  loop: "{{ __drain_managers_targets }}"
-  loop_control: &label
-    label: "{{ item.name }}"
-  check_mode: true
-  changed_when: false
-  vars: &targets
-    __drain_managers_targets: "{{ __drain_managers_plan.steps[inventory_hostname] | default([]) }}"
-
-- name: Drain one manager at a time
-  quorate.swarm.swarm_node: *drain
-  loop: "{{ __drain_managers_targets }}"
-  loop_control: *label
-  vars: *targets
-
-- name: Check the applications
-  ansible.builtin.include_role:
-    name: quorate.swarm.swarm
-    tasks_from: applications/after.yml
-  vars:
-    swarm_operation: drain_managers
-    swarm_first_info: __drain_managers_info
+# In check mode the data has not moved, so these tasks would refuse.
+- name: Drain the managers
+  ansible.builtin.import_tasks: drain.yml
+  when: not (ansible_check_mode and drain_managers_move_data | bool and __swarm_moves.moves | length > 0)

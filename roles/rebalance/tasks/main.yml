@@ -1,10 +1,6 @@
 ---
-- name: Read the state of every manager
-  quorate.swarm.swarm_info:
-    gather: [nodes, identity, applications, overlay]
-  register: __rebalance_info
-  ignore_unreachable: true
-  ignore_errors: true # noqa ignore-errors -- a host that cannot answer is reported at the end, with its swarm
+- name: Inspect the swarm
+  ansible.builtin.import_tasks: look.yml
 
 - name: Choose a manager of each swarm
   quorate.swarm.swarm_plan:
@@ -12,27 +8,11 @@
   register: __rebalance_plan
   run_once: true
 
-- name: Rebalance the services of each swarm
-  quorate.swarm.swarm_rebalance:
-    services: "{{ lookup('quorate.swarm.setting', 'rebalance_services') }}"
-    labels: "{{ rebalance_labels }}"
-    method: "{{ rebalance_method }}"
-    minimum_moves: "{{ rebalance_minimum_moves }}"
-  register: __rebalance_outcome
-  ignore_unreachable: true
-  ignore_errors: true # noqa ignore-errors -- reported at the end, with the other swarms
-  when: inventory_hostname in __rebalance_plan.steps
+- name: Move local data first
+  ansible.builtin.include_tasks: move_data.yml
+  when: rebalance_move_data | bool
 
-- name: Report the result for each swarm
-  quorate.swarm.swarm_plan:
-    operation: rebalance
-    phase: report
-  run_once: true
-
-- name: Check the applications
-  ansible.builtin.include_role:
-    name: quorate.swarm.swarm
-    tasks_from: applications/after.yml
-  vars:
-    swarm_operation: rebalance
-    swarm_first_info: __rebalance_info
+# In check mode the data has not moved, so these tasks would refuse.
+- name: Rebalance the services
+  ansible.builtin.import_tasks: rebalance.yml
+  when: not (ansible_check_mode and rebalance_move_data | bool and __swarm_moves.moves | length > 0)

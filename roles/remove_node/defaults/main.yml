@@ -4,3 +4,4 @@ remove_node_confirmed: false
 remove_node_force: false
 remove_node_allow_stranded: false
 remove_node_drain: true
+remove_node_move_data: false

@@ -46,3 +46,10 @@ argument_specs:
             Tasks with local data are protected either way.
         type: bool
         default: true
+      remove_node_move_data:
+        description:
+          - Move services with local data off the node first, as the role C(move_data) does.
+          - The variables of that role apply. O(remove_node_confirmed) confirms the moves too.
+        type: bool
+        default: false
+        version_added: 1.1.0

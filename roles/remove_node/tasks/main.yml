@@ -1,93 +1,12 @@
 ---
-- name: Inspect every host
-  quorate.swarm.swarm_info:
-    gather: [nodes, identity, applications, overlay]
-  register: __remove_node_info
-  ignore_unreachable: true
-  ignore_errors: true # noqa ignore-errors -- the planner handles failures
+- name: Inspect the swarm
+  ansible.builtin.import_tasks: look.yml
 
-- name: Plan the removal
-  quorate.swarm.swarm_plan:
-    operation: remove_node
-  register: __remove_node_plan
-  run_once: true
+- name: Move local data first
+  ansible.builtin.include_tasks: move_data.yml
+  when: remove_node_move_data | bool
 
+# In check mode the data has not moved, so these tasks would refuse.
 - name: Remove the node
-  when: __remove_node_plan.cluster_id | length > 0
-  block:
-    - name: Check that other nodes can run the tasks
-      quorate.swarm.swarm_node: &drain
-        node: "{{ item.id }}"
-        availability: drain
-        allow_stranded: "{{ remove_node_allow_stranded }}"
-        shared_volumes: "{{ __remove_node_plan.shared_volumes }}"
-      loop: "{{ __remove_node_plan.drain }}"
-      loop_control: &label
-        label: "{{ item.name }}"
-      delegate_to: "{{ __remove_node_plan.through }}"
-      run_once: true
-      check_mode: true
-      changed_when: false
-
-    - name: Check that the host can leave
-      quorate.swarm.swarm_member: &leave
-        state: absent
-        cluster_id: "{{ __remove_node_plan.cluster_id }}"
-        force: true
-      delegate_to: "{{ __remove_node_plan.host or __remove_node_plan.through }}"
-      run_once: true
-      check_mode: true
-      changed_when: false
-      when: __remove_node_plan.engine_is_down
-
-    - name: Require confirmation
-      quorate.swarm.swarm_plan:
-        operation: remove_node
-        phase: confirmation
-      run_once: true
-
-    - name: Drain the node
-      quorate.swarm.swarm_node: *drain
-      loop: "{{ __remove_node_plan.drain }}"
-      loop_control: *label
-      delegate_to: "{{ __remove_node_plan.through }}"
-      run_once: true
-
-    - name: Demote the manager
-      quorate.swarm.swarm_node:
-        node: "{{ item.id }}"
-        role: worker
-      loop: "{{ __remove_node_plan.demote }}"
-      loop_control:
-        label: "{{ item.name }}"
-      register: __remove_node_demoted
-      delegate_to: "{{ __remove_node_plan.through }}"
-      run_once: true
-      ignore_errors: true # noqa ignore-errors -- the planner handles failures
-
-    - name: Leave the swarm
-      quorate.swarm.swarm_member: *leave
-      register: __remove_node_left
-      ignore_unreachable: true
-      ignore_errors: true # noqa ignore-errors -- the planner handles failures
-      when:
-        - inventory_hostname == __remove_node_plan.host
-        - __remove_node_demoted is not failed
-
-    - name: Delete the node from the node list
-      ansible.builtin.include_role:
-        name: quorate.swarm.swarm
-        tasks_from: finish.yml
-      vars:
-        swarm_operation: remove_node
-        swarm_hosts: ["{{ __remove_node_plan.host }}"]
-      when: not ansible_check_mode
-
-- name: Check the applications
-  ansible.builtin.include_role:
-    name: quorate.swarm.swarm
-    tasks_from: applications/after.yml
-  vars:
-    swarm_operation: remove_node
-    swarm_first_info: __remove_node_info
-  when: __remove_node_plan.nodes | length > 0
+  ansible.builtin.import_tasks: remove.yml
+  when: not (ansible_check_mode and remove_node_move_data | bool and __swarm_moves.moves | length > 0)

@@ -55,6 +55,8 @@ def applications_of(call: Call) -> list[tuple[Json, list[Task]]]:
             "Mode": {"Replicated": {"Replicas": len(slots)}},
             "TaskTemplate": {"ContainerSpec": {"Image": f"{name}:1", "Mounts": mounts}},
         }
+        if application.get("constraints"):
+            spec["TaskTemplate"]["Placement"] = {"Constraints": application["constraints"]}
         if RESTORING in application:
             notes = {"former_nodes": application["former_nodes"]} if "former_nodes" in application else {}
             labelled = with_restoring(spec, application[RESTORING], notes=notes)
@@ -160,7 +162,7 @@ def _release(call: Call) -> DataRestoreResult:
         if call.host.get("strangers"):
             raise Failed(f"Could not replace volume {source}: it is in use by {' '.join(call.host['strangers'])}.")
         if not call.check:
-            _require_unused(call, source)
+            require_unused(call, source)
     return DataRestoreResult()
 
 
@@ -174,7 +176,7 @@ def _cancel(call: Call) -> DataRestoreResult:
     named = [each["source"] for each in call.options["data"]]
     for staged in result.staged if state == "reverted" else ():
         if staged.source in named and staged.progress == "moved":
-            _require_unused(call, staged.source)
+            require_unused(call, staged.source)
             data[staged.source] = data.pop(staged.set_aside)
             host["downloaded"][staged.source], result.changed = "ready", True
     if state == "discarded":
@@ -217,7 +219,7 @@ def _restore(call: Call, snapshot: Json, source: str) -> str:
         host.setdefault("downloads", {})[source] = content
         return action
     if exists:
-        _require_unused(call, source)
+        require_unused(call, source)
         aside = f"{source}.before-restore"
         while aside in host["data"]:
             aside += "+"
@@ -231,7 +233,7 @@ def _restore(call: Call, snapshot: Json, source: str) -> str:
     return action
 
 
-def _require_unused(call: Call, source: str) -> None:
+def require_unused(call: Call, source: str) -> None:
     for name, application in call.world.swarm(call.name).get("applications", {}).items():
         for slot, node in enumerate(application["slots"], 1):
             is_mounted = application["source"].replace("{{.Task.Slot}}", str(slot)) == source

@@ -124,7 +124,7 @@ def cluster_info(call: Call) -> info.ClusterInfo:
         default_address_pool=["10.0.0.0/8"],
         subnet_size=24,
         spec=info.ClusterSpec(
-            labels={},
+            labels=dict(world.swarms[cluster].get("labels", {})),
             task_history_limit=5,
             raft={},
             dispatcher={},

@@ -29,7 +29,9 @@ def workload_facts(call: Call):
     services, tasks, places = [], [], []
     if call.world.state(call.name) == "manager":
         for node in decode(list[Node], nodes_of(call.world, call.host["cluster"])):
-            places.append(Place(node, {"node.id": node.id}, frozenset(), (0, 0)))
+            places.append(
+                Place(node, {"node.id": node.id, "node.hostname": node.hostname}, frozenset(), (0, 0)).with_node(node)
+            )
         for name, node_id in call.world.swarm(call.name).get("databases", {}).items():
             template = {"ContainerSpec": {"Mounts": [{"Type": "volume", "Source": f"{name}-data", "Target": "/data"}]}}
             spec = {"Name": name, "Mode": {"Replicated": {"Replicas": 1}}, "TaskTemplate": template}

@@ -59,6 +59,9 @@ swarm_job_templates:
     playbook: restore_data.yml
     survey: restore_data
     credentials: *escrow
+  - name: Swarm move data
+    playbook: move_data.yml
+    survey: move_data
   - name: Swarm report
     playbook: report.yml
     credentials: *escrow

@@ -68,6 +68,36 @@ swarm_surveys:
       type: multiplechoice
       choices: ["false", "true"]
       required: false
+  move_data:
+    - question_name: What to move (service/NAME, stack/NAME or node/NAME; empty to finish or cancel a move)
+      variable: move_data
+      type: text
+      required: false
+    - question_name: Target node (empty to let the job choose)
+      variable: move_data_target
+      type: text
+      required: false
+    - question_name: Move bind mounts too?
+      variable: move_data_bind_mounts
+      type: multiplechoice
+      choices: ["false", "true"]
+      required: false
+    - question_name: Existing data on the target
+      variable: move_data_existing
+      type: multiplechoice
+      choices: [refuse, set_aside]
+      required: false
+    - question_name: Cancel the unfinished move instead?
+      variable: move_data_cancel
+      type: multiplechoice
+      choices: ["false", "true"]
+      required: false
+    - question_name: Confirm the operation? If not, the job prints the plan and fails.
+      variable: move_data_confirmed
+      type: multiplechoice
+      choices: ["false", "true"]
+      default: "false"
+      required: true
   restore_data:
     - question_name: Data to restore (comma-separated volume/NAME, service/NAME or stack/NAME; empty to cancel)
       variable: restore_data

@@ -20,18 +20,18 @@ from ...host import mounts as mount_table
 from ...host.critical import uninterrupted
 from ...module import Host
 from ...results.data_restore import DataRestoreResult, StagedData
-from .restore_checks import require_unused
+from .restore_checks import require_unused, volumes_here
 
 _ATTEMPTED = "cancel the restore on this node"
 
 
 def list_staged(host: Host) -> DataRestoreResult:
-    return DataRestoreResult(staged=[_described(each) for each in _search(host, _volumes_of(host))])
+    return DataRestoreResult(staged=[_described(each) for each in _search(host, volumes_here(host))])
 
 
 def revert(host: Host) -> DataRestoreResult:
     """Give the locations of the option data their previous data back."""
-    volumes = _volumes_of(host)
+    volumes = volumes_here(host)
     on_network = network_restores.unfinished(volumes)
     given = (
         Leftover(volumes, on_network.get(LocalData(data["kind"], data["source"])) or volumes.locate(data))
@@ -55,7 +55,7 @@ def revert(host: Host) -> DataRestoreResult:
 
 def discard(host: Host) -> DataRestoreResult:
     """Remove all downloads and records of restores."""
-    volumes = _volumes_of(host)
+    volumes = volumes_here(host)
     found = _search(host, volumes)
     for leftover in found:
         if leftover.progress == "moving":
@@ -80,11 +80,6 @@ CANCEL_STEPS: dict[str, t.Callable[[Host], DataRestoreResult]] = {
     "reverted": revert,
     "discarded": discard,
 }
-
-
-def _volumes_of(host: Host) -> Volumes:
-    host.engine.version()  # fails with the reason if the engine is down
-    return Volumes(host.engine, host.state.path.parent)
 
 
 def _search(host: Host, volumes: Volumes) -> list[Leftover]:

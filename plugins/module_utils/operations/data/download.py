@@ -6,20 +6,19 @@
 from __future__ import annotations
 
 import os
-import re
 import typing as t
 from pathlib import Path
 
 from ...data.docker_command import DockerCommand, OneOff
+from ...data.image_store import pull_problem
 from ...data.locations import DATA_OPTIONS
 from ...data.repository import DataRepository
 from ...data.staging import CONTENT
 from ...data.streams import deliver
 from ...encoding import Json
 from ...engine.client import Engine
-from ...errors import CopyFailed, SwarmError, Unsettled
+from ...errors import CopyFailed
 
-_IMAGE_ID = re.compile(r"(sha256:)?[0-9a-f]{12,64}")
 #: The suboptions of one snapshot. That of a dump may have several volumes.
 _SNAPSHOT: dict[str, t.Any] = {
     "snapshot": {"type": "str", "required": True},
@@ -90,15 +89,7 @@ class Downloader:
         """Why this host neither has an image nor could pull it, as a clause; empty if it can. Changes nothing."""
         if self.docker.image_id(self.local_name(name)):
             return ""
-        if _IMAGE_ID.fullmatch(name):
-            return f"this host lacks image {name}, and an image cannot be pulled by its ID"
-        try:
-            self._engine.distribution(name)
-        except Unsettled:
-            return f"this host lacks image {name}, and its registry did not answer in time"
-        except SwarmError as error:
-            return f"this host lacks image {name}, and cannot pull it ({error.cause})"
-        return ""
+        return pull_problem(self._engine, name)
 
     def load(self, image: Json) -> str:
         """Load an image, and give it those of its tags that no image has. Returns its ID here."""

@@ -91,9 +91,9 @@ class RestoreChecks:
             require_room(disks[0], sum(sizes), attempted=f"restore {', '.join(names)} in {disks[0]}")
 
 
-def require_movable(staging: Staging) -> None:
+def require_movable(staging: Staging, verb: str = "restore") -> None:
     """Refuse a location that no rename can replace."""
-    attempted, path, disk = f"restore {staging.location}", staging.location.path, staging.workspace.disk
+    attempted, path, disk = f"{verb} {staging.location}", staging.location.path, staging.workspace.disk
     if not path.is_dir() and trees.is_mount_point(path):
         raise Refused(attempted, f"a file is mounted on {path}", "Unmount it, and run again")
     if not disk.is_dir():
@@ -125,7 +125,9 @@ def users_of(volumes: Volumes, stagings: t.Iterable[Staging], *, replaces: bool)
     return found
 
 
-def require_unused(volumes: Volumes, stagings: t.Sequence[Staging], *, replaces: bool, timeout: float) -> None:
+def require_unused(
+    volumes: Volumes, stagings: t.Sequence[Staging], *, replaces: bool, timeout: float, verb: str = "restore"
+) -> None:
     """Wait until no container uses these locations. Raises Refused."""
     users: dict[Staging, list[Json]] = users_of(volumes, stagings, replaces=replaces)
     if users and timeout:
@@ -138,4 +140,9 @@ def require_unused(volumes: Volumes, stagings: t.Sequence[Staging], *, replaces:
     if users:
         names = sorted({name_of(container) for containers in users.values() for container in containers})
         cause = f"{', '.join(names)} still uses the data after {timeout:g} s"
-        raise Refused("restore data on this node", cause, "Stop it, and run again")
+        raise Refused(f"{verb} data on this node", cause, "Stop it, and run again")
+
+
+def volumes_here(host: Host) -> Volumes:
+    host.engine.version()  # fails with the reason if the engine is down
+    return Volumes(host.engine, host.state.path.parent)

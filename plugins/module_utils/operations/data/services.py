@@ -9,10 +9,11 @@ Labels on the services record what was changed, so that a later run can finish t
 from __future__ import annotations
 
 import functools
+import time
 import typing as t
 
 from ...encoding import Json
-from ...engine.model import Node, replicas_of
+from ...engine.model import Node, Task, replicas_of
 from ...engine.placement import constraints_of
 from ...engine.running_tasks import has_all_tasks
 from ...errors import ELECTION_ERRORS, Refused, TimedOut, UpdateFailed
@@ -32,19 +33,17 @@ from ...workloads.overrides.spec_edits import with_constraints, with_replicas
 from ..workloads.placer import Placer, occupied_slots, resume_nodes, write_final_spec, write_spec
 
 
-def stop(host: Host) -> DataServicesResult:
+def stop(host: Host, services: t.Sequence[Json], point: str) -> DataServicesResult:
     """Scale replicated services to 0, and take global ones off the given nodes. It does not wait for the containers.
 
     A service that has been deployed since an earlier call is stopped again, and keeps what was deployed.
     """
     engine, changed = host.engine, []
     nodes = engine.nodes()
-    _require_no_maintenance(host, nodes)
-    for wanted in host.params["services"]:
+    require_no_maintenance(host, services, nodes)
+    for wanted in services:
         now = engine.service(wanted["id"])["Spec"]
-        stopped = _stopped(
-            now, wanted, wanted["recovery_point"] or host.params["recovery_point"], [node.id for node in nodes]
-        )
+        stopped = _stopped(now, wanted, wanted["recovery_point"] or point, [node.id for node in nodes])
         if _labels_and_replicas(stopped) != _labels_and_replicas(now):
             changed.append(now["Name"])
             if not host.check:
@@ -52,9 +51,9 @@ def stop(host: Host) -> DataServicesResult:
     return DataServicesResult(bool(changed), changed)
 
 
-def _require_no_maintenance(host: Host, nodes: t.Iterable[Node]) -> None:
+def require_no_maintenance(host: Host, services: t.Iterable[Json], nodes: t.Iterable[Node]) -> None:
     """Refuse while a needed node is in maintenance. Once a service is stopped, maintain takes out no further node."""
-    needed = {host.engine.local_state().node_id, *(key for each in host.params["services"] for key in each["nodes"])}
+    needed = {host.engine.local_state().node_id, *(key for each in services for key in each["nodes"])}
     names = [node.name for node in nodes if node.id in needed and IN_MAINTENANCE in node.labels]
     if names:
         remedy = "Run again when that run has ended. If it was interrupted, run quorate.swarm.maintain again first"
@@ -81,14 +80,17 @@ def _labels_and_replicas(spec: Json) -> tuple[Json, int]:
     return spec.get("Labels") or {}, replicas_of(spec)
 
 
-def start(host: Host) -> DataServicesResult:
-    """Undo stop(), and wait until the tasks run. Raises UpdateFailed; a service that does not run stays confined."""
-    engine, timeout = host.engine, host.params["wait_timeout"]
-    specs = {wanted["id"]: engine.service(wanted["id"])["Spec"] for wanted in host.params["services"]}
+def start(host: Host, services: t.Sequence[Json], point: str, *, probation: float = 0) -> DataServicesResult:
+    """Undo stop(), and wait until the tasks run. Raises UpdateFailed; a service that does not run stays confined.
+
+    With `probation`, the same tasks must keep running for so many seconds.
+    """
+    engine = host.engine
+    specs = {wanted["id"]: engine.service(wanted["id"])["Spec"] for wanted in services}
     stopped = {key: spec for key, spec in specs.items() if restored_point(spec)}
     result = DataServicesResult(bool(stopped), sorted(spec["Name"] for spec in stopped.values()))
     # With a recovery point, the caller has stopped them all, and one without the label has been deployed since.
-    expected = set(specs if host.params["recovery_point"] else stopped)
+    expected = set(specs if point else stopped)
     if host.check or not expected:
         return result
     resume_nodes(engine)
@@ -99,14 +101,8 @@ def start(host: Host) -> DataServicesResult:
         except TimedOut as error:
             problems[key] = str(error)
     awaited = expected - problems.keys()
-    late = watch(
-        lambda: _not_running(host, awaited),
-        lambda found: not found,
-        first=dict.fromkeys(awaited, "The swarm did not answer."),
-        timeout=timeout,
-        tolerate=ELECTION_ERRORS,
-    )
-    for wanted in host.params["services"]:
+    late = _await_tasks(host, [each for each in services if each["id"] in awaited], probation)
+    for wanted in services:
         if wanted["id"] not in awaited or wanted["id"] in late:
             continue
         key, spec = wanted["id"], engine.service(wanted["id"])["Spec"]
@@ -147,12 +143,32 @@ def _strayed_tasks(host: Host, wanted: Json, spec: Json) -> str:
     )
 
 
-def _not_running(host: Host, service_ids: t.Container[str]) -> dict[str, str]:
+def _await_tasks(host: Host, services: t.Sequence[Json], probation: float) -> dict[str, str]:
+    """Wait until these services run. Returns the problem of each that does not, by ID."""
+    names = {each["id"]: host.engine.service(each["id"])["Spec"]["Name"] for each in services}
+    first_seen: dict[str, float] = {}
+
+    def problems() -> dict[str, str]:
+        tasks, now = host.engine.tasks(), time.monotonic()
+        found = _not_running(host, services, tasks)
+        for task in tasks:
+            is_running = task.service_id in names and task.state == "running"
+            if is_running and now - first_seen.setdefault(task.id, now) < probation:
+                found.setdefault(
+                    task.service_id, f"{names[task.service_id]}: its task has not run for {probation:g} s."
+                )
+        return found
+
+    first, timeout = dict.fromkeys(names, "The swarm did not answer."), host.params["wait_timeout"] + probation
+    return watch(problems, lambda found: not found, first=first, timeout=timeout, tolerate=ELECTION_ERRORS)
+
+
+def _not_running(host: Host, services: t.Iterable[Json], tasks: t.Sequence[Task]) -> dict[str, str]:
     """Describe each of these services that lacks running tasks, by ID."""
-    tasks, found = host.engine.tasks(), {}
-    wanted_nodes = {wanted["id"]: set(wanted["nodes"]) for wanted in host.params["services"]}
+    found = {}
+    wanted_nodes = {wanted["id"]: set(wanted["nodes"]) for wanted in services}
     for service in host.engine.services():
-        if service["ID"] not in service_ids:
+        if service["ID"] not in wanted_nodes:
             continue
         own = [task for task in tasks if task.service_id == service["ID"]]
         # Right after the update, a global service does not yet want a task on the nodes that it was taken off.

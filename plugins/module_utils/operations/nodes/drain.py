@@ -11,7 +11,6 @@ import typing as t
 
 from ...engine.model import Node, Task
 from ...engine.placement import ENDED, REPLACED
-from ...errors import Refused
 from ...results.interruption import Interruption
 from ...results.node import DrainSummary
 from ...workloads.impact import Event, Fate, Impact, impact_of
@@ -114,16 +113,7 @@ def _alive(tasks: t.Iterable[Task], node: Node) -> list[Task]:
 
 def require_room(load: DrainPlan, *, allowed_by: str = "allow_stranded") -> None:
     """Refuse a drain that would strand a service, naming the option that allows it."""
-    if load.stranded:
-        names = load.names(load.stranded)
-        raise Refused(
-            f"drain {load.node.name}",
-            f"{len(names)} service(s) have tasks there that no other node can run: {', '.join(names)}; a task can move only if it has no local data, and "
-            "another node is ready and active, will not be drained too, meets the placement constraints, and is below the "
-            "limit of replicas per node",
-            f"Make another node active, change the constraints, or set {allowed_by} to stop these tasks anyway",
-            services=names,
-        )
+    load.impact.require_takers(f"drain {load.node.name}", allowed_by=allowed_by)
 
 
 def undrained(load: DrainPlan, tasks: t.Sequence[Task]) -> list[str]:

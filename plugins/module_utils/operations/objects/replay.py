@@ -20,7 +20,7 @@ from ...raft.past import PastObject
 from ...results.bring_back import Entry, ReplayedNode, SettingsPart
 from ...workloads.node_map import NodeMap
 from ...workloads.node_rules import changed_spec
-from ...workloads.node_settings import OWN_LABELS, NodeSettings, merged_settings
+from ...workloads.node_settings import NodeSettings, is_passed_on, merged_settings
 from ...workloads.overrides.registry import original_spec
 from ...workloads.overrides.unstarted_label import UNSTARTED, is_unstarted, with_unstarted
 from ...workloads.task_placement import TaskPlacement
@@ -43,7 +43,7 @@ _SETTINGS: dict[str, tuple[str, ...]] = {
 
 def node_settings(then: Json, now: Json) -> Json:
     """The labels and availability that a node inherits from a former one. It keeps its other labels."""
-    labels = {name: text for name, text in (then.get("Labels") or {}).items() if not name.startswith(OWN_LABELS)}
+    labels = {name: text for name, text in (then.get("Labels") or {}).items() if is_passed_on(name)}
     changed = changed_spec(now, availability=then["Availability"], labels=labels)
     return {name: changed[name] for name in ("Labels", "Availability")}
 

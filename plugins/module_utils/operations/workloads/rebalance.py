@@ -166,7 +166,7 @@ class Rebalance:
         patterns = {_pattern(wanted) for wanted in self._params["services"]}
         named = [each["ID"] for each in chosen if _names(each) & patterns]
         uneven = [service_id for service_id in named if self._judge(service_id).verdict == "uneven"]
-        self._impact(uneven).require_data_stays("rebalance services")
+        self._impact(uneven).require_data_stays("rebalance services", move_option="rebalance_move_data")
         for service in chosen:
             if self.changed and not self._host.check:
                 self._read_swarm()
@@ -198,7 +198,7 @@ class Rebalance:
         impact = self._impact([service_id])
         where = "; ".join(effect.where for effect in impact.with_fate(Fate.LEAVES_DATA))
         if where and not impact.allow_empty:
-            return f"{where}. To move it without its data, set allow_empty_volumes=true"
+            return f"{where}. To move it without its data, set allow_empty_volumes=true; with its data, rebalance_move_data=true"
         if where and (self._services[service_id]["Spec"].get("UpdateConfig") or {}).get("Order") == "start-first":
             return f"{where}, and its update order start-first could run two tasks on the same data"
         return ""

@@ -12,6 +12,7 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import replicas_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import constraints_of
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import is_being_moved
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.draining_label import (
     DRAINING,
     drained_nodes,
@@ -66,6 +67,8 @@ def _changes_of(spec: Json) -> Findings:
     for label in labels:
         if label in unreadable:
             what, remedy = f"the label {label} is unreadable: {UNREADABLE}", unreadable_remedy(spec, label)
+        elif label == RESTORING and is_being_moved(spec):
+            continue  # moves.py reports it
         elif label == HOLD or _WAITS_FOR.get(label, set()).intersection(labels):
             continue
         else:

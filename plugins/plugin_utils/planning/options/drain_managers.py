@@ -12,3 +12,4 @@ import dataclasses
 class DrainManagersOptions:
     nodes: list[str] = dataclasses.field(default_factory=list)
     allow_stranded: bool = False
+    move_data: bool = False

@@ -15,3 +15,4 @@ class RebalanceOptions:
     labels: list[str] = dataclasses.field(default_factory=list)
     method: t.Literal["force_update", "scale"] = "force_update"
     minimum_moves: int = 1
+    move_data: bool = False

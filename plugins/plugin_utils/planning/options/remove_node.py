@@ -15,3 +15,4 @@ class RemoveNodeOptions:
     force: bool = False
     allow_stranded: bool = False
     drain: bool = True
+    move_data: bool = False

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import signal
 import subprocess
@@ -19,7 +20,12 @@ from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
 from ansible.plugins.connection import local
 
-from ansible_collections.quorate.swarm.plugins.action import swarm_archive_info, swarm_data_backup, swarm_info
+from ansible_collections.quorate.swarm.plugins.action import (
+    swarm_archive_info,
+    swarm_data_backup,
+    swarm_data_move,
+    swarm_info,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls import module_action
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys import escrow as escrows
@@ -292,3 +298,29 @@ def test_a_given_key_is_escrowed_although_ansible_masks_it_in_the_answer(site, o
     plugin = Runner("swarm_unlock_key", {"escrow_cluster_id": CLUSTER, option: NEW}, lambda options: masked)
     assert "failed" not in plugin.run(task_vars=site)
     assert set(held(site)) == {*KEYS, NEW[1]}
+
+
+def test_a_relayed_copy_is_followed_to_its_end_under_a_time_limit(monkeypatch):
+    class MoveRunner(Runner, swarm_data_move.ActionModule):
+        pass
+
+    def run(state, **options):
+        plugin = MoveRunner("swarm_data_move", {"state": state, **options}, answer)
+        plugin._connection.transport, plugin._task.no_log = "ssh", False
+        plugin._display = SimpleNamespace(display=lines.append)
+        return plugin.run(task_vars={})
+
+    def answer(options):
+        calls.append((options.get("port"), options.get("follow"), signal.alarm(0) > 0))
+        return {"progress": {"activity": "volume db", "copied": 5} if len(calls) == 1 else None}
+
+    calls, lines, requests = [], [], []
+    monkeypatch.setattr(swarm_data_move.forward, "_connect", lambda *args: [])
+    monkeypatch.setattr(swarm_data_move.forward, "_request", lambda connection, socket, *words: requests.append(words))
+    monkeypatch.setattr(swarm_data_move.forward, "forwarded", lambda *args: contextlib.nullcontext(7))
+    assert run("relayed", address="host:22", port=1)["error"] == "refused"
+    relay = run("relayed", address="fd00::1", port=9)
+    run("copied", **{name: relay[name] for name in ("address", "port", "relay")})
+    assert calls == [(7, None, True), (7, True, True)] and "volume db: 5" in lines[-1]
+    run("closed", relay=relay["relay"])
+    assert requests == [("forward", "-L", f"127.0.0.1:{relay['port']}:[fd00::1]:9"), ("exit",)]

@@ -195,3 +195,12 @@ def test_a_label_on_the_node_moves_the_claim(swarm, source):
     assert failures(swarm) == ""
     del swarm.labels["w2"], swarm.data["w1"][source]
     assert failures(swarm) == ""
+
+
+def test_moved_data_continues_its_history_on_the_new_node(swarm, source):
+    before = db_copy(swarm, source)
+    swarm.data["w2"][source] = swarm.data["w1"].pop(source)
+    swarm.labels["w2"] = {"quorate.swarm.home.db": "true", data_label("db", 1): "2026-01-02T00:00:00Z"}
+    swarm.run("db", "w2")
+    assert failures(swarm) == ""
+    assert (db_copy(swarm, source).node_id, db_copy(swarm, source).lineage) == ("id-w2", before.lineage)

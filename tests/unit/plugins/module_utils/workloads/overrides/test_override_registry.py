@@ -191,6 +191,8 @@ OTHER_NAMES = {
     "internal.preflight": "playbook",
     "summary": "callback",
     "data.": "node label",
+    "home.": "node label",
+    "move": "swarm label",
     "maintained": "node label",
     "maintenance": "node label",
     "placing-paused": "node label",

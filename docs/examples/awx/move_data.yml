@@ -1,0 +1,3 @@
+---
+- name: Move services to other nodes with their data
+  import_playbook: quorate.swarm.move_data

@@ -1,0 +1,80 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Find out whether data can leave this host, or arrive on it. Nothing here changes anything."""
+
+from __future__ import annotations
+
+import os
+
+from ...data import network, trees
+from ...data.docker_command import DockerCommand
+from ...data.image_store import pull_problem
+from ...data.locations import Volumes, name_of, service_of
+from ...data.move_staging import Arrival, MoveStaging
+from ...data.private import PrivatePlaces
+from ...encoding import Json
+from ...errors import Refused
+from ...host import mounts as mount_table
+from ...host.disk import room
+from ...module import Host
+from ...results.data_move import DataMoveResult, InspectedData
+from ...transfer.rsync import require_rsync
+from ..data.restore_checks import require_movable, users_of, volumes_here
+
+
+def inspect(host: Host) -> DataMoveResult:
+    require_rsync()
+    volumes, docker = volumes_here(host), DockerCommand(host.params)
+    private = PrivatePlaces(host.state.path, host.params["private_paths"])
+    lacking = {
+        path: f"it lacks {path}, which is mounted and does not move. Create that path"
+        for path in host.params["required_paths"]
+        if not os.path.exists(path)
+    }
+    for image in host.params["images"]:
+        if not docker.image_id(image) and (problem := pull_problem(host.engine, image)):
+            lacking[image] = f"{problem}. Pull or load it there"
+    is_source = host.params["side"] == "source"
+    data = [_inspected(volumes, private, given, is_source=is_source) for given in host.params["data"]]
+    return DataMoveResult(changed=False, data=data, lacking=lacking)
+
+
+def _inspected(volumes: Volumes, private: PrivatePlaces, given: Json, *, is_source: bool) -> InspectedData:
+    try:
+        staging = Arrival(volumes, volumes.locate(given), "")
+        require_plain(staging)
+        if reason := private.reason(staging.location.path):
+            raise Refused(f"move {staging.location}", reason, "Mount a narrower path")
+    except Refused as error:
+        return InspectedData(given["kind"], given["source"], problem=str(error))
+    path, disk = staging.location.path, staging.workspace.disk
+    measured = path if is_source else staging.content
+    users = users_of(volumes, [staging], replaces=True).get(staging, ())
+    return InspectedData(
+        given["kind"],
+        given["source"],
+        path=str(path),
+        mount=trees.mount_point_of(path),
+        exists=path.exists(),
+        has_content=staging.has_content,
+        size=trees.allocated_bytes(measured) if measured.exists() else 0,
+        disk=disk.stat().st_dev,
+        room=room(disk),
+        options=dict(staging.location.options),
+        users={name_of(each): service_of(each) for each in users},
+    )
+
+
+def require_plain(staging: MoveStaging) -> None:
+    """Refuse anything but a file or a directory on one local file system."""
+    attempted, path = f"move {staging.location}", staging.location.path
+    if network.is_on_network(path):
+        raise Refused(attempted, "it is on a network file system here", "Choose another node")
+    if path.exists() and not (path.is_dir() or path.is_file()):
+        raise Refused(attempted, "it is neither a file nor a directory", "List it in swarm_disposable_volumes")
+    for mount in mount_table.mount_points():
+        if path in mount.parents:
+            remedy = "Unmount it, or use backup_data and restore_data while the service is stopped"
+            raise Refused(attempted, f"another file system is mounted inside it, on {mount}", remedy)
+    require_movable(staging, "move")

@@ -1,0 +1,61 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Run one step of a move on its source or its target, under the data lock."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...data.lock import exclusive
+from ...errors import Refused
+from ...module import Host
+from ...results.data_move import DataMoveResult
+from ...transfer.session import Session
+from ...workloads.move_record import Move
+from .inspection import inspect
+from .source import Source
+from .target import Target
+
+_Step = t.Callable[[t.Any], DataMoveResult]
+_ON_SOURCE: dict[str, _Step] = {
+    "offered": Source.offered,
+    "vacated": Source.vacated,
+    "reinstated": Source.reinstated,
+    "cleaned": Source.cleaned,
+}
+_ON_TARGET: dict[str, _Step] = {
+    "prepared": Target.prepared,
+    "connected": Target.connected,
+    "copied": Target.copied,
+    "verified": Target.verified,
+    "placed": Target.placed,
+    "withdrawn": Target.withdrawn,
+    "cleaned": Target.cleaned,
+}
+#: These need no engine.
+_ON_SESSION = {"reserved": Session.require_open, "closed": Session.close}
+
+
+def take_step(host: Host) -> DataMoveResult:
+    state = host.params["state"]
+    if state == "inspected":
+        return inspect(host)
+    move = Move.parse(host.params["move"])
+    with exclusive(host.params["run"], reserve=state not in ("closed", "cleaned"), check=host.check):
+        step = _step(host, move, state)
+        return DataMoveResult() if host.check else step() or DataMoveResult(changed=state == "closed")
+
+
+def _step(host: Host, move: Move, state: str) -> t.Callable[[], DataMoveResult | None]:
+    if state in _ON_SESSION:
+        return lambda: _ON_SESSION[state](Session())
+    node_id = host.engine.local_state().node_id
+    if node_id == move.source and state in _ON_SOURCE:
+        return lambda: _ON_SOURCE[state](Source(host, move))
+    if node_id == move.target and state in _ON_TARGET:
+        return lambda: _ON_TARGET[state](Target(host, move))
+    cause = f"this host is not the node for the state {state}"
+    raise Refused(
+        f"move {move.names}", cause, "Check that its engine is an unlocked member of the swarm, and run again"
+    )

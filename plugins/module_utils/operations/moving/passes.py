@@ -1,0 +1,99 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Copy data in the worker of a session, so that each call of the module ends soon and can report the progress."""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import math
+import time
+import typing as t
+
+from ...data import trees
+from ...encoding import encode
+from ...errors import CopyFailed, SwarmError, TimedOut
+from ...results.data_move import CopyProgress
+from ...transfer.rsync import Mirror, Route
+from ...transfer.session import Session
+from ...wait import wait_for
+
+#: Seconds between two reports.
+REPORT_EVERY = 20
+#: After a pass of more seconds, another one shortens the downtime enough to be worth its time.
+_LONG_PASS = 10
+_PROGRESS, _FAILURE = "progress", "failure"
+
+
+class Passes:
+    """The work of the worker."""
+
+    def __init__(self, session: Session, mirrors: t.Sequence[Mirror]) -> None:
+        self._session, self._mirrors, self._reported = session, mirrors, -math.inf
+
+    def live(self) -> None:
+        """Copy while the services run, for as long as each pass halves the time."""
+        number, previous = 1, math.inf
+        while True:
+            began = time.monotonic()
+            for mirror in self._mirrors:
+                is_resumed = number == 1 and mirror.path.exists()  # after a power cut, size and time prove nothing
+                mirror.approach(self._begin(f"{mirror.title}, pass {number}"), reads_all=is_resumed)
+                trees.flush(mirror.path.parent)
+            seconds = time.monotonic() - began
+            if not _LONG_PASS < seconds < previous / 2:
+                return
+            number, previous = number + 1, seconds
+
+    def final(self) -> None:
+        for mirror in self._mirrors:
+            mirror.complete(self._begin(f"{mirror.title}, last pass"))
+            self._begin(f"{mirror.title}, verification")
+            mirror.verify()
+            trees.flush(mirror.path.parent)
+
+    def _begin(self, activity: str) -> t.Callable[[int], None]:
+        self._session.write(_PROGRESS, encode(CopyProgress(activity)))
+        return functools.partial(self._report, activity)
+
+    def _report(self, activity: str, copied: int) -> None:
+        if time.monotonic() - self._reported > 1:
+            self._session.write(_PROGRESS, encode(CopyProgress(activity, copied)))
+            self._reported = time.monotonic()
+
+
+def start(session: Session, work: t.Callable[[], None]) -> None:
+    """The work counts as failed until the worker has recorded its success."""
+
+    def recorded() -> None:
+        try:
+            work()
+        except SwarmError as error:
+            session.write(_FAILURE, [error.attempted, error.cause, error.remedy])
+        except OSError as error:
+            session.write(_FAILURE, ["copy the data", str(error), trees.DISK_REMEDY])
+        else:
+            session.write(_FAILURE, None)
+
+    session.stop_worker()
+    session.write(_PROGRESS, encode(CopyProgress("starting")))
+    session.write(_FAILURE, ["copy the data", "the process ended without a result", "Check the memory of this host"])
+    session.start_worker(recorded)
+
+
+def follow(route: Route) -> CopyProgress | None:
+    """Wait a while for the worker. Returns its progress, or None once it has succeeded. Raises CopyFailed."""
+    session = route.session
+    with contextlib.suppress(TimedOut):
+        wait_for(session.worker, lambda group: not group, attempted="", timeout=REPORT_EVERY, sleep=0.05)
+        if failure := session.read(_FAILURE):
+            raise CopyFailed(*failure)
+        return None
+    # On a congested link, a single attempt may fail.
+    if problem := route.problem() and route.problem():
+        session.stop_worker()
+        raise CopyFailed(
+            "copy the data", f"the source no longer answers ({problem})", "Check that host and the network"
+        )
+    return CopyProgress(**session.read(_PROGRESS))

@@ -1,0 +1,115 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The steps of a move on the node that the data leaves.
+
+The data is set aside before its last pass. So nothing can write to it after it was read, whatever Swarm starts meanwhile.
+"""
+
+from __future__ import annotations
+
+from ...address import LOOPBACK
+from ...data import selinux, trees
+from ...data.lineage import lineage_file, read_lineage, replace_record
+from ...data.move_staging import Departure
+from ...errors import Refused
+from ...host.critical import uninterrupted
+from ...module import Host
+from ...results.data_move import DataMoveResult, Origin
+from ...transfer import server
+from ...transfer.session import Session
+from ...workloads.move_record import Move
+from ..data.restore_checks import require_unused, volumes_here
+from .inspection import require_plain
+
+#: Seconds for which the server outlives a dead controller, on top of the wait for the containers.
+_IDLE_TIMEOUT = 180
+
+
+def offer_name(number: int, *, is_final: bool) -> str:
+    """The name under which the target asks for the data at this position of the move."""
+    return f"{'final' if is_final else 'live'}{number}"
+
+
+class Source:
+    """Each method is a state of swarm_data_move."""
+
+    def __init__(self, host: Host, move: Move) -> None:
+        self._host, self._move, self._volumes, self._session = host, move, volumes_here(host), Session()
+        self._all = [Departure(self._volumes, self._volumes.locate(vars(each)), move.id) for each in move.data]
+        #: The data that is copied, by its position in the move.
+        self._outer = {number: each for number, each in enumerate(self._all) if not move.data[number].is_inner}
+
+    def offered(self) -> DataMoveResult:
+        params = self._host.params
+        self._require_data()
+        certificate = self._session.open()
+        self._session.trust(params["peer"])
+        self._offer(is_final=False)
+        own = self._host.engine.local_state().node_address or LOOPBACK
+        idle_timeout = _IDLE_TIMEOUT + params["wait_timeout"]
+        address, port = server.start(self._session, own, params["port"], idle_timeout=idle_timeout)
+        origins = [self._origin(each) for each in self._all]
+        return DataMoveResult(certificate=certificate, address=address, port=port, origins=origins)
+
+    def vacated(self) -> DataMoveResult:
+        self._session.require_open()
+        self._require_data()
+        self._await_containers()
+        with uninterrupted():
+            for departure in self._outer.values():
+                departure.vacate()
+        self._await_containers()  # one that started just before the rename still has the directory
+        self._offer(is_final=True)
+        return DataMoveResult(set_aside=self._set_aside())
+
+    def reinstated(self) -> DataMoveResult:
+        self._session.close()
+        self._require_same_disks()
+        if any(each.progress == "moving" for each in self._outer.values()):
+            self._await_containers()
+        with uninterrupted():
+            kept = [departure.reinstate() for departure in self._outer.values()]
+        trees.flush(self._volumes.root)
+        return DataMoveResult(set_aside=list(filter(None, kept)))
+
+    def cleaned(self) -> DataMoveResult:
+        self._session.close()
+        set_aside = self._set_aside()
+        if set_aside and not self._move.returns:
+            for departure in self._all:
+                record = lineage_file(self._volumes, departure.location)
+                if record.exists():
+                    replace_record(record, None)
+                departure.remove_if_empty()
+        for departure in self._outer.values():
+            departure.discard()
+        return DataMoveResult(set_aside=set_aside)
+
+    def _require_same_disks(self) -> None:
+        """After a restart, an empty mount point must not pass for the data."""
+        for number, departure in self._outer.items():
+            expected = self._move.data[number].mount
+            if trees.mount_point_of(departure.location.path) != expected:
+                cause = f"it is no longer on the file system at {expected}"
+                raise Refused(f"move {departure.location}", cause, "Mount that disk as before, and run again")
+
+    def _require_data(self) -> None:
+        self._require_same_disks()
+        for departure in self._outer.values():
+            require_plain(departure)
+            departure.require_data()
+
+    def _offer(self, *, is_final: bool) -> None:
+        paths = {offer_name(number, is_final=is_final): each.current for number, each in self._outer.items()}
+        server.offer(self._session, paths)
+
+    def _origin(self, departure: Departure) -> Origin:
+        path, lineage = departure.current, read_lineage(self._volumes, departure.location)
+        return Origin(path.is_dir(), selinux.labels_files(path), dict(departure.location.labels), lineage)
+
+    def _set_aside(self) -> list[str]:
+        return [each.set_aside for each in self._outer.values() if each.progress == "moving"]
+
+    def _await_containers(self) -> None:
+        require_unused(self._volumes, self._all, replaces=True, timeout=self._host.params["wait_timeout"], verb="move")

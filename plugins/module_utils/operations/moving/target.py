@@ -1,0 +1,150 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The steps of a move on the node that gets the data."""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+from pathlib import Path
+
+from ...address import LOOPBACK
+from ...data import selinux, trees
+from ...data.docker_command import DockerCommand
+from ...data.lineage import write_lineage
+from ...data.move_staging import Arrival
+from ...errors import CopyFailed, Refused
+from ...host.critical import uninterrupted
+from ...host.disk import replace_file
+from ...module import Host
+from ...results.data_move import DataMoveResult, Origin
+from ...transfer.rsync import Mirror, Route
+from ...transfer.session import Session
+from ...workloads.move_record import Move, Phase
+from ..data.restore_checks import require_unused, volumes_here
+from . import passes
+from .inspection import require_plain
+from .source import offer_name
+
+
+class Target:
+    """Each method is a state of swarm_data_move."""
+
+    def __init__(self, host: Host, move: Move) -> None:
+        self._params, self._move, self._volumes, self._session = host.params, move, volumes_here(host), Session()
+        self._route = Route(self._session, host.params["address"], host.params["port"])
+        locations = (self._volumes.locate({**vars(each), "source": each.target}) for each in move.data)
+        self._all = [Arrival(self._volumes, location, move.id) for location in locations]
+        #: The data that is copied, by its position in the move.
+        self._outer = {number: each for number, each in enumerate(self._all) if not move.data[number].is_inner}
+
+    def prepared(self) -> DataMoveResult:
+        self._require_vacant()
+        certificate, docker = self._session.open(), DockerCommand(self._params)
+        for image in self._params["images"]:
+            if not docker.image_id(image):
+                docker.pull(image)
+        for arrival in self._outer.values():
+            arrival.prepare()
+        return DataMoveResult(certificate=certificate)
+
+    def connected(self) -> DataMoveResult:
+        self._session.require_open()
+        self._session.trust(self._params["peer"])
+        replace_file(self._origins_file, json.dumps(self._params["origins"]).encode())
+        if self._route.address == LOOPBACK:
+            return DataMoveResult(route_problem="the source does not have its advertised address")
+        return DataMoveResult(route_problem=self._route.problem())
+
+    def copied(self) -> DataMoveResult:
+        if self._move.phase is not Phase.COPYING:
+            return DataMoveResult(changed=False)
+        return self._copy(is_final=False)
+
+    def verified(self) -> DataMoveResult:
+        result = self._copy(is_final=True)
+        if result.done:
+            for arrival in self._outer.values():
+                arrival.mark_ready()
+        return result
+
+    def placed(self) -> DataMoveResult:
+        for arrival in self._outer.values():
+            arrival.require_ready()
+        self._require_vacant()
+        self._session.open()  # its absence later shows that a restart of this host has ended the tasks
+        origins = self._origins()
+        for arrival, origin in zip(self._all, origins):
+            arrival.location = dataclasses.replace(arrival.location, labels=origin.labels)
+        with uninterrupted():
+            for arrival in self._outer.values():
+                arrival.put_in_place()
+            for location, origin in zip((each.location for each in self._all), origins):
+                if location.data.kind == "volume" and not self._volumes.exists(location.data.source):
+                    self._volumes.create(location.data.source, labels=location.labels, options=location.options)
+                if origin.lineage:
+                    write_lineage(self._volumes, location, origin.lineage, is_restore=True, is_chosen=True)
+            trees.flush(self._volumes.root / "volumes")  # the engine does not sync the options of a volume
+        return DataMoveResult(set_aside=self._set_aside())
+
+    def withdrawn(self) -> DataMoveResult:
+        self._session.close()
+        placed = [each for each in self._outer.values() if each.progress in ("moving", "moved")]
+        require_unused(self._volumes, placed, replaces=True, timeout=self._params["wait_timeout"], verb="move")
+        with uninterrupted():
+            kept = [arrival.withdraw() for arrival in self._outer.values()]
+        return DataMoveResult(set_aside=list(filter(None, kept)))
+
+    def cleaned(self) -> DataMoveResult:
+        self._session.close()
+        set_aside = self._set_aside()
+        for arrival in self._outer.values():
+            arrival.discard()
+        return DataMoveResult(set_aside=set_aside)
+
+    def _require_vacant(self) -> None:
+        """The plan has checked this, but a copy takes time."""
+        pending = [each for each in self._outer.values() if not each.is_in_place]
+        require_unused(self._volumes, pending, replaces=True, timeout=self._params["wait_timeout"], verb="move")
+        for arrival in pending:
+            require_plain(arrival)
+            if arrival.progress != "moving" and arrival.has_content and self._params["existing"] != "set_aside":
+                remedy = "To set that content aside, add -e move_data_existing=set_aside"
+                raise Refused(f"move {arrival.location}", "it already has content on the target", remedy)
+
+    def _copy(self, *, is_final: bool) -> DataMoveResult:
+        self._session.require_open()
+        if not self._params["follow"]:
+            if problem := self._route.problem():
+                remedy = "Open a move_data_port between the two nodes, or set AllowTcpForwarding yes for both"
+                raise CopyFailed("reach the source", problem, remedy)
+            work = passes.Passes(self._session, self._mirrors(is_final=is_final))
+            passes.start(self._session, work.final if is_final else work.live)
+        progress = passes.follow(self._route)
+        return DataMoveResult(done=progress is None, progress=progress)
+
+    def _mirrors(self, *, is_final: bool) -> list[Mirror]:
+        origins, remote_shell = self._origins(), self._route.remote_shell()
+        return [
+            Mirror(
+                title=str(self._move.data[number]),
+                remote_shell=remote_shell,
+                offer=offer_name(number, is_final=is_final),
+                path=arrival.content,
+                is_directory=origins[number].is_directory,
+                skips_labels=origins[number].has_selinux_labels != selinux.labels_files(arrival.workspace.path),
+            )
+            for number, arrival in self._outer.items()
+        ]
+
+    @property
+    def _origins_file(self) -> Path:
+        """It is on disk, so that a verified copy can be put in place without the source."""
+        return self._outer[min(self._outer)].workspace.path / "origins"
+
+    def _origins(self) -> list[Origin]:
+        return [Origin(**each) for each in json.loads(self._origins_file.read_bytes())]
+
+    def _set_aside(self) -> list[str]:
+        return [each.set_aside for each in self._outer.values() if each.was_moved and each.set_aside]

@@ -1,0 +1,146 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The record of a move of data in the labels of the swarm. Pure; docs/label_formats.md has the format.
+
+A deployment replaces the labels of a service, and a node may be removed. The swarm's own labels survive both.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import enum
+import hashlib
+import json
+import typing as t
+
+from ..encoding import Json, encode
+from ..engine.storage import LocalData, mounts_of
+from ..errors import Refused
+from .overrides.record_label import PARSE_ERRORS, UNREADABLE, json_record
+from .overrides.registry import unreadable_labels
+from .overrides.restoring_label import RESTORING, restored_point
+
+MOVE = "quorate.swarm.move"
+#: Begins the label, followed by a service name, of each node on which a move has left data of that service.
+HOME = "quorate.swarm.home."
+#: Begins the ID of a move, which stands for the recovery point in the label of a stopped service.
+MOVE_ID = "move-"
+FINISH_MOVE = "Run quorate.swarm.move_data to finish that move, or with move_data_cancel=true"
+_VERSION = 1
+_T = t.TypeVar("_T")
+
+
+class Phase(enum.Enum):
+    """Each phase is recorded before its first change."""
+
+    COPYING = "copying"  #: the services run on the source
+    STOPPED = "stopped"  #: they stop, and the source is set aside
+    VERIFIED = "verified"  #: the target has a complete copy, which is put in place
+    STARTED = "started"  #: the services may have written to that copy
+    DONE = "done"  #: only temporary files are left
+
+
+@dataclasses.dataclass(frozen=True)
+class MovedData:
+    """A volume or a bind mount. Its name on the target differs if it contains that of its node."""
+
+    kind: str
+    source: str
+    target: str
+    options: dict[str, str]  #: of a volume
+    mount: str  #: the mount point at or above it on the source
+    is_inner: bool  #: whether other data of the move contains it
+
+    def __str__(self) -> str:
+        return str(LocalData(self.kind, self.source))
+
+
+@dataclasses.dataclass(frozen=True)
+class MovedService:
+    """A service before and after the move. `nodes` has a node ID for each slot, and `homes` those with the label HOME."""
+
+    id: str
+    name: str
+    mounts: str  #: see mounts_digest()
+    former_nodes: list[str]
+    nodes: list[str]
+    former_constraints: list[str]
+    constraints: list[str]
+    former_homes: list[str]
+    homes: list[str]
+
+
+@dataclasses.dataclass(frozen=True)
+class Move:
+    """Data that goes from one node to another, with all services that use it."""
+
+    id: str
+    source: str  #: node ID
+    target: str
+    data: list[MovedData]
+    services: list[MovedService]
+    sources: list[str]  #: of all moves of its run, so that a later run does not move anything twice
+    phase: Phase = Phase.COPYING
+    returns: bool = False  #: whether it is being taken back
+
+    @property
+    def names(self) -> str:
+        return ", ".join(service.name for service in self.services)
+
+    @property
+    def has_stopped(self) -> bool:
+        """Whether its services are in its hands."""
+        return self.phase not in (Phase.COPYING, Phase.DONE)
+
+    @property
+    def may_be_in_place(self) -> bool:
+        """Whether a task could use the target's copy."""
+        return self.phase in (Phase.VERIFIED, Phase.STARTED)
+
+    def label(self) -> str:
+        return json.dumps({"version": _VERSION, **encode(self)}, separators=(",", ":"))
+
+    @classmethod
+    def parse(cls, given: Json | None) -> Move:
+        """Read the option of a module. Raises Refused."""
+        try:
+            return _move_of(given or {})
+        except PARSE_ERRORS as error:
+            raise Refused("read the option move", "it is malformed", "Use the role quorate.swarm.move_data") from error
+
+    @classmethod
+    def of(cls, labels: t.Mapping[str, str] | None) -> Move | None:
+        """The unfinished move of a swarm with these labels. Raises Refused."""
+        if not labels or MOVE not in labels:
+            return None
+        try:
+            return _move_of(json_record(labels[MOVE], _VERSION))
+        except PARSE_ERRORS as error:
+            raise Refused(f"read the label {MOVE} of the swarm", UNREADABLE, "Use the release that wrote it") from error
+
+
+def _move_of(record: Json) -> Move:
+    data = [_instance(MovedData, each) for each in record["data"]]
+    services = [_instance(MovedService, each) for each in record["services"]]
+    return _instance(Move, {**record, "data": data, "services": services, "phase": Phase(record["phase"])})
+
+
+def _instance(kind: t.Callable[..., _T], record: Json) -> _T:
+    return kind(**{field.name: record[field.name] for field in dataclasses.fields(t.cast(t.Any, kind))})
+
+
+def mounts_digest(spec: Json) -> str:
+    """Identifies the volumes and paths of a service. Their names may have templates, which must not reach Ansible's."""
+    sources = sorted(mount["Source"] for mount in mounts_of(spec) if mount.get("Source"))
+    return hashlib.sha256(json.dumps(sources).encode()).hexdigest()[:16]
+
+
+def home_constraint(service: str) -> str:
+    """Confines a service to several nodes. Constraints have no "or"."""
+    return f"node.labels.{HOME}{service}==true"
+
+
+def is_being_moved(spec: Json) -> bool:
+    """Whether a move has stopped a service, and not a restore."""
+    return RESTORING not in unreadable_labels(spec) and restored_point(spec).startswith(MOVE_ID)

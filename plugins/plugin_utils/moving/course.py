@@ -1,0 +1,201 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read from the results of its steps how far one move has come, and decide how it ends. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.results.data_move import DataMoveResult, HandoverResult
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import Phase
+from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.steps import MoveStep, constraint_change
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
+
+#: The registered steps in their order, each with the host on which it runs.
+FORWARD = {
+    "recorded": "manager",
+    "prepared": "target",
+    "offered": "source",
+    "connected": "target",
+    "relayed": "source",
+    "copied": "target",
+    "reserved": "source",
+    "stopped": "manager",
+    "vacated": "source",
+    "verified": "target",
+    "committed": "manager",
+    "placed": "target",
+    "started": "manager",
+}
+BACK = {
+    "source_answers": "source",
+    "target_answers": "target",
+    "returning": "manager",
+    "withdrawn": "target",
+    "reinstated": "source",
+    "returned": "manager",
+}
+ENDING = {"source_ended": "source", "target_ended": "target", "forgotten": "manager"}
+_AGAIN = "Run the same command again to continue, or run quorate.swarm.move_data with move_data_cancel=true."
+
+
+@dataclasses.dataclass(frozen=True)
+class MoveReport:
+    """One move in the statistics."""
+
+    services: list[str]
+    source: str
+    target: str
+    outcome: t.Literal["moved", "returned", "unfinished", "abandoned"]
+    constraints: dict[str, list[str]]  #: of each service that has moved
+    set_aside: dict[str, list[str]]  #: volumes and paths, by node
+
+
+class Course:
+    """The registered results of one move."""
+
+    def __init__(self, play: Play, step: MoveStep) -> None:
+        self._play, self.step, self._move = play, step, step.move
+
+    def succeeded(self, name: str) -> bool:
+        return self._play.outcome(name, object).succeeded
+
+    def _was_tried(self, name: str) -> bool:
+        return not self._play.outcome(name, object).skipped
+
+    def _error(self, name: str) -> str:
+        return self._play.outcome(name, object).error
+
+    @property
+    def may_have_stopped(self) -> bool:
+        return self._move.has_stopped or (self._was_tried("stopped") and self._error("stopped") != "refused")
+
+    @property
+    def returns(self) -> bool:
+        """Whether the services go back to the source.
+
+        Once they were started on the target, only their own failure in the same run decides that. After any other fault,
+        or a later one, the target may have acknowledged writes that must stay current.
+        """
+        if not self.succeeded("recorded") or self.step.begins_with in ("clean", "abandon"):
+            return False
+        if self.step.begins_with == "return":
+            return True
+        if self._move.phase is Phase.STARTED or not self.step.source.answers:
+            return False
+        return self._error("started") == "update_failed" if self._was_tried("started") else self.may_have_stopped
+
+    @property
+    def withdraws(self) -> bool:
+        """Whether the target must give its copy up before the source gets its data back."""
+        return (self._move.may_be_in_place or self._was_tried("committed")) and not self.step.target.is_removed
+
+    @property
+    def keeps_copy(self) -> bool:
+        """Whether the next run can continue the copy after the return."""
+        return self.step.begins_with == "copy" and not self.withdraws
+
+    @property
+    def has_moved(self) -> bool:
+        return self.succeeded("started") or (self.step.begins_with == "clean" and not self._move.returns)
+
+    @property
+    def is_settled(self) -> bool:
+        """Whether only temporary files are left."""
+        has_returned = self.succeeded("returned") and not self.keeps_copy
+        return self.succeeded("started") or has_returned or self.step.begins_with == "clean"
+
+    def summary(self) -> MoveReport:
+        step, names = self.step, [each.name for each in self._move.services]
+        set_aside = {
+            step.source.name: self._set_aside("vacated", "source_ended")
+            if self.has_moved
+            else self._set_aside("reinstated"),
+            step.target.name: self._set_aside("placed", "target_ended")
+            if self.has_moved
+            else self._set_aside("withdrawn"),
+        }
+        report = MoveReport(names, step.source.name, step.target.name, "unfinished", {}, set_aside)
+        if self.has_moved:
+            constraints = {each.name: each.constraints for each in self._move.services}
+            return dataclasses.replace(report, outcome="moved", constraints=constraints)
+        if step.begins_with == "abandon":
+            return dataclasses.replace(report, outcome="abandoned")
+        return dataclasses.replace(report, outcome="returned") if self.is_settled else report
+
+    def lines(self) -> t.Iterator[str]:
+        step = self.step
+        if self.has_moved:
+            yield f"Moved {step.title}"
+            for name, places in self.summary().set_aside.items():
+                if places:
+                    yield f"  {name}: the former data is in {', '.join(places)}. Remove it when you no longer need it"
+            changes = ((each.name, constraint_change(each)) for each in self._move.services)
+            yield from (f"  service {name} has {change}" for name, change in changes if change)
+            yield from (f"  {line}" for line in step.stack_lines)
+        elif self.is_settled:
+            yield f"The move of {step.title} was taken back. The current data is on {step.source.name}"
+        yield from (f"WARNING: {warning}" for warning in self._warnings())
+
+    def _warnings(self) -> t.Iterator[str]:
+        yield from self._kept_copies()
+        if self.step.begins_with == "clean" and self._move.returns:
+            yield f"any writes that {self.step.target.name} accepted are kept there, under a name with .failed-move"
+        for name in ("stopped", "committed", "started", "returning", "returned"):
+            result = self._play.outcome(name, HandoverResult).value
+            yield from result.notes if result else ()
+        if self.step.cancels:
+            yield from self._uncleaned()
+
+    def _kept_copies(self) -> t.Iterator[str]:
+        for name, places in () if self.has_moved else self.summary().set_aside.items():
+            if places:
+                yield (
+                    f"{self._move.names} may have accepted writes on {name} that the current data lacks. "
+                    f"Both copies are kept; that one is in {', '.join(places)}"
+                )
+
+    def _uncleaned(self) -> list[str]:
+        ends = {"source_ended": self.step.source, "target_ended": self.step.target}
+        names = [end.name for name, end in ends.items() if not end.is_removed and not self.succeeded(name)]
+        return [
+            f"{name} keeps the temporary files of the move (docs/moving_data.md)" for name in names if self.is_settled
+        ]
+
+    def failures(self) -> list[str]:
+        hosts = {"manager": self.step.manager, "source": self.step.source.name, "target": self.step.target.name}
+        steps = {**FORWARD, **BACK, **(ENDING if self.is_settled else {})}
+        causes = ((hosts[side], self._play.outcome(name, object).cause) for name, side in steps.items())
+        failures = list(dict.fromkeys(f"{host}: {cause}." for host, cause in causes if cause))
+        is_wanted = self.step.cancels or self.has_moved
+        if self.is_settled and is_wanted and self.succeeded("forgotten"):
+            return failures
+        return [*failures, *(f"{each}." for each in self._kept_copies()), self._state()]
+
+    def _state(self) -> str:
+        """Where the services are after a failure, and what to do."""
+        names, source, target = self._move.names, self.step.source.name, self.step.target.name
+        if not self.succeeded("recorded"):
+            return f"This run has not changed {names}."
+        if self.step.begins_with == "abandon":
+            return (
+                f"{names} stays stopped. Its data is on the former node {source}, possibly under a name with .before-move. "
+                "If that is lost, run quorate.swarm.restore_data."
+            )
+        if self.is_settled and not self.succeeded("forgotten"):
+            return " ".join([*(f"{each}." for each in self._uncleaned()), f"Only the cleanup is unfinished. {_AGAIN}"])
+        if self.is_settled:
+            return f"{names} has returned to {source}. Remove the cause, and run the move again."
+        if self.succeeded("returned") or not self.may_have_stopped:
+            return f"{names} is on {source} with its data. {_AGAIN}"
+        if self._move.returns or self.succeeded("returning"):
+            return f"{names} has not yet returned to {source}. Remove the cause, and run the same command again."
+        if self._move.phase is Phase.STARTED or self._was_tried("started"):
+            return f"The current data of {names} is on {target}, where it may have accepted writes. {_AGAIN}"
+        return f"{names} may be STOPPED; no data is lost. {_AGAIN}"
+
+    def _set_aside(self, *names: str) -> list[str]:
+        results = (self._play.outcome(name, DataMoveResult).value for name in names)
+        return sorted({place for result in results if result for place in result.set_aside})

@@ -1,0 +1,181 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Find the tasks that must move together because they share data, and refuse those that cannot move. Pure."""
+
+from __future__ import annotations
+
+import collections
+import copy
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import is_job, replicas_of
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import constraints_of, may_run, qualifies
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.running_tasks import update_state
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData, is_named
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import Status, TaskData
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import home_constraint
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.registry import overrides_of
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.spec_edits import with_constraints
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.spread import judge
+from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.layout import Layout, Slot
+
+SEE_HEALTH = "Run quorate.swarm.health, and follow its advice"
+
+
+@dataclasses.dataclass(frozen=True)
+class Group:
+    """Tasks of one node with their local data."""
+
+    source: str
+    slots: list[Slot]
+    data: list[LocalData]
+    target: str = ""  #: if an even spread decides it
+
+    @property
+    def services(self) -> list[str]:
+        return sorted({slot.service for slot in self.slots})
+
+    @property
+    def attempted(self) -> str:
+        return f"move {', '.join(self.services)}"
+
+
+def require_seen(layout: Layout, node_id: str, attempted: str) -> None:
+    swarm = layout.swarm
+    if node_id not in swarm.facts:
+        cause = f"the data on {layout.name(node_id)} cannot be read: {swarm.why_unseen(node_id)}"
+        remedy = "Run it on all managers and workers. If that node is lost, use quorate.swarm.restore_data"
+        raise Refused(attempted, cause, remedy)
+
+
+def groups_on(layout: Layout, source: str, services: t.Container[str]) -> list[Group]:
+    """The groups that take all tasks with data of these services off a node. The tasks of one service stay together."""
+    groups: list[Group] = []
+    for slot in layout.slots_on(source):
+        is_grouped = any(slot in group.slots for group in groups)
+        if slot.service in services and not is_grouped and layout.data_of(slot, source):
+            groups.append(_group_of(layout, source, slot, keeps_services=True))
+    return groups
+
+
+def spreading_groups(present: Layout, services: t.Iterable[str], minimum_moves: int) -> list[Group]:
+    """The groups that spread these services evenly. Tasks of one service that share a volume cannot be separated."""
+    layout = copy.copy(present)
+    layout.nodes, layout.moved = copy.deepcopy(present.nodes), set(present.moved)
+    groups: list[Group] = []
+    for name in (each for each in services if each in layout.specs):
+        surplus, targets = _imbalance(layout, name, minimum_moves)
+        for number, source in sorted(layout.nodes[name].items(), reverse=True):
+            slot = Slot(name, number)
+            if not surplus[source] or not layout.data_of(slot, source):
+                continue
+            group = _group_of(layout, source, slot, keeps_services=False)
+            has_moved = any(each in earlier.slots for earlier in groups for each in group.slots)
+            if not has_moved and sum(each.service == name for each in group.slots) == 1:
+                groups.append(dataclasses.replace(group, target=targets.pop()))
+                layout.place(group.slots, groups[-1].target)
+                surplus[source] -= 1
+    return groups
+
+
+def _imbalance(layout: Layout, name: str, minimum_moves: int) -> tuple[t.Counter[str], list[str]]:
+    """How many tasks each node has too many, and a node for each of them. An earlier move does not confine the service."""
+    workloads, spec = layout.workloads(), layout.specs[name]
+    service = next(each for each in workloads.services if each["Spec"]["Name"] == name)
+    free = with_constraints(spec, [each for each in constraints_of(spec) if each != home_constraint(name)])
+    spread = judge({**service, "Spec": free}, workloads.places, workloads.tasks)
+    current = collections.Counter(spread.current)
+    wanted = collections.Counter(spread.wanted) if spread.moves >= minimum_moves else current
+    return current - wanted, sorted((wanted - current).elements(), key=layout.name)
+
+
+def _group_of(layout: Layout, source: str, first: Slot, *, keeps_services: bool) -> Group:
+    require_seen(layout, source, f"move {first.service}")
+    place = next(each for each in layout.swarm.workloads.places if each.node.id == source)
+    idle = [
+        slot
+        for slot in layout.slots_on("")
+        if layout.is_idle(slot.service) and qualifies(place, layout.specs[slot.service]["TaskTemplate"])
+    ]
+    others, slots, pending = {*layout.slots_on(source), *idle} - {first}, [first], [first]
+    while pending:
+        slot = pending.pop()
+        joining = {
+            other
+            for other in others
+            if (keeps_services and other.service == slot.service)
+            or layout.uses(other, source, _ties(layout, slot, source))
+            or layout.uses(slot, source, _ties(layout, other, source))
+        }
+        others -= joining
+        slots += joining
+        pending += joining
+    return Group(source, sorted(slots), sorted({data for slot in slots for data in layout.data_of(slot, source)}))
+
+
+def _ties(layout: Layout, slot: Slot, node_id: str) -> set[LocalData]:
+    """The data of a slot, and its disposable volumes: they may have the socket by which another task reaches it."""
+    volumes = (each for each in layout.mounts_of(slot, node_id) if each.kind == "volume")
+    shared = layout.swarm.workloads.policy.shared
+    local = (each for each in volumes if layout.path_of(each, node_id) and not is_named(each.source, shared))
+    return {*layout.data_of(slot, node_id), *local}
+
+
+def require_movable(layout: Layout, group: Group, *, bind_mounts: bool) -> None:
+    """Refuse a group that no target could take."""
+    for data in group.data:
+        if "{{" in data.source:
+            raise Refused(group.attempted, f"the template in {data} is not supported", "Use a fixed or a per-slot name")
+        if data.kind != "volume" and not bind_mounts:
+            remedy = "To move that path of the host too, add -e move_data_bind_mounts=true. Or list it in swarm_disposable_volumes"
+            raise Refused(group.attempted, f"it has the {data} on {layout.name(group.source)}", remedy)
+    for name in group.services:
+        _require_settled(layout, name, group.attempted)
+        _require_restartable(layout, name, group)
+    for service in layout.swarm.services.values():
+        is_here = service.is_global and not is_job(service.spec) and service.slots_on(group.source)
+        if is_here and layout.uses(Slot(service.name, 0), group.source, group.data):
+            cause = f"the global service {service.name} uses its data too, and that task cannot move"
+            raise Refused(
+                group.attempted, cause, "Remove that mount, or keep that service off this node by a constraint"
+            )
+
+
+def require_with_data(layout: Layout, task: TaskData) -> None:
+    if task.status is Status.LEFT and task.is_certain:
+        cause = f"task {task.name} runs on {layout.name(task.node)}, but its data is on {layout.name(task.home)}"
+        raise Refused(f"move {task.service}", cause, SEE_HEALTH)
+
+
+def _require_settled(layout: Layout, name: str, attempted: str) -> None:
+    if name in layout.moved:  # by the unfinished move, whose plan has checked it
+        return
+    service = next(each for each in layout.swarm.workloads.services if each["Spec"]["Name"] == name)
+    if labels := overrides_of(service["Spec"]):
+        raise Refused(attempted, f"another operation has changed service {name} ({labels[0]})", SEE_HEALTH)
+    if update_state(service) not in ("", "completed", "rollback_completed"):
+        cause = f"the update of service {name} is not finished ({update_state(service)})"
+        raise Refused(attempted, cause, "Wait for it, or run docker service rollback")
+    for task in (each for slot, each in layout.located.items() if slot.service == name):
+        require_with_data(layout, task)
+        if task.status is Status.NO_TASK and not task.is_certain:
+            raise Refused(attempted, f"it is uncertain which copy of the data of {task.name} is current", SEE_HEALTH)
+
+
+def _require_restartable(layout: Layout, name: str, group: Group) -> None:
+    """All tasks of a service stop, and start again as the slots 1, 2 and so on."""
+    nodes, spec = layout.nodes[name], layout.specs[name]
+    is_per_slot = any("Task.Slot" in mount["Source"] for mount in layout.swarm.services[name].mounts)
+    if is_per_slot and sorted(nodes) != list(range(1, replicas_of(spec) + 1)):
+        cause = f"service {name} has volumes per slot, and lacks tasks in the slots 1 to {max(nodes)}"
+        raise Refused(group.attempted, cause, f"Fill the gaps first: docker service scale {name}={max(nodes)}")
+    if len(nodes) != max(replicas_of(spec), 1):
+        raise Refused(group.attempted, f"service {name} is being scaled", "Run again when all its tasks exist")
+    usable = {place.node.id for place in layout.swarm.workloads.places if may_run(place, {})}
+    for number, node_id in nodes.items():
+        if Slot(name, number) not in group.slots and node_id not in usable:
+            cause = f"task {name}.{number} would restart too, but has no ready and active node"
+            raise Refused(group.attempted, cause, SEE_HEALTH)

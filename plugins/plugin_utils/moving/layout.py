@@ -1,0 +1,134 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which node has each task of a swarm and its data, now and after some moves. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import posixpath
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task, replicas_of, reservations_of
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import (
+    LocalData,
+    is_system_path,
+    local_data,
+    paths_overlap,
+)
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import HOME, Move
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.registry import without_readable
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.spec_edits import with_constraints
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.services import Service
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import SwarmData
+
+ATTEMPTED = "move data"
+
+
+class Slot(t.NamedTuple):
+    service: str
+    number: int
+
+    def __str__(self) -> str:
+        return f"{self.service}.{self.number}"
+
+
+class Layout:
+    """The replicated services of a swarm, by name.
+
+    Attributes:
+        specs: As the user wrote them.
+        nodes: The node ID of each slot; empty if that is unknown. A service with 0 replicas has slot 1, where its data is.
+        homes: The IDs of the nodes that have the label HOME of a service.
+        located: What is known of the data of each slot, before any move.
+        moved: The services that a move has changed.
+    """
+
+    def __init__(self, swarm: SwarmData) -> None:
+        self.swarm = swarm
+        services = [each for each in swarm.services.values() if "Replicated" in each.spec["Mode"]]
+        self.specs = {each.name: without_readable(each.spec) for each in services}
+        self.located = {Slot(each.service, each.slot or 1): each for each in swarm.locate()}
+        self.nodes = {each.name: self._nodes_of(each) for each in services}
+        self.homes = {
+            name: sorted(key for key, node in swarm.nodes.items() if HOME + name in node.labels) for name in self.specs
+        }
+        self.moved: set[str] = set()
+        self._volumes = {key: {each.name: each.path for each in facts.volumes} for key, facts in swarm.facts.items()}
+
+    def _nodes_of(self, service: Service) -> dict[int, str]:
+        replicas = replicas_of(self.specs[service.name])
+        active = {task.slot: task.node_id for task in self.swarm.workloads.active_tasks[service.facts.id]}
+        last = {each.slot: each.node_id for each in service.facts.replicas}
+        found = {}
+        for number in sorted(active if len(active) == replicas else last) or [1]:
+            located = self.located.get(Slot(service.name, number))
+            found[number] = active.get(number) or (located.home if located else last.get(number, ""))
+        return found
+
+    def is_idle(self, name: str) -> bool:
+        return not replicas_of(self.specs[name])
+
+    def slots_on(self, node_id: str) -> list[Slot]:
+        return [Slot(name, number) for name, own in self.nodes.items() for number, key in own.items() if key == node_id]
+
+    def data_of(self, slot: Slot, node_id: str) -> list[LocalData]:
+        """What a slot would lack on another node."""
+        workloads, node = self.swarm.workloads, self.swarm.nodes[node_id]
+        values = self.swarm.services[slot.service].values(node, slot.number)
+        found = local_data(
+            self.specs[slot.service], workloads.policy, values=values, shared=workloads.shared.get(node_id, ())
+        )
+        return [LocalData(each.kind, posixpath.normpath(each.source)) for each in found]
+
+    def mounts_of(self, slot: Slot, node_id: str) -> list[LocalData]:
+        """What each mount of a slot names on a node."""
+        service = self.swarm.services[slot.service]
+        return [service.data_of(mount, self.swarm.nodes[node_id], slot.number) for mount in service.mounts]
+
+    def path_of(self, data: LocalData, node_id: str) -> str:
+        """The real path of local data on a node that has answered; empty for anything else."""
+        if data.kind == "volume":
+            return self._volumes[node_id].get(data.source, "")
+        return "" if is_system_path(data.source) else self.swarm.facts[node_id].links.get(data.source, data.source)
+
+    def uses(self, slot: Slot, node_id: str, data: t.Collection[LocalData]) -> bool:
+        """Whether a slot on a node has access to any of this data, also by a path above or below it."""
+        return any(
+            own == each or paths_overlap(self.path_of(own, node_id), self.path_of(each, node_id))
+            for own in self.mounts_of(slot, node_id)
+            for each in data
+        )
+
+    def place(self, slots: t.Iterable[Slot], node_id: str) -> None:
+        for slot in slots:
+            self.nodes[slot.service][slot.number] = node_id
+            self.moved.add(slot.service)
+
+    def apply(self, move: Move) -> None:
+        """Continue as if a move had succeeded. The slots keep their present numbers."""
+        for service in (each for each in move.services if each.name in self.specs):
+            nodes, numbers = service.nodes or [move.target], sorted(self.nodes[service.name])
+            self.nodes[service.name] = dict(zip(numbers, nodes) if len(numbers) == len(nodes) else enumerate(nodes, 1))
+            self.specs[service.name] = with_constraints(self.specs[service.name], service.constraints)
+            self.homes[service.name] = service.homes
+            self.moved.add(service.name)
+
+    def workloads(self) -> Workloads:
+        """The swarm with the specs and the tasks of the moved services as they will be."""
+        now, names = self.swarm.workloads, {self.swarm.services[name].facts.id: name for name in sorted(self.moved)}
+        services: list[Json] = [
+            {**each, "Spec": self.specs[names[each["ID"]]]} if each["ID"] in names else each for each in now.services
+        ]
+        tasks = [task for task in now.tasks if task.service_id not in names]
+        for key, name in names.items():
+            cpus, memory = reservations_of(self.specs[name]["TaskTemplate"])
+            for number, node_id in () if self.is_idle(name) else self.nodes[name].items():
+                tasks.append(Task("", key, node_id, number, "running", "running", "", "", 0, cpus, memory))
+        return dataclasses.replace(now, services=services, tasks=tasks)
+
+    def name(self, node_id: str) -> str:
+        """A node for messages."""
+        return self.swarm.hosts.get(node_id) or self.swarm.workloads.hostname(node_id)

@@ -1,0 +1,25 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The plan of move_data, as the operations that include it read it."""
+
+from __future__ import annotations
+
+import dataclasses
+
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.runs import Run
+from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.steps import MoveStep
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan
+
+
+@dataclasses.dataclass(kw_only=True)
+class MovePlan(Plan):
+    cluster_id: str
+    run: Run
+    moves: list[MoveStep] = dataclasses.field(default_factory=list)
+
+    def without_moved(self, workloads: Workloads) -> Workloads:
+        """The workloads that a drain will find on the nodes that these moves empty."""
+        moved = {service.id for step in self.moves for service in step.move.services}
+        return dataclasses.replace(workloads, services=[each for each in workloads.services if each["ID"] not in moved])

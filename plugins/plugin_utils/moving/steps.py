@@ -1,0 +1,153 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the role does for one move, whether it is new, continued or cancelled, and how the plan says so. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import Move, MovedService, Phase
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import size_text
+from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.layout import Layout
+from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.targets import Choice
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import api_host
+
+
+@dataclasses.dataclass(frozen=True)
+class End:
+    """The source or the target of a move."""
+
+    name: str
+    host: str  #: for delegate_to, which Ansible resolves even in a skipped task; a manager if the node does not answer
+    answers: bool
+    is_removed: bool
+
+
+@dataclasses.dataclass(frozen=True)
+class MoveStep:
+    move: Move
+    manager: str
+    source: End
+    target: End
+    images: list[str]
+    cancels: bool
+    #: Where the role enters the move. `abandon` only removes the record, because the source has left the swarm.
+    begins_with: t.Literal["copy", "place", "return", "clean", "abandon"]
+    stack_lines: list[str]
+
+    @property
+    def title(self) -> str:
+        return f"{self.move.names} from {self.source.name} to {self.target.name}"
+
+
+def step_of(layout: Layout, move: Move, *, cancels: bool = False) -> MoveStep:
+    """Raises Refused if a node that is needed does not answer, or a cancellation would drop the current data."""
+    swarm = layout.swarm
+    others = {host: info for host, info in swarm.swarm.infos.items() if info.node_id not in (move.source, move.target)}
+    manager = api_host(others, swarm.swarm.cluster_id) or str(swarm.swarm.host)
+    source, target = (
+        End(
+            layout.name(key),
+            swarm.hosts[key] if key in swarm.facts else manager,
+            key in swarm.facts,
+            key not in swarm.nodes,
+        )
+        for key in (move.source, move.target)
+    )
+    services = [each for each in move.services if each.name in swarm.services]
+    images = sorted({swarm.services[each.name].facts.image for each in services if each.nodes})
+    lines = [_stack_line(each, swarm.services[each.name].facts.stack) for each in services if constraint_change(each)]
+    step = MoveStep(move, manager, source, target, images, cancels, "clean", lines)
+    if move.phase is Phase.DONE:
+        return step
+    if cancels or move.returns:
+        return _way_back(layout, step)
+    _require_answers(step, [target] if move.may_be_in_place else [source, target])
+    return dataclasses.replace(step, begins_with="place" if move.may_be_in_place else "copy")
+
+
+def _way_back(layout: Layout, step: MoveStep) -> MoveStep:
+    move, attempted = step.move, f"cancel the move of {step.title}"
+    has_copy = move.may_be_in_place and not step.target.is_removed
+    if has_copy and not move.returns and (step.source.is_removed or _runs_on_target(layout, move)):
+        remedy = "Run again without move_data_cancel. You can move the data to another node afterwards"
+        raise Refused(attempted, f"the current data is on {step.target.name}", remedy)
+    if move.has_stopped and step.source.is_removed:
+        return dataclasses.replace(step, begins_with="abandon")
+    if move.has_stopped:
+        _require_answers(step, [step.source, step.target] if has_copy else [step.source])
+    return dataclasses.replace(step, begins_with="return")
+
+
+def _runs_on_target(layout: Layout, move: Move) -> bool:
+    tasks = [task for task in layout.swarm.workloads.tasks if (task.node_id, task.state) == (move.target, "running")]
+    running = {task.service_id for task in tasks}
+    return move.phase is Phase.STARTED and all(each.id in running for each in move.services if each.nodes)
+
+
+def _require_answers(step: MoveStep, ends: t.Iterable[End]) -> None:
+    for end in (each for each in ends if not each.answers):
+        remedy = (
+            "Bring that host back, and run again. If it is lost for good, remove it with quorate.swarm.remove_node, "
+            "and run quorate.swarm.move_data with move_data_cancel=true"
+        )
+        if not step.move.has_stopped or (end is step.target and not step.move.may_be_in_place):
+            remedy = "Bring that host back, or run quorate.swarm.move_data with move_data_cancel=true"
+        raise Refused(f"finish the move of {step.title}", f"{end.name} does not answer", remedy)
+
+
+def constraint_change(service: MovedService) -> str:
+    """A phrase such as "the constraint B instead of A"; empty if nothing changes."""
+    added = [each for each in service.constraints if each not in service.former_constraints]
+    removed = [each for each in service.former_constraints if each not in service.constraints]
+    if not added:
+        return ""
+    return f"the constraint {added[0]}" + (f" instead of {' and '.join(removed)}" if removed else "")
+
+
+def _stack_line(service: MovedService, stack: str) -> str:
+    where = f"In the file of stack {stack}" if stack else "If you deploy it from a file"
+    key = f"services.{service.name.removeprefix(f'{stack}_')}.deploy.placement"
+    return f"{where}, put this under {key}, or the next deployment will undo the move: constraints: {json.dumps(service.constraints)}"
+
+
+def new_lines(step: MoveStep, choice: Choice) -> t.Iterator[str]:
+    yield f"Will move {step.title}"
+    for data, size in zip(step.move.data, choice.sizes):
+        renamed = f" as {data.target}" if data.target != data.source else ""
+        if data.is_inner:
+            yield f"  {data} will move{renamed} with the data around it"
+        else:
+            yield f"  {data} ({size_text(size)}) will be copied{renamed}, and set aside on {step.source.name}"
+    yield from (f"  the present content of {data} on {step.target.name} will be set aside" for data in choice.replaced)
+    yield from _service_lines(step)
+
+
+def _service_lines(step: MoveStep) -> t.Iterator[str]:
+    for service in step.move.services:
+        if service.nodes and step.move.phase is Phase.COPYING:
+            tasks = "its task" if len(service.nodes) == 1 else f"all its {len(service.nodes)} tasks"
+            yield f"  service {service.name} will stop {tasks} for the last pass"
+        if constraint_change(service):
+            yield f"  service {service.name} will get {constraint_change(service)}"
+
+
+def unfinished_lines(step: MoveStep) -> t.Iterator[str]:
+    move, source, target = step.move, step.source.name, step.target.name
+    if step.begins_with == "clean":
+        yield f"Will remove the temporary files of the move of {step.title}, which has ended"
+    elif step.begins_with == "abandon":
+        yield f"Will give up the move of {step.title}, whose source has left the swarm. The services will stay stopped"
+    elif step.begins_with != "return":
+        yield f"Will continue the move of {step.title} (phase: {move.phase.value})"
+        yield from _service_lines(step)
+    elif not move.has_stopped:
+        yield f"Will cancel the move of {step.title}, and remove the partial copy. No service will stop"
+    else:
+        yield f"Will take back the move of {step.title}, and start the services on the data of {source}"
+        if move.phase is Phase.STARTED:
+            yield f"WARNING: they may have accepted writes on {target}, which the data of {source} lacks"

@@ -1,0 +1,289 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Choose the node that gets each group, from the rules of the scheduler and from what the hosts have found. Pure."""
+
+from __future__ import annotations
+
+import collections
+import dataclasses
+import posixpath
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task, reservations_of
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import (
+    constraints_of,
+    most_per_node,
+    qualifies,
+)
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData, paths_overlap
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
+from ansible_collections.quorate.swarm.plugins.module_utils.results.data_move import DataMoveResult, InspectedData
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import (
+    Move,
+    MovedData,
+    MovedService,
+    mounts_digest,
+)
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import IN_MAINTENANCE
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.spec_edits import with_constraints
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import size_text
+from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.groups import Group
+from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.layout import Slot
+from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.pins import pinned, without_pins
+from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.scope import Scope
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
+
+#: The results of swarm_data_move with the state inspected, by host.
+Inspections = t.Mapping[str, Outcome[DataMoveResult]]
+_ARCHITECTURE = "node.platform.arch"
+_MOST_NODES = 10
+
+
+@dataclasses.dataclass
+class Inquiry:
+    """The options of swarm_data_move for the inspection of one host."""
+
+    private_paths: list[str]
+    data: list[Json] = dataclasses.field(default_factory=list)
+    images: list[str] = dataclasses.field(default_factory=list)
+    required_paths: list[str] = dataclasses.field(default_factory=list)
+
+
+@dataclasses.dataclass(frozen=True)
+class Choice:
+    """A move, with the facts for its plan."""
+
+    move: Move
+    sizes: list[int]  #: of its data
+    replaced: list[str]  #: the target's data that will be set aside
+
+
+def source_inquiries(scope: Scope) -> dict[str, Inquiry]:
+    swarm = scope.layout.swarm
+    found: dict[str, Inquiry] = {}
+    for group in scope.groups:
+        host = swarm.hosts[group.source]
+        found.setdefault(host, Inquiry(swarm.archive_directories(host))).data += map(dataclasses.asdict, group.data)
+    return found
+
+
+class Targets:
+    """Raises Refused if a source has an obstacle."""
+
+    def __init__(self, scope: Scope, sources: Inspections) -> None:
+        self._scope, self._layout, self._swarm, self._sources = scope, scope.layout, scope.layout.swarm, sources
+        self._places = {place.node.id: place for place in self._swarm.workloads.places}
+        #: What the earlier moves of this plan bring: bytes by node and disk, and paths by node.
+        self._taken: t.Counter[tuple[str, int]] = collections.Counter()
+        self._paths: dict[str, list[str]] = collections.defaultdict(list)
+        for group in scope.groups:
+            self._require_readable(group)
+
+    def inquiries(self) -> dict[str, Inquiry]:
+        found: dict[str, Inquiry] = {}
+        for group in self._scope.groups:
+            for node_id in (key for key in self._candidates(group) if not self._rule_against(group, key)):
+                host = self._swarm.hosts[node_id]
+                inquiry = found.setdefault(host, Inquiry(self._swarm.archive_directories(host)))
+                for data, original in zip(self._named_on(group, node_id), self._originals(group)):
+                    inquiry.data.append({**dataclasses.asdict(data), "options": original.options})
+                inquiry.images = sorted({*inquiry.images, *self._images(group)})
+                inquiry.required_paths = sorted({*inquiry.required_paths, *self._staying_paths(group, node_id)})
+        return found
+
+    def choose(self, group: Group, inspections: Inspections, move_id: str) -> Choice:
+        """Take the node with no data in the way, then the fewest tasks, then the most room. Raises Refused."""
+        tasks = self._layout.workloads().tasks
+        obstacles = {
+            key: self._rule_against(group, key)
+            or self._crowding(group, key, tasks)
+            or self._finding(group, key, inspections)
+            for key in self._candidates(group)
+        }
+        usable = {key: self._on(group, key, inspections) for key, obstacle in obstacles.items() if not obstacle}
+        if not usable:
+            raise self._no_target(group, obstacles)
+
+        def rank(node_id: str) -> tuple[bool, int, int]:
+            load = sum(task.node_id == node_id for task in tasks)
+            return any(each.has_content for each in usable[node_id]), load, -(usable[node_id][0].room >> 30)
+
+        target = min(usable, key=rank)
+        originals, arrivals = self._originals(group), usable[target]
+        data = [
+            MovedData(old.kind, old.source, new.source, old.options, old.mount, outer != number)
+            for number, (old, new, (outer, dummy)) in enumerate(zip(originals, arrivals, _nesting(originals)))
+        ]
+        services = [self._service(group, name, target) for name in group.services]
+        move = Move(move_id, group.source, target, data, services, self._scope.sources)
+        self._taken.update({(target, disk): size for disk, size in _needs(originals, arrivals).items()})
+        self._paths[target] += [each.path for each in arrivals]
+        self._layout.apply(move)
+        replaced = [f"{each.kind} {each.source}" for each in arrivals if each.has_content]
+        return Choice(move, [each.size for each in originals], replaced)
+
+    def _require_readable(self, group: Group) -> None:
+        host = self._swarm.hosts[group.source]
+        if self._sources[host].value is None:
+            raise Refused(group.attempted, f"{host}: {self._sources[host].cause}", "Nothing was changed")
+        own = {self._swarm.services[name].facts.id for name in group.services}
+        for data, found in zip(group.data, self._originals(group)):
+            if found.problem:
+                raise Refused(group.attempted, f"{host}: {found.problem}")
+            if not found.exists:
+                raise Refused(group.attempted, f"{host} lacks its {data}", "Start the service on its data first")
+            if others := sorted(name for name, service in found.users.items() if service not in own):
+                cause = f"{', '.join(others)} on {host} uses {data} too, and cannot move with it"
+                raise Refused(group.attempted, cause, "Stop these containers, and run again")
+
+    def _candidates(self, group: Group) -> list[str]:
+        named = group.target or self._scope.target
+        return [named] if named else sorted(self._places.keys() - set(self._scope.sources), key=self._layout.name)
+
+    def _no_target(self, group: Group, obstacles: t.Mapping[str, str]) -> Refused:
+        if not obstacles:
+            return Refused(group.attempted, "data leaves every node", "Add a node, or name one in move_data_target")
+        reasons = [f"{self._layout.name(key)}: {text.rstrip('.')}" for key, text in obstacles.items()]
+        more = f". {len(reasons) - _MOST_NODES} more nodes are not shown" if len(reasons) > _MOST_NODES else ""
+        return Refused(group.attempted, f"no node can take it. {'. '.join(reasons[:_MOST_NODES])}{more}")
+
+    # -- why a node cannot take a group: a clause, or an empty string ----------------------------------------------
+
+    def _rule_against(self, group: Group, node_id: str) -> str:
+        place, architecture = self._places[node_id], self._places[group.source].facts.get(_ARCHITECTURE, "")
+        if (place.node.state, place.node.availability) != ("ready", "active") or IN_MAINTENANCE in place.node.labels:
+            return f"it takes no tasks (state {place.node.state}, availability {place.node.availability})"
+        if node_id not in self._swarm.facts:
+            return self._swarm.why_unseen(node_id)
+        for name in group.services:
+            spec = self._layout.specs[name]
+            if unmet := [each for each in without_pins(name, constraints_of(spec)) if not place.meets(each)]:
+                return f"it does not meet {' and '.join(unmet)} of service {name}"
+            if not qualifies(place, with_constraints(spec, [])["TaskTemplate"]):
+                return f"it lacks the platform or a plugin of service {name}"
+        if not self._scope.target and not place.has(_ARCHITECTURE, architecture):
+            return f"the data was written on {architecture}. If it is portable, name this node in move_data_target"
+        return ""
+
+    def _crowding(self, group: Group, node_id: str, tasks: t.Iterable[Task]) -> str:
+        layout, here = self._layout, [task for task in tasks if task.node_id == node_id]
+        cpus, memory = self._places[node_id].resources
+        cpus, memory = cpus - sum(task.cpus for task in here), memory - sum(task.memory for task in here)
+        present = collections.Counter(task.service_id for task in here)
+        specs = (each["Spec"] for each in self._swarm.workloads.services if present[each["ID"]])
+        ports = {port for spec in specs for port in _host_ports(spec)}
+        for slot in (each for each in group.slots if not layout.is_idle(each.service)):
+            spec, key = layout.specs[slot.service], self._swarm.services[slot.service].facts.id
+            needed = reservations_of(spec["TaskTemplate"])
+            cpus, memory = cpus - needed[0], memory - needed[1]
+            present[key] += 1
+            if present[key] > most_per_node(spec) or ports & _host_ports(spec):
+                return f"a limit of replicas or a published port keeps service {slot.service} off it"
+            if any(needed) and min(cpus, memory) < 0:
+                return f"it lacks the CPUs or the memory that service {slot.service} reserves"
+        named = self._named_on(group, node_id)
+        users = [str(slot) for slot in layout.slots_on(node_id) if layout.uses(slot, node_id, named)]
+        return f"{abridged(users, 3)} has other data there under the same name" if users else ""
+
+    def _finding(self, group: Group, node_id: str, inspections: Inspections) -> str:
+        outcome = inspections[self._swarm.hosts[node_id]]
+        if outcome.value is None:
+            return outcome.cause
+        needed = (*self._images(group), *self._staying_paths(group, node_id))
+        originals, arrivals = self._originals(group), self._on(group, node_id, inspections)
+        problems = [*(self._occupation(node_id, each) for each in arrivals), *map(outcome.value.lacking.get, needed)]
+        if any(problems):
+            return next(filter(None, problems))
+        if _nesting(originals) != _nesting(arrivals):
+            return "the paths of the data contain each other in another way there. Create the same symbolic links"
+        for disk, size in _needs(originals, arrivals).items():
+            room = next(each.room for each in arrivals if each.disk == disk) - self._taken[node_id, disk]
+            if room < size:
+                return f"it has room for {size_text(max(room, 0))}, and {size_text(size)} are needed"
+        return ""
+
+    def _occupation(self, node_id: str, found: InspectedData) -> str:
+        data = f"{found.kind} {found.source}"
+        if found.users:
+            return f"{', '.join(sorted(found.users))} uses {data} there"
+        if any(paths_overlap(found.path, path) for path in self._paths[node_id]):
+            return f"another move of this run brings data to {found.path}"
+        if found.has_content and self._scope.options.existing != "set_aside":
+            return f"it already has data in {data}. To set that aside, add -e move_data_existing=set_aside"
+        return found.problem
+
+    # -- a group on a node -----------------------------------------------------------------------------------------
+
+    def _named_on(self, group: Group, node_id: str) -> list[LocalData]:
+        names: dict[LocalData, LocalData] = {}
+        for slot in group.slots:
+            for old, new in zip(self._layout.mounts_of(slot, group.source), self._layout.mounts_of(slot, node_id)):
+                if names.setdefault(old, new) != new:
+                    cause = f"only some of the mounts of {old} have the name of their node as a template"
+                    raise Refused(group.attempted, cause, "Write them alike")
+        return [names[data] for data in group.data]
+
+    def _on(self, group: Group, node_id: str, inspections: Inspections) -> list[InspectedData]:
+        result = inspections[self._swarm.hosts[node_id]].value
+        found = {LocalData(each.kind, each.source): each for each in (result.data if result else ())}
+        return [found[data] for data in self._named_on(group, node_id)]
+
+    def _originals(self, group: Group) -> list[InspectedData]:
+        return self._on(group, group.source, self._sources)
+
+    def _images(self, group: Group) -> list[str]:
+        return [self._swarm.services[name].facts.image for name in group.services if not self._layout.is_idle(name)]
+
+    def _staying_paths(self, group: Group, node_id: str) -> list[str]:
+        """The bind mounts that no moved data brings along. Swarm rejects a task if one is missing."""
+        moved = [
+            *(each.path for each in self._originals(group)),
+            *(each.source for each in self._named_on(group, node_id)),
+        ]
+        paths = {
+            each.source
+            for slot in group.slots
+            for each in self._layout.mounts_of(slot, node_id)
+            if each.kind != "volume"
+        }
+        return sorted(path for path in paths if not any(paths_overlap(path, each) for each in moved))
+
+    def _service(self, group: Group, name: str, target: str) -> MovedService:
+        layout, before = self._layout, sorted(self._layout.nodes[name].items())
+        nodes = [target if Slot(name, number) in group.slots else key for number, key in before]
+        constraints, homes = constraints_of(layout.specs[name]), sorted(set(nodes))
+        return MovedService(
+            id=self._swarm.services[name].facts.id,
+            name=name,
+            mounts=mounts_digest(layout.specs[name]),
+            former_nodes=[] if layout.is_idle(name) else [key for dummy, key in before],
+            nodes=[] if layout.is_idle(name) else nodes,
+            former_constraints=constraints,
+            constraints=pinned(name, constraints, homes, self._swarm.nodes),
+            former_homes=layout.homes[name],
+            homes=homes,
+        )
+
+
+def _host_ports(spec: Json) -> set[tuple[int, str]]:
+    ports = (spec.get("EndpointSpec") or {}).get("Ports") or ()
+    fixed = (port for port in ports if port.get("PublishMode") == "host" and port.get("PublishedPort"))
+    return {(port["PublishedPort"], port.get("Protocol") or "tcp") for port in fixed}
+
+
+def _nesting(found: t.Sequence[InspectedData]) -> list[tuple[int, str]]:
+    """For each, the position of the outermost one around it, and its path in that. Of equal paths, a volume is outermost."""
+    order = sorted(range(len(found)), key=lambda number: (len(found[number].path), found[number].kind != "volume"))
+    outer = [next(number for number in order if paths_overlap(found[number].path, each.path)) for each in found]
+    return [(number, posixpath.relpath(each.path, found[number].path)) for number, each in zip(outer, found)]
+
+
+def _needs(originals: t.Sequence[InspectedData], arrivals: t.Sequence[InspectedData]) -> t.Counter[int]:
+    """The bytes that each disk of a target has yet to take."""
+    needs: t.Counter[int] = collections.Counter()
+    for number in {outer for outer, dummy in _nesting(originals)}:
+        needs[arrivals[number].disk] += max(0, originals[number].size - arrivals[number].size)
+    return needs

@@ -1,0 +1,206 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Move services to other nodes with their data, one group after another."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
+from ansible_collections.quorate.swarm.plugins.module_utils.results.data_move import DataMoveResult
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import MOVE_ID
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import (
+    ApplicationsPlan,
+    add_application_check,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import point_id
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.runs import overlap, this_run
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import SwarmData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.course import (
+    BACK,
+    ENDING,
+    FORWARD,
+    Course,
+    MoveReport,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.layout import ATTEMPTED
+from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.move_plan import MovePlan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.request import NAME_IT, MoveRequest, parse_request
+from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.scope import Scope
+from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.steps import new_lines, step_of, unfinished_lines
+from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.targets import Targets, source_inquiries
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.move_data import MoveDataOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import unfinished_move
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import recreation
+
+PLANNER = Planner()
+#: SwarmData reads the settings of each host if a role has collected them, which this one does not.
+_HOST_SETTINGS = ("__move_data_settings",)
+_SCOPE = ["__move_data_info", "__swarm_move_request"]
+_PROGRESS = ["__swarm_moves", "__move_data_progress"]
+
+
+@dataclasses.dataclass(kw_only=True)
+class Progress(Plan):
+    moves: list[MoveReport] = dataclasses.field(default_factory=list)  #: those that this run has ended
+
+
+@dataclasses.dataclass(kw_only=True)
+class Verdict(Plan):
+    """The way back of one move; see Course."""
+
+    returns: bool
+    withdraws: bool
+    reinstates: bool
+    keeps_copy: bool
+    checks_target: bool  #: whether a restart of the target would explain the failure
+
+
+@dataclasses.dataclass(kw_only=True)
+class Ending(Plan):
+    state: str  #: of swarm_data_move on both nodes
+    forgets: bool  #: whether the record is removed once both nodes are clean
+    is_forced: bool  #: whether it is removed even if they are not
+
+
+@dataclasses.dataclass(frozen=True)
+class MoveDataStats:
+    """The statistic quorate_move_data."""
+
+    good: bool
+    moves: list[MoveReport]
+
+
+def _registered(*steps: t.Iterable[str]) -> list[str]:
+    return [*_PROGRESS, *(f"__move_data_{name}" for names in steps for name in names)]
+
+
+def _swarm(play: Play) -> SwarmData:
+    return SwarmData(play, recreation.only_swarm(play, ATTEMPTED))
+
+
+def _scope(play: Play) -> Scope:
+    return Scope(_swarm(play), play.required("move_request", MoveRequest), play.options_for(MoveDataOptions))
+
+
+def _course(play: Play) -> Course:
+    return Course(play, play.required("moves", MovePlan).moves[len(play.required("progress", Progress).moves)])
+
+
+@PLANNER.phase(required=["__move_data_info"], ignored=_HOST_SETTINGS)
+def request(play: Play) -> MoveRequest:
+    """Find what the user has named."""
+    swarm, options = _swarm(play), play.options_for(MoveDataOptions)
+    if not (options.move_data or options.cancel or unfinished_move(swarm.swarm.view)):
+        raise Refused(ATTEMPTED, "nothing is named, and no move is unfinished", NAME_IT)
+    return parse_request(options, swarm)
+
+
+@PLANNER.phase(required=_SCOPE, ignored=_HOST_SETTINGS)
+def sources(play: Play) -> Plan:
+    """Refuse to overlap with another run, and decide what the sources measure."""
+    if refusal := overlap(this_run("move_data", play.infos), play.infos, ATTEMPTED):
+        raise refusal
+    scope = _scope(play)
+    if not 0 <= scope.options.port <= 65535:
+        raise Refused(ATTEMPTED, f"move_data_port is {scope.options.port}", "Use a TCP port, or 0 for any free one")
+    scope.require_any_data()
+    return Plan(steps=source_inquiries(scope))
+
+
+@PLANNER.phase(required=[*_SCOPE, "__move_data_measured"], ignored=_HOST_SETTINGS)
+def candidates(play: Play) -> Plan:
+    """Decide what the possible targets check."""
+    return Plan(steps=Targets(_scope(play), play.outcomes("measured", DataMoveResult)).inquiries())
+
+
+@PLANNER.phase(required=[*_SCOPE, "__move_data_measured", "__move_data_inspected"], ignored=_HOST_SETTINGS)
+def plan(play: Play) -> MovePlan:
+    """Choose the targets, and show the moves."""
+    scope, cancels = _scope(play), play.required("move_request", MoveRequest).cancels
+    planned = MovePlan(cluster_id=scope.layout.swarm.swarm.cluster_id, run=this_run("move_data", play.infos))
+    if scope.unfinished:
+        planned.moves.append(step_of(scope.layout, scope.unfinished, cancels=cancels))
+        planned.lines += unfinished_lines(planned.moves[0])
+    targets, warnings = Targets(scope, play.outcomes("measured", DataMoveResult)), dict.fromkeys(scope.warnings())
+    for group in scope.groups:
+        move_id = f"{MOVE_ID}{point_id(moment_text(play.now))}-{len(planned.moves) + 1}"
+        choice = targets.choose(group, play.outcomes("inspected", DataMoveResult), move_id)
+        planned.moves.append(step_of(scope.layout, choice.move))
+        planned.lines += new_lines(planned.moves[-1], choice)
+    if not planned.moves:
+        planned.lines.append("No move is unfinished" if cancels else "No data needs to move")
+    planned.lines += [f"WARNING: {warning}" for warning in warnings]
+    return planned
+
+
+@PLANNER.phase(required=["__swarm_moves"])
+def confirmation(play: Play) -> Progress:
+    """Require confirmation if there is anything to do."""
+    moves = play.required("moves", MovePlan).moves
+    if not moves:
+        return Progress(stats=MoveDataStats(good=True, moves=[]))
+    if moves[0].cancels or moves[0].move.returns:
+        return Progress(intent=f"The move of {moves[0].title} will be cancelled.")
+    titles = "; ".join(step.title for step in moves)
+    return Progress(intent=f"These services will stop, and move with their data: {titles}. No data will be deleted.")
+
+
+@PLANNER.phase(required=_registered(FORWARD))
+def verdict(play: Play) -> Verdict:
+    """Decide whether the services go back to the source."""
+    course = _course(play)
+    return Verdict(
+        returns=course.returns,
+        withdraws=course.withdraws,
+        reinstates=course.may_have_stopped,
+        keeps_copy=course.keeps_copy,
+        checks_target=course.withdraws and course.step.begins_with != "return",
+    )
+
+
+@PLANNER.phase(required=_registered(FORWARD, BACK))
+def ending(play: Play) -> Ending:
+    """An unfinished move keeps its files and its record, but not its keys."""
+    course = _course(play)
+    abandons = course.step.begins_with == "abandon"
+    return Ending(
+        state="cleaned" if course.is_settled else "closed",
+        forgets=course.is_settled or abandons,
+        is_forced=course.step.cancels or abandons,
+    )
+
+
+@PLANNER.phase(required=_registered(FORWARD, BACK, ENDING))
+def progress(play: Play) -> Progress:
+    """Report one move. A failure ends the run."""
+    course = _course(play)
+    moves, failures = [*play.required("progress", Progress).moves, course.summary()], course.failures()
+    remaining = play.required("moves", MovePlan).moves[len(moves) :]
+    if failures and remaining:
+        failures.append(f"Not begun: {'; '.join(step.title for step in remaining)}.")
+    return Progress(moves=moves, lines=list(course.lines()), failures=failures, stats=MoveDataStats(False, moves))
+
+
+def expected_applications(play: Play) -> Expected:
+    """Every service that was stopped must work, even if it did not before."""
+    planned, present = play.required("moves", MovePlan), recreation.only_swarm(play, ATTEMPTED).view.facts.services
+    stopped = (step.move for step in planned.moves if step.move.has_stopped or not step.cancels)
+    ids = {each.id for move in stopped for each in move.services if each.nodes}
+    return Expected(swarms=[planned.cluster_id], services=[each.name for each in present or () if each.id in ids])
+
+
+add_application_check(PLANNER, expected_applications, required=["__move_data_info", "__swarm_moves"])
+
+
+@PLANNER.phase(required=["__move_data_progress", "__swarm_applications"])
+def report(play: Play) -> Plan:
+    """The run is good once the applications have passed their check."""
+    failures = play.required("applications", ApplicationsPlan).failures
+    return Plan(failures=failures, stats=MoveDataStats(not failures, play.required("progress", Progress).moves))

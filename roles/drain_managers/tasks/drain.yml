@@ -1,0 +1,35 @@
+---
+- name: Plan the drains
+  quorate.swarm.swarm_plan:
+    operation: drain_managers
+  register: __drain_managers_plan
+  run_once: true
+
+- name: Check that other nodes can run every service
+  quorate.swarm.swarm_node: &drain
+    node: "{{ item.id }}"
+    availability: drain
+    avoid: "{{ __drain_managers_targets | map(attribute='id') }}"
+    shared_volumes: "{{ __drain_managers_plan.shared[item.id] }}"
+    allow_stranded: "{{ drain_managers_allow_stranded }}"
+  loop: "{{ __drain_managers_targets }}"
+  loop_control: &label
+    label: "{{ item.name }}"
+  check_mode: true
+  changed_when: false
+  vars: &targets
+    __drain_managers_targets: "{{ __drain_managers_plan.steps[inventory_hostname] | default([]) }}"
+
+- name: Drain one manager at a time
+  quorate.swarm.swarm_node: *drain
+  loop: "{{ __drain_managers_targets }}"
+  loop_control: *label
+  vars: *targets
+
+- name: Check the applications
+  ansible.builtin.include_role:
+    name: quorate.swarm.swarm
+    tasks_from: applications/after.yml
+  vars:
+    swarm_operation: drain_managers
+    swarm_first_info: __drain_managers_info

@@ -1,0 +1,7 @@
+---
+- name: Inspect every host
+  quorate.swarm.swarm_info:
+    gather: [nodes, identity, applications, overlay]
+  register: __remove_node_info
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- the planner handles failures

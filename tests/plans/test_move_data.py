@@ -1,0 +1,174 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""How a move continues, returns or is cancelled after a fault at each of its steps."""
+
+from __future__ import annotations
+
+import contextlib
+import copy
+import itertools
+
+import pytest
+from cases import DATA, RED, data_of, move_data
+from interpreter import Killed, Run
+from test_plans import Site
+
+CANCEL = {"move_data_cancel": True, "move_data_confirmed": True}
+ORDERS = DATA["w1"]["db"]
+STEPS = "recorded prepared offered connected copied reserved stopped vacated verified committed placed started source target forgotten".split()
+
+
+@pytest.fixture
+def site(tmp_path):
+    return Site(tmp_path, None)
+
+
+@pytest.fixture
+def case(site):
+    return move_data(site)
+
+
+def holders(site):
+    return {name: data["db"] for name, data in data_of(site).items() if "db" in data}
+
+
+def kill():
+    raise Killed
+
+
+def play(site, options, before=None, event=kill, role="move_data"):
+    """Run with an event before a step, given by its name or number. No two hosts may ever have the volume."""
+    count, number = itertools.count(), STEPS.index(before) if before in STEPS else before
+
+    def watch(host, module):
+        assert len(holders(site)) <= 1
+        if module and next(count) == number:
+            event()
+
+    with contextlib.suppress(Killed):
+        return Run(site.world, role, options, on_step=watch)
+    return None
+
+
+def assert_back(site):
+    swarm = site.world.swarms[RED]
+    application = swarm["applications"]["db"]
+    assert holders(site) == {"w1": ORDERS} and application["slots"] == [site.world.hosts["w1"]["node"]]
+    assert "quorate.swarm.restoring" not in application and not application.get("constraints")
+    assert not swarm.get("labels")
+
+
+@pytest.mark.parametrize("step", STEPS)
+@pytest.mark.parametrize("victim", ["w1", "m2"])
+def test_a_rerun_finishes_after_a_power_cut(site, case, victim, step):
+    first = play(site, case.options, step, lambda: site.world.hosts[victim].update(unreachable="off", transfer=False))
+    assert first.failures or case.done()
+    site.world.hosts[victim]["unreachable"] = ""
+    assert not play(site, case.options).failures and case.done()
+    assert "db.failed-move" not in data_of(site)["m2"]
+
+
+@pytest.mark.parametrize("step", STEPS)
+def test_a_killed_move_is_cancelled_unless_the_target_has_taken_over(site, case, step):
+    play(site, case.options, step)
+    assert not play(site, CANCEL).failures
+    if STEPS.index(step) > STEPS.index("started"):
+        assert case.done()
+    else:
+        assert_back(site)
+    assert not any(host.get("transfer") or host.get("arriving") for host in site.world.hosts.values())
+
+
+@pytest.mark.parametrize("killed_before", [None, *range(15, 21)])
+def test_an_unhealthy_task_returns_and_what_it_wrote_is_kept(site, case, killed_before):
+    site.world.hosts["m2"]["tasks_fail"] = True
+    run = play(site, case.options, killed_before) or play(site, case.options)
+    assert "has returned to w1" in run.failures["m1"]
+    assert [each["outcome"] for each in run.answers["quorate_move_data"]["moves"]] == ["returned"]
+    assert_back(site)
+    assert data_of(site)["m2"] == {"db.failed-move": f"{ORDERS}+"}
+
+
+def test_writes_on_a_target_that_has_restarted_stay_current(site, case):
+    run = play(site, case.options, "started", lambda: site.world.hosts["m2"].update(tasks_fail=True, transfer=False))
+    assert "The current data of db is on m2" in run.failures["m1"]
+    assert "The current data of db is on m2" in play(site, case.options).failures["m1"]
+    assert "the current data is on m2" in play(site, CANCEL).failures["m1"]
+    assert holders(site) == {"m2": f"{ORDERS}++"}
+
+
+def test_the_source_stays_aside_while_a_silent_target_may_have_the_data_in_place(site, case):
+    play(site, case.options, "started")
+    site.world.hosts["m2"]["unreachable"] = "off"
+    assert "m2 does not answer" in play(site, CANCEL).failures["m1"]
+    assert holders(site) == {"m2": ORDERS}
+
+
+def test_a_move_whose_source_was_removed_is_given_up_without_a_start(site, case):
+    play(site, case.options, "verified")
+    swarm = site.world.swarms[RED]
+    del swarm["nodes"][site.world.hosts.pop("w1")["node"]]
+    assert "db stays stopped" in play(site, CANCEL).failures["m1"]
+    assert not swarm["labels"] and "quorate.swarm.restoring" in swarm["applications"]["db"]
+    assert "was given up" in "".join(play(site, {}, role="health").lines)
+
+
+@pytest.mark.parametrize(
+    ("role", "options"),
+    [
+        ("move_data", {"move_data": "queue"}),
+        ("move_data", {"move_data": "db", "move_data_target": "m3"}),
+        ("remove_node", {"remove_node_node": "w1"}),
+        ("drain_managers", {"drain_managers_nodes": "m2"}),
+        ("restore_data", {"restore_data_cancel": True}),
+        ("health", {}),
+    ],
+)
+def test_other_operations_name_an_unfinished_move(site, case, role, options):
+    play(site, case.options, "verified")
+    run = play(site, options, role=role)
+    assert "quorate.swarm.move_data to finish" in "".join([run.failures["m1"], *run.lines])
+    assert not play(site, {"move_data_confirmed": True}).failures and case.done()
+
+
+def test_a_firewall_sends_the_data_through_the_controller(site, case):
+    site.world.hosts["w1"]["firewall"] = True
+    assert not play(site, case.options).failures and case.done()
+
+
+def test_a_rerun_without_a_target_moves_nothing_twice(site, case):
+    options = {"move_data": "db,queue", "move_data_confirmed": True}
+    play(site, options, len(STEPS) + 8)
+    assert not play(site, options).failures
+    assert [sorted(data_of(site)[name]) for name in ("m1", "w1")] == [
+        sorted(f"{volume}.before-move" if volume.startswith(("db", "queue")) else volume for volume in DATA[name])
+        for name in ("m1", "w1")
+    ]
+    assert not [volume for name in ("m2", "m3") for volume in data_of(site).get(name, ()) if "." in volume]
+
+
+def test_health_reports_a_deployment_that_drops_the_constraint(site, case):
+    play(site, case.options)
+    assert "data_move_undone" not in "".join(play(site, {}, role="health").lines)
+    site.world.swarms[RED]["applications"]["db"]["constraints"] = []
+    assert "--constraint-add=node.hostname==m2 db" in "".join(play(site, {}, role="health").lines)
+
+
+@pytest.mark.parametrize(
+    ("role", "host", "options", "confirmation"),
+    [
+        ("remove_node", "w1", {"remove_node_node": "w1"}, "remove_node_confirmed"),
+        ("drain_managers", "m1", {"drain_managers_nodes": "m1"}, "move_data_confirmed"),
+    ],
+)
+def test_another_operation_moves_data_only_on_request_and_confirmation(site, case, role, host, options, confirmation):
+    before, moving = copy.deepcopy(data_of(site)), {**options, f"{role}_move_data": True}
+    assert f"{role}_move_data=true" in Run(site.world, role, {**options, confirmation: True}).failures["m1"]
+    assert f"Set {confirmation}" in Run(site.world, role, moving).failures["m1"]
+    assert not Run(site.world, role, moving, check=True).failures
+    assert data_of(site) == before
+    node = site.world.hosts[host]["node"]
+    assert not Run(site.world, role, {**moving, confirmation: True}).failures
+    assert not any(node in each["slots"] for each in site.world.swarms[RED]["applications"].values())
+    assert site.world.swarms[RED]["nodes"].get(node, {}).get("availability") != "active"

@@ -1,0 +1,129 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+from __future__ import annotations
+
+import copy
+import json
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.moving import handover
+from ansible_collections.quorate.swarm.plugins.modules import swarm_data_handover
+from ansible_collections.quorate.swarm.tests.unit.fake_engine import FakeSwarm, api_node, api_service, managers
+from ansible_collections.quorate.swarm.tests.unit.fake_scheduler import FakeScheduler
+
+LABEL = "quorate.swarm.move"
+MOVE = json.loads((Path(__file__).parents[4] / "fixtures/move-label-1.json").read_text())
+
+
+class Swarm:
+    def __init__(self, api, run_module):
+        self.scheduler = FakeScheduler(
+            FakeSwarm([*managers(1), api_node("w1"), api_node("w2")], lag=0).install(api), api
+        )
+        mounts = [{"Type": "volume", "Source": "db", "Target": "/data"}]
+        self.db = self.scheduler.add(api_service("db", "node.hostname==w1", container={"Mounts": mounts}))
+        self.original, self.spec, self._run_module = copy.deepcopy(self.db["Spec"]), {"Labels": {}}, run_module
+        self.nodes = self.scheduler.swarm.nodes
+        api.answers["GET /swarm"] = api.answers["/swarm"] = lambda dummy: [
+            200,
+            {"ID": "blue", "Version": {"Index": 1}, "Spec": self.spec},
+        ]
+        api.answers["POST /swarm/update"] = lambda request: [200, self.spec.update(request.body)]
+
+    def take(self, *states, **options):
+        """All but the last step must succeed."""
+        result = {}
+        for state in states:
+            assert not result.get("failed"), result["msg"]
+            result = self._run_module(swarm_data_handover.main, **{"state": state, "move": MOVE, **options})
+        return result
+
+    def deploy(self, spec):
+        self.db["Spec"] = copy.deepcopy(spec)
+        self.scheduler._reconcile(self.db)
+
+    @property
+    def runs_on(self):
+        return self.scheduler.nodes_of(self.db)
+
+    @property
+    def record(self):
+        return json.loads(self.spec["Labels"][LABEL])
+
+
+@pytest.fixture
+def swarm(api, clock, run_module, monkeypatch):
+    monkeypatch.setattr(handover, "PROBATION", 0)
+    return Swarm(api, run_module)
+
+
+def test_the_service_ends_on_the_target_with_only_its_constraint_changed(swarm):
+    assert swarm.take("recorded", check=True)["changed"] and swarm.spec["Labels"] == {}
+    assert swarm.take("recorded")["done"] and swarm.record == MOVE
+    assert swarm.take("stopped", "verified")["notes"] == [] and swarm.runs_on == []
+    assert swarm.take("started", "forgotten")["done"] and swarm.runs_on == ["w2"]
+    swarm.original["TaskTemplate"]["Placement"]["Constraints"] = ["node.hostname==w2"]
+    assert swarm.db["Spec"] == swarm.db["PreviousSpec"] == swarm.original and swarm.spec["Labels"] == {}
+    assert set(swarm.nodes["id-w2"]["Spec"]["Labels"]) == {"quorate.swarm.home.db", "quorate.swarm.data.db.1"}
+
+
+@pytest.mark.parametrize("fails_everywhere", [False, True])
+def test_a_return_gives_the_service_its_spec_back(swarm, fails_everywhere):
+    swarm.scheduler.failing["db"] = "unhealthy"
+    assert swarm.take("recorded", "stopped", "verified", "started")["error"] == "update_failed"
+    if not fails_everywhere:
+        swarm.scheduler.failing.clear()
+    assert bool(swarm.take("returning", "returned")["notes"]) is fails_everywhere
+    assert (swarm.runs_on, swarm.db["Spec"], swarm.record["phase"]) == (["w1"], swarm.original, "done")
+    assert swarm.nodes["id-w2"]["Spec"]["Labels"] == {}
+
+
+def test_a_task_that_runs_only_briefly_is_not_healthy(swarm, api, monkeypatch):
+    def ever_new(request):
+        for task in swarm.scheduler.swarm.tasks:
+            task["ID"] += "+"
+        return swarm.scheduler._list_tasks(request)
+
+    monkeypatch.setattr(handover, "PROBATION", 10)
+    api.answers["/tasks"] = ever_new
+    assert "has not run for 10 s" in swarm.take("recorded", "stopped", "verified", "started")["msg"]
+
+
+def test_a_target_that_is_down_is_not_a_failure_of_the_task(swarm):
+    swarm.scheduler.failing["db"], swarm.nodes["id-w2"]["Status"]["State"] = "silent", "down"
+    assert swarm.take("recorded", "stopped", "verified", "started")["error"] == "unsettled"
+
+
+def test_a_deployment_during_the_stop_is_stopped_and_named(swarm):
+    swarm.take("recorded", "stopped")
+    swarm.deploy(swarm.original)
+    assert "had tasks on w1" in swarm.take("verified")["notes"][0] and swarm.runs_on == []
+
+
+@pytest.mark.parametrize(
+    ("change", "message"),
+    [
+        (lambda swarm: swarm.db["Spec"]["TaskTemplate"]["ContainerSpec"]["Mounts"].clear(), "its mounts"),
+        (lambda swarm: swarm.db["Spec"]["TaskTemplate"]["Placement"]["Constraints"].clear(), "its constraints"),
+        (lambda swarm: swarm.db["Spec"]["Labels"].update({"quorate.swarm.scaled": "1/2"}), "another operation"),
+        (lambda swarm: swarm.scheduler.swarm.tasks[0].update(NodeID="id-m1"), "Swarm has moved"),
+        (lambda swarm: swarm.scheduler.swarm.services.clear(), "removed"),
+    ],
+)
+def test_a_service_that_has_changed_during_the_copy_is_not_stopped(swarm, change, message):
+    swarm.take("recorded")
+    change(swarm)
+    assert message in swarm.take("stopped")["msg"] and swarm.runs_on and swarm.record == MOVE
+
+
+def test_a_step_out_of_turn_is_refused(swarm):
+    assert "another run" in swarm.take("recorded", "started")["msg"]
+    assert "has not finished" in swarm.take("recorded", move={**MOVE, "id": "move-2"})["msg"]
+    assert "another run" in swarm.take("stopped", "recorded")["msg"]
+    assert "another run" in swarm.take("returning", "verified")["msg"]
+    assert swarm.take("returned", keep_copy=True)["done"] and swarm.record == MOVE
+    swarm.spec["Labels"][LABEL] = json.dumps({**MOVE, "version": 2})
+    assert "newer release" in swarm.take("forgotten")["msg"] and swarm.record["version"] == 2

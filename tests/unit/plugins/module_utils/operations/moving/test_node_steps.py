@@ -1,0 +1,187 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""One node plays both ends, with real rsync: the data named old moves to the name new."""
+
+from __future__ import annotations
+
+import itertools
+import os
+import shutil
+
+import pytest
+
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.moving import passes
+from ansible_collections.quorate.swarm.plugins.module_utils.transfer import session
+from ansible_collections.quorate.swarm.plugins.modules import swarm_data_move
+from ansible_collections.quorate.swarm.tests.unit.data_node import DataNode, bind, files, volume, write
+
+pytestmark = pytest.mark.skipif(not shutil.which("rsync"), reason="rsync is not installed")
+CONTENT = {"a": "one", "b/c": "two"}
+KINDS = ["volume", "directory", "mount point"]
+
+
+class Ends(DataNode):
+    def plan(self, kind):
+        self.old, self.new = (self.data(name) if kind == "volume" else self.srv / name for name in ("old", "new"))
+        write(self.old, CONTENT)
+        data = {"kind": "bind mount", "source": str(self.old), "target": str(self.new), "mount": "/"}
+        if kind == "volume":
+            self.add_volume("old")
+            data.update(kind="volume", source="old", target="new")
+        elif kind == "mount point":
+            self.mount(self.old)
+            self.mount(self.new)
+            data["mount"] = str(self.old)
+        self.move = {"id": "move-1", "source": "source", "target": "target", "phase": "copying", "returns": False}
+        self.move.update(data=[{**data, "options": {}, "is_inner": False}], services=[], sources=[])
+        self.route = {}
+
+    def attempt(self, end, state, **options):
+        self.api.answers["/info"][1]["Swarm"].update(NodeID=end, NodeAddr="127.0.0.2")
+        self.monkeypatch.setattr(session, "DIRECTORY", self.folder / f"run-{end}")
+        return self.run_module(
+            swarm_data_move.main, state=state, move=self.move, wait_timeout=0, **self.route, **options
+        )
+
+    def step(self, end, state, **options):
+        result = self.attempt(end, state, **options)
+        assert not result.get("failed"), result["msg"]
+        return result
+
+    def connect(self, **options):
+        offered = self.step("source", "offered", peer=self.step("target", "prepared", **options)["certificate"])
+        self.route = {"address": offered["address"], "port": offered["port"]}
+        assert not self.step("target", "connected", peer=offered["certificate"], origins=offered["origins"])[
+            "route_problem"
+        ]
+
+    def transfer(self, **options):
+        self.connect(**options)
+        self.step("target", "copied")
+        self.step("source", "vacated")
+        self.step("target", "verified")
+
+    def aside(self, result):
+        (name,) = result["set_aside"]
+        return self.folder / name if name.startswith("/") else self.data(name)
+
+
+@pytest.fixture
+def ends(tmp_path, api, monkeypatch, run_module):
+    """The server is a real worker. The passes run in this process."""
+    detach = session.Session.start_worker
+    monkeypatch.setattr(
+        session.Session, "start_worker", lambda own, work, **more: detach(own, work, **more) if more else work()
+    )
+    made = Ends(tmp_path, api, monkeypatch, run_module)
+    yield made
+    monkeypatch.setattr(session, "DIRECTORY", made.folder / "run-source")
+    session.Session().close()
+
+
+@pytest.mark.parametrize("kind", KINDS)
+def test_the_data_arrives_and_the_source_is_set_aside(ends, kind):
+    ends.plan(kind)
+    ends.transfer()
+    ends.step("target", "placed")
+    ends.step("target", "cleaned")
+    assert files(ends.aside(ends.step("source", "cleaned"))) == files(ends.new) == CONTENT
+    assert files(ends.old) == {} and "old" not in ends.volumes
+    assert not [
+        path for name in ("*swarm-arrival-*", "*swarm-departure-*", "run-*") for path in ends.folder.rglob(name)
+    ]
+
+
+@pytest.mark.parametrize("kind", KINDS)
+def test_a_return_gives_both_ends_their_data_back_and_keeps_the_copy(ends, kind):
+    ends.plan(kind)
+    write(ends.new, {"z": "earlier"})
+    assert "move_data_existing" in ends.attempt("target", "prepared")["msg"]
+    ends.transfer(existing="set_aside")
+    ends.step("target", "placed", existing="set_aside")
+    write(ends.new / "late", "accepted")
+    kept = ends.aside(ends.step("target", "withdrawn"))
+    assert ends.aside(ends.step("target", "withdrawn")) == kept
+    for end, state in (("source", "reinstated"), ("source", "cleaned"), ("target", "cleaned")):
+        ends.step(end, state)
+    assert [files(each) for each in (ends.old, ends.new, kept)] == [
+        CONTENT,
+        {"z": "earlier"},
+        {**CONTENT, "late": "accepted"},
+    ]
+
+
+@pytest.mark.parametrize("kind", KINDS)
+@pytest.mark.parametrize("killed", ["vacated", "reinstated"])
+@pytest.mark.parametrize("goes_on", [False, True])
+def test_a_kill_at_any_change_of_the_source_loses_nothing(ends, kind, killed, goes_on):
+    ends.plan(kind)
+
+    def vacate():
+        write(ends.folder / "run-source/identity.pem", "")
+        return ends.step("source", "vacated")
+
+    for changes in itertools.count():
+        if killed == "reinstated":
+            vacate()
+        was_killed = ends.killed_after(changes, vacate if killed == "vacated" else lambda: ends.step("source", killed))
+        if goes_on:
+            assert files(ends.aside(vacate())) == CONTENT
+        ends.step("source", "reinstated")
+        ends.step("source", "cleaned")
+        assert files(ends.old, everything=True) == CONTENT
+        if not was_killed:
+            break
+    assert changes > 3
+
+
+def test_the_last_pass_reads_only_data_that_is_set_aside_and_unused(ends):
+    ends.plan("volume")
+    ends.connect()
+    ends.start("db.1", "old")
+    assert "db.1 still uses" in ends.attempt("source", "vacated")["msg"]
+    assert "rejected" in ends.attempt("target", "verified")["msg"]
+    assert "records are missing" in ends.attempt("target", "placed")["msg"]
+    assert "not the node" in ends.attempt("target", "vacated")["msg"]
+    ends.step("source", "closed")
+    assert "has restarted" in ends.attempt("source", "reserved")["msg"]
+    assert "reach the source" in ends.attempt("target", "copied")["msg"]
+
+
+def test_a_running_copy_reports_its_progress_until_the_source_is_gone(ends, monkeypatch):
+    ends.plan("volume")
+    ends.connect()
+    monkeypatch.setattr(passes, "REPORT_EVERY", 0)
+    with monkeypatch.context() as patch:
+        patch.setattr(session.Session, "worker", lambda own: True)
+        patch.setattr(session.Session, "stop_worker", lambda own: None)
+        result = ends.step("target", "copied")
+        assert not result["done"] and result["progress"]["activity"] == "volume old, pass 1"
+        ends.route["address"] = "127.0.0.3"
+        assert "no longer answers" in ends.attempt("target", "copied", follow=True)["msg"]
+
+
+@pytest.mark.parametrize("kind", KINDS)
+@pytest.mark.parametrize("state", ["offered", "reinstated"])
+def test_an_empty_directory_does_not_pass_for_a_source_that_has_vanished(ends, kind, state):
+    ends.plan(kind)
+    ends.connect()
+    shutil.rmtree(ends.aside(ends.step("source", "vacated")))
+    ends.mounts.clear()
+    write(ends.old, {})
+    assert ("file system" if kind == "mount point" else "data is not in") in ends.attempt("source", state)["msg"]
+
+
+def test_an_inspection_names_each_obstacle(ends):
+    ends.plan("volume")
+    ends.start("db.1", "old", "id-db")
+    ends.mount(ends.srv / "outer/disk")
+    ends.mount(ends.srv / "nfs", kind="nfs4")
+    os.mkfifo(ends.srv / "pipe")
+    data = [volume("old"), *(bind(ends.srv / name) for name in ("outer", "nfs", "pipe")), bind(ends.root / "swarm")]
+    result = ends.step("source", "inspected", data=data, required_paths=[str(ends.srv), "/no/such/path"], check=True)
+    first, *others = result["data"]
+    assert first["size"] > 0 and first["users"] == {"db.1": "id-db"} and list(result["lacking"]) == ["/no/such/path"]
+    for found, cause in zip(others, ["mounted inside", "network file system", "neither a file", "state and keys"]):
+        assert cause in found["problem"]

@@ -1,0 +1,143 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+from __future__ import annotations
+
+import dataclasses
+
+import pytest
+
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import VolumeInfo
+from ansible_collections.quorate.swarm.plugins.module_utils.results.data_move import DataMoveResult, InspectedData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.request import MoveRequest
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import move_data
+from ansible_collections.quorate.swarm.tests.unit.data_swarms import app, data_play, mount
+
+SLOTS = "db-{{.Task.Slot}}"
+
+
+def planned(*apps, what="db", found=None, lacking=None, request=None, **options):
+    """Plan with volumes of 100 bytes, and targets with room for 150. C(found) changes what a host reports of its data."""
+    volumes = {}
+    for each in apps:
+        for task, source in (
+            (task, one["Source"])
+            for task in each.tasks
+            for one in each.service["Spec"]["TaskTemplate"]["ContainerSpec"]["Mounts"]
+        ):
+            name = source.replace("{{.Task.Slot}}", str(task.get("Slot")))
+            if name and not name.startswith("/"):
+                volumes.setdefault(task["NodeID"][3:], []).append(VolumeInfo(name, path=f"/volumes/{name}"))
+    play = data_play(*apps, volumes=volumes, move_data=[what] if what else [], **options)
+    play.register("move_request", {"m1": encode(request or move_data.request(play))})
+
+    def inspect(name, inquiries, **facts):
+        results = {}
+        for host, inquiry in inquiries.steps.items():
+            data = [
+                InspectedData(each["kind"], each["source"], path=f"/root/{each['source']}", **facts)
+                for each in inquiry.data
+            ]
+            data = [dataclasses.replace(each, **(found or {}).get(host, {})) for each in data]
+            results[host] = encode(DataMoveResult(data=data, lacking=(lacking or {}).get(host, {})))
+        play.register(name, results)
+
+    inspect("measured", move_data.sources(play), exists=True, size=100)
+    inspect("inspected", move_data.candidates(play), room=150)
+    return move_data.plan(play)
+
+
+def titles(plan):
+    return [step.title for step in plan.moves]
+
+
+@pytest.mark.parametrize(
+    "against_m1",
+    [
+        {"drained": ["m1"]},
+        {"found": {"m1": {"room": 99}}},
+        {"found": {"m1": {"has_content": True}}},
+        {"found": {"m1": {"has_content": True}}, "existing": "set_aside"},
+        {"found": {"m1": {"users": {"stranger": ""}}}},
+        {"found": {"m1": {"problem": "it is read-only"}}},
+        {"lacking": {"m1": {"db": "it lacks the image"}}},
+        {"lacking": {"m1": {"/etc/db.conf": "it lacks the path"}}},
+    ],
+)
+def test_the_least_busy_node_is_chosen_unless_something_speaks_against_it(against_m1):
+    apps = app("db", "db", mount("/etc/db.conf", ReadOnly=True)), app("web", on=["w2"])
+    assert titles(planned(*apps)) == ["db from w1 to m1"]
+    assert titles(planned(*apps, **against_m1)) == ["db from w1 to w2"]
+
+
+def test_the_room_of_a_target_is_given_away_once():
+    with pytest.raises(Refused, match=r"move two: .* room for 50"):
+        planned(app("one", "a"), app("two", "b"), what="node/w1", target="w2")
+
+
+def test_services_that_share_data_move_together_and_nested_paths_are_copied_once():
+    apps = app("db", "/srv/a/db"), app("web", "/srv/a", "files"), app("reader", mount("files", ReadOnly=True))
+    others = app("idle", "files", on=[]), app("other", "other")
+    plan = planned(*apps, *others, target="w2", bind_mounts=True, found={"w2": {"room": 200}})
+    assert titles(plan) == ["db, idle, reader, web from w1 to w2"]
+    assert [each.source for each in plan.moves[0].move.data if not each.is_inner] == ["/srv/a", "files"]
+
+
+@pytest.mark.parametrize(
+    ("before", "after"),
+    [
+        ([], ["node.hostname==w2"]),
+        (["node.hostname == w1", "node.role==worker"], ["node.role==worker", "node.hostname == w2"]),
+        (["node.id==id-w1", "node.hostname!=m1"], ["node.hostname!=m1", "node.id==id-w2"]),
+    ],
+)
+def test_the_pin_follows_the_data_and_other_constraints_stay(before, after):
+    (step,) = planned(app("shop_db", "db", constraints=before, stack="shop"), what="stack/shop", target="w2").moves
+    assert step.move.services[0].constraints == after
+    assert "stack shop" in step.stack_lines[0] and "services.db.deploy.placement" in step.stack_lines[0]
+
+
+@pytest.mark.parametrize(("minimum", "expected"), [(1, ["db from w1 to w2", "db from w1 to m1"]), (3, [])])
+def test_a_spread_moves_only_the_surplus(minimum, expected):
+    request = MoveRequest(services=["db", "one_volume"], minimum_moves=minimum)
+    apps = app("db", SLOTS, on=["w1"] * 3), app("one_volume", "shared", on=["w1"] * 3)
+    assert titles(planned(*apps, request=request)) == expected
+
+
+def test_only_the_tasks_of_the_named_source_move():
+    (step,) = planned(app("db", SLOTS, on=["m1", "w1"]), source="w1").moves
+    assert step.move.services[0].nodes == ["id-m1", "id-w2"]
+
+
+def test_data_that_stays_on_an_emptied_node_is_named():
+    plan = planned(app("db", "db", mount("", "/scratch")), app("agent", "state", is_global=True), what="w1")
+    assert "volume state on w1 will stay" in plan.lines[-1] and "/scratch will start empty" in plan.lines[-2]
+
+
+@pytest.mark.parametrize(
+    ("apps", "options", "message"),
+    [
+        ([], {"what": ""}, "nothing is named"),
+        ([], {"what": "service/bd"}, "no such service"),
+        ([], {"what": "volume/db"}, "not the name of a service"),
+        ([], {"target": "w7"}, "no node w7"),
+        ([], {"what": "node/w1", "target": "w1"}, "both source and target"),
+        ([], {"what": "node/*"}, "leaves every node"),
+        ([], {"port": 70000}, "move_data_port"),
+        ([], {"down": ["w1"]}, "on w1 cannot be read"),
+        ([], {"found": {"w1": {"users": {"stranger": ""}}}}, "stranger on w1 uses"),
+        ([], {"found": {"w1": {"exists": False}}}, "w1 lacks its volume db"),
+        ([], {"found": {"w1": {"problem": "it is a device"}}}, "it is a device"),
+        ([app("web")], {"what": "web"}, "no replicated task has local data"),
+        ([app("web", "db", "/srv/web")], {}, "move_data_bind_mounts=true"),
+        ([app("web", "db", constraints=["node.labels.ssd==yes"])], {}, "not meet node.labels.ssd==yes"),
+        ([app("web", "db", on=["w1", ""])], {}, "web.2 would restart"),
+        ([app("web", "db", on=["w2"])], {"target": "w2", "existing": "set_aside"}, "web.1 has other data"),
+        ([app("agent", "db", is_global=True)], {}, "global service agent"),
+    ],
+)
+def test_refusals(apps, options, message):
+    with pytest.raises(Refused, match=message):
+        planned(app("db", "db"), *apps, **options)

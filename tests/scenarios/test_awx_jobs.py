@@ -232,5 +232,12 @@ def test_a_lost_manager_is_restored_from_the_exported_keys_and_the_second_copy(a
     assert key_of(manager) in awx.escrow["inputs"]["secret"]
 
 
+def test_a_service_moves_with_its_data(awx, lab):
+    create_service(lab.host("m1"), "notes", "--mount=source=notes,target=/data", "--constraint=node.hostname==m1")
+    damage.in_task(lab.host("m1"), "notes", "echo 7 > /data/note")
+    awx.launch("Swarm move data", move_data="service/notes", move_data_confirmed="true")
+    assert damage.in_task(lab.host("w1"), "notes", "cat /data/note") == "7"
+
+
 def test_every_template_has_run(awx):
     assert awx.launched == set(awx.controller.named("job_templates"))

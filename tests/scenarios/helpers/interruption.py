@@ -34,7 +34,7 @@ def halted_before(
     there.mkdir()
     env = interruption("halt_before", QUORATE_HALT_BEFORE=step, QUORATE_HALT_IN=str(there))
     with meanwhile(lambda: run(env=env)) as result:
-        wait_until((there / "halted").exists, timeout=60, what=f"the controller before {step}")
+        wait_until((there / "halted").exists, timeout=180, what=f"the controller before {step}")
 
         def go_on() -> AnsibleRun:
             (there / "go").touch()

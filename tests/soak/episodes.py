@@ -493,3 +493,27 @@ def restore_files(session: Session) -> None:
     files = (host.disk / "opt/restored").glob(f"*.restored-*/*{SUFFIX}")
     is_restored = any(copy.has(record) for file in files for copy in copies_in(file.read_bytes()))
     session.require(is_restored, f"the restored files have {record}")
+
+
+@episode(KILLED, KILLED, KILLED, OVERLAP, weight=3)
+def move_data(session: Session) -> None:
+    """A stack moves to a new worker. The operator then writes the printed constraint into its file."""
+    world = session.world
+    if not session.controller.has("move_data"):
+        return
+    stack = session.rng.choice([each for each in _data_stacks(world) if each not in ("everywhere", "built")])
+    services = [service for service in world.services.values() if service.stack == stack]
+    session.note("boot w8")
+    world.add("w8", world.lab.engine)
+    session.play(Request("bootstrap", joins=["w8"]))
+    world.services.update({each.name: replace(each, pin="hostname") for each in services if each.pin == "label"})
+    world.deploy()
+    moved = [replace(each, pin=world.services[each.name].pin or "hostname", homes=("w8",)) for each in services]
+    variables = {"move_data": f"stack/{stack}", "move_data_target": "w8", "move_data_bind_mounts": True}
+    session.twist = replace(session.twist, step=session.rng.randint(2, 13))  # a move has many more steps than most
+    request = Request("move_data", variables, asked=[each.name for each in services], redefines=moved)
+    session.operate(request, session.rng.choice((Request("backup_data"), request)))
+    hosts = {task.host for task in world.observe().tasks if task.service in request.asked}
+    session.require(hosts == {"w8"}, f"{stack} runs on w8")
+    session.require(not world.swarm().settings["Spec"]["Labels"], "the move is no longer recorded")
+    world.deploy()

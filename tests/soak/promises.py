@@ -24,7 +24,7 @@ _CRASH = re.compile(
 )
 _SECRET = re.compile(r"SWMKEY-1-\S{43}|SWMTKN-1-\S{50}|kept-from-everybody")
 #: Labels of the collection that are meant to stay.
-_LASTING = ("quorate.swarm.backup", "quorate.swarm.data.", "quorate.swarm.maintained")
+_LASTING = ("quorate.swarm.backup", "quorate.swarm.data.", "quorate.swarm.home.", "quorate.swarm.maintained")
 
 
 @dataclass(frozen=True)

@@ -23,6 +23,7 @@ from soak.promises import LOST, Problem, Run, Violation
 from soak.records import Record
 from soak.repository import Point, Repository
 from soak.results import Result, Step
+from soak.stacks import Service
 from soak.state import State, digest
 from soak.world import World, within
 
@@ -69,6 +70,7 @@ class Request:
         selected: The stacks that a backup of data selects. Empty means all.
         removes: The ID of a recovery point that it is to remove.
         joins: The hosts that are members afterwards.
+        redefines: The services as their stack files have them afterwards.
     """
 
     playbook: str
@@ -79,6 +81,7 @@ class Request:
     selected: Collection[str] = ()
     removes: str = ""
     joins: Collection[str] = ()
+    redefines: Sequence[Service] = ()
 
     @property
     def only_looks(self) -> bool:
@@ -294,6 +297,7 @@ class Session:
         if run.status == 0:
             world.has_quorum = True
             world.members |= set(request.joins)
+            world.services.update({service.name: service for service in request.redefines})
             self.report(_lasting(lambda: self._outcome(run, request, before)))
         state = world.observe()
         if run.status == 0 and is_alone and not before.problems:

@@ -49,6 +49,7 @@ FIGURES = (
     "data_retention",
     "data_listing",
     "data_copy",
+    "data_move",
     "final_check",
     "maintenance",
     "swarm_info",

@@ -56,14 +56,14 @@ def python_peak(host: Host) -> int:
     return max(peaks) * 1024
 
 
-def with_memory(host: Host, run: Callable[[], float]) -> tuple[float, float]:
-    """The result of *run*, and the megabytes of the largest module on the host meanwhile."""
+def with_memory(hosts: list[Host], run: Callable[[], float]) -> tuple[float, float]:
+    """The result of *run*, and the megabytes of the largest module on these hosts meanwhile."""
     ended = threading.Event()
 
     def watch() -> int:
         peak = 0
         while not ended.wait(0.05):
-            peak = max(peak, python_peak(host))
+            peak = max(peak, *map(python_peak, hosts))
         return peak
 
     with ThreadPoolExecutor(1) as pool:
@@ -82,12 +82,12 @@ def compare(bench: Bench, node: Node, case: str, services: dict[str, str]) -> di
     def backup(service: str) -> tuple[float, float]:
         controller.empty(service)
         node.settle()
-        return with_memory(node.host, lambda: controller.backup_data(service, service))
+        return with_memory([node.host], lambda: controller.backup_data(service, service))
 
     def restore(service: str) -> tuple[float, float]:
         node.settle()
         with node.restoring(service):
-            return with_memory(node.host, lambda: controller.restore_data(service, service))
+            return with_memory([node.host], lambda: controller.restore_data(service, service))
 
     with bench.directory() as directory:
         controller = Controller(node, directory)

@@ -126,6 +126,14 @@ CLAIMS = (
     ),
     Claim("Copy of a 1 GB point, 100 Mbit/s", "data_copy", "swarm_data_copies", "Mbit"),
     Claim("Next copy, 1 % changed", "data_copy", "second copy", "changed"),
+    Claim("`move_data`, downtime, 1 GB", "data_move", "move_data", "downtime"),
+    Claim("The same by rsync script", "data_move", "rsync script", "downtime"),
+    Claim("The same by restic script", "data_move", "restic script", "downtime"),
+    Claim("`move_data`, total, 1 GB", "data_move", "move_data", "total"),
+    Claim("`move_data`, ten times the bytes", "data_move", "the whole", "time by bytes"),
+    Claim("`move_data`, ten times the files", "data_move", "the whole", "time by files"),
+    Claim("`move_data`, memory, 1 GB", "data_move", "the whole", "memory by bytes"),
+    Claim("`move_data`, memory, 100,000 files", "data_move", "the whole", "memory by files"),
     Claim("Application check", "final_check", "added", "four nodes", cause="it runs one more module on every host"),
     Claim(
         "`maintain`, nine nodes",
@@ -166,6 +174,9 @@ METHODS = {
     "data_listing": "Five volumes in each point, with an empty cache and without the start of Ansible. Baseline: 100 points.",
     "data_copy": "The step of `backup_data` with its checks, into an empty repository. Baselines: `restic copy` of the data alone; the first copy. "
     "The link is restic's own limit, and the change is in ten places of one file. The checks add a nearly constant time, so a faster disk raises the ratio.",
+    "data_move": "One file of random bytes over 100 Mbit/s. One percent of its pages change during the first pass, and one at the stop. "
+    "Baselines: stop, `tar` over SSH and start for the downtime; the same rsync passes by script for the total; a tenth of the data for the growth, "
+    "which has no limit on the link. The data fits in the page cache. Memory is that of the largest Python process, without rsync.",
     "final_check": "Time added to an operation on four nodes. Baseline: the operation without it.",
     "maintenance": "Upgrade from Engine 26.1 to 28.5. Baseline: an SSH loop that drains, upgrades and waits.",
     "swarm_info": "5,000 tasks. Baseline: `docker node ls && docker service ls`.",

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+import typing as t
 from pathlib import Path
 
 from ..errors import EngineError, Refused
@@ -152,3 +153,11 @@ class Arrival(MoveStaging):
         if self._has(_NEW):
             self.remove_if_empty()
         return kept
+
+
+def discard_all(volumes: Volumes, stagings: t.Collection[MoveStaging]) -> None:
+    """Remove the workspaces durably. The swarm forgets the move next, so no run would find what a power cut brings back."""
+    for staging in stagings:
+        staging.discard()
+    for disk in {volumes.root / "volumes", *(staging.workspace.disk for staging in stagings)}:
+        trees.flush(disk)

@@ -11,7 +11,7 @@ from __future__ import annotations
 from ...address import LOOPBACK
 from ...data import selinux, trees
 from ...data.lineage import lineage_file, read_lineage, replace_record
-from ...data.move_staging import Departure
+from ...data.move_staging import Departure, discard_all
 from ...errors import Refused
 from ...host.critical import uninterrupted
 from ...module import Host
@@ -82,8 +82,7 @@ class Source:
                 if record.exists():
                     replace_record(record, None)
                 departure.remove_if_empty()
-        for departure in self._outer.values():
-            departure.discard()
+        discard_all(self._volumes, self._outer.values())
         return DataMoveResult(set_aside=set_aside)
 
     def _require_same_disks(self) -> None:

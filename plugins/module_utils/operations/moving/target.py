@@ -13,7 +13,7 @@ from ...address import LOOPBACK
 from ...data import selinux, trees
 from ...data.docker_command import DockerCommand
 from ...data.lineage import write_lineage
-from ...data.move_staging import Arrival
+from ...data.move_staging import Arrival, discard_all
 from ...errors import CopyFailed, Refused
 from ...host.critical import uninterrupted
 from ...host.disk import replace_file
@@ -99,8 +99,7 @@ class Target:
     def cleaned(self) -> DataMoveResult:
         self._session.close()
         set_aside = self._set_aside()
-        for arrival in self._outer.values():
-            arrival.discard()
+        discard_all(self._volumes, self._outer.values())
         return DataMoveResult(set_aside=set_aside)
 
     def _require_vacant(self) -> None:

@@ -19,9 +19,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs impor
 
 PREFLIGHT = "quorate.swarm.internal.preflight"
 _PLAYBOOKS = ROLES.parent / "playbooks"
-#: How a playbook of this collection chooses its hosts.
+#: How a playbook of this collection chooses its hosts. Workers that only an option adds are not tried.
 _HOSTS = re.compile(
-    r"play_hosts', '(?P<role>\w+)'(?P<workers>, workers=true)?"
+    r"play_hosts', '(?P<role>\w+)'(?P<workers>, workers=true)?(, workers=.+ bool)?"
     r"(, named_by='(?P<named_by>\w+)')?(, default='(?P<default>\w+)')?\)"
 )
 #: A message of Ansible, which ends before the excerpt of a file.

@@ -49,10 +49,7 @@ class ActionModule(CompatModuleAction):
 
     @property
     def _is_controller(self) -> bool:
-        transport = self._connection.transport.rpartition(".")[2]
-        if transport not in ("ssh", "local"):
-            raise Refused(_RELAY, f"the connection {transport} cannot forward a port", _OPEN_A_PORT)
-        return bool(transport == "local")
+        return forward.is_controller(self._connection, _RELAY, _OPEN_A_PORT)
 
     def _open_relay(self, options: Json) -> Json:
         name, (address, port) = "local", _endpoint(options)

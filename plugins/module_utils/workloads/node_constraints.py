@@ -33,6 +33,11 @@ class NodeReference:
         return cls(node_id=match[3].lower()) if match[2].lower() == "id" else cls(hostname=match[3].lower())
 
 
+def is_pin(constraint: str) -> bool:
+    """Whether a constraint demands one node by its ID or its host name."""
+    return "==" in constraint and NodeReference.of(constraint) != NodeReference()
+
+
 def with_node(constraint: str, name: str) -> str:
     """A constraint on a node ID or a host name with another one, and otherwise as the user wrote it."""
     match = _ON_A_NODE.fullmatch(constraint)

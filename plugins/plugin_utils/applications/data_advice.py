@@ -15,12 +15,12 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import constraints_of
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import Status, TaskData, data_label
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import evicted_services
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_constraints import is_pin
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.registry import without_readable
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 
 BRING_NODES_BACK = "ansible-playbook quorate.swarm.bring_nodes_back"
 _NOW = "$(date -u +%Y-%m-%dT%H:%M:%SZ)"
-_PIN = re.compile(r"\s*node\.(id|hostname)\s*==.*", re.IGNORECASE)
 _LABEL = re.compile(r"\s*node\.labels\.(\S+?)\s*==\s*(.*?)\s*", re.IGNORECASE)
 
 
@@ -115,7 +115,7 @@ class DataService:
     def repinned(self) -> list[str] | None:
         """Its constraints with a pin to another node replaced by one to its data. None if there is no such pin."""
         wrong = self.unmet(self.homes[0]) if len(self.homes) == 1 else []
-        if not wrong or not all(map(_PIN.fullmatch, wrong)):
+        if not wrong or not all(map(is_pin, wrong)):
             return None
         kept = [constraint for constraint in self.constraints if constraint not in wrong]
         return list(dict.fromkeys([*kept, f"node.id=={self.homes[0]}"]))

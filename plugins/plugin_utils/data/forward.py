@@ -38,6 +38,14 @@ _ARGUMENTS = ("ssh_args", "ssh_common_args", "ssh_extra_args")
 _SUITS_A_SOCKET = re.compile(r"[\w/.-]{1,50}", re.ASCII)
 
 
+def is_controller(connection: t.Any, attempted: str, remedy: str) -> bool:
+    """Whether a node needs no forward. Raises Refused if it needs one, and its connection has none."""
+    transport = connection.transport.rpartition(".")[2]
+    if transport not in ("ssh", "local"):
+        raise Refused(attempted, f"the connection {transport} cannot forward a port", remedy)
+    return bool(transport == "local")
+
+
 @contextlib.contextmanager
 def forwarded(connection: t.Any, port: int, address: str = LOOPBACK) -> t.Iterator[int]:
     """Yield the port of the node. In the block, commands run over the connection with that forward, or fail.

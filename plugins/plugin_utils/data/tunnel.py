@@ -14,7 +14,7 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, Refused, SwarmError, TimedOut
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, SwarmError, TimedOut
 from ansible_collections.quorate.swarm.plugins.module_utils.wait import wait_for
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import directory
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.damaged_files import (
@@ -22,7 +22,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.damaged_files i
     files_of,
     without_damaged_index,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.forward import forwarded
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.forward import forwarded, is_controller
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.relay import relaying
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import VOLUMES, Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.server import ATTEMPTED, Server, address_of, serving
@@ -64,11 +64,10 @@ def relay(repository: Repository, connection: t.Any, transfer: Transfer) -> Json
 
 
 def _port_on_node(connection: t.Any, server: Server) -> t.ContextManager[int]:
-    transport = connection.transport.rpartition(".")[2]
-    if transport not in ("ssh", "local"):
-        remedy = "Use the connection ssh, or a repository that the nodes reach by themselves"
-        raise Refused(ATTEMPTED, f"the connection {transport} cannot forward a port", remedy)
-    return contextlib.nullcontext(server.port) if transport == "local" else forwarded(connection, server.port)
+    remedy = "Use the connection ssh, or a repository that the nodes reach by themselves"
+    if is_controller(connection, ATTEMPTED, remedy):
+        return contextlib.nullcontext(server.port)
+    return forwarded(connection, server.port)
 
 
 def _run(path: Path, served: Path, connection: t.Any, transfer: Transfer) -> Json:

@@ -10,12 +10,16 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import home_constraint
-from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_constraints import NodeReference, with_node
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_constraints import (
+    NodeReference,
+    is_pin,
+    with_node,
+)
 
 
 def without_pins(service: str, constraints: t.Iterable[str]) -> list[str]:
     """The constraints that say what a service needs, without those that only name its present nodes."""
-    return [each for each in constraints if not _is_pin(each) and "".join(each.split()) != home_constraint(service)]
+    return [each for each in constraints if not is_pin(each) and "".join(each.split()) != home_constraint(service)]
 
 
 def pinned(
@@ -25,14 +29,10 @@ def pinned(
     others = without_pins(service, constraints)
     if len(homes) > 1:
         return [*others, home_constraint(service)]
-    node, former = nodes[homes[0]], next(filter(_is_pin, constraints), "node.hostname==NAME")
+    node, former = nodes[homes[0]], next(filter(is_pin, constraints), "node.hostname==NAME")
     namesakes = [each for each in nodes.values() if each.hostname.lower() == node.hostname.lower()]
     if NodeReference.of(former).node_id:
         return [*others, with_node(former, node.id)]
     if len(namesakes) == 1 and re.fullmatch(r"[\w.-]+", node.hostname, re.ASCII):
         return [*others, with_node(former, node.hostname)]
     return [*others, f"node.id=={node.id}"]
-
-
-def _is_pin(constraint: str) -> bool:
-    return "==" in constraint and NodeReference.of(constraint) != NodeReference()

@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from helpers.backup import ask, modules
+from helpers.moving import is_transfer
 from soak import promises
 from soak.promises import LOST, Problem
 from soak.records import Ledger, Record
@@ -150,8 +151,8 @@ class World:
         )
 
     def wait_for_modules(self) -> None:
-        """Wait until the hosts have finished what a killed controller has begun."""
-        within(180, lambda: not any(modules(host) for host in self.hosts if host.pid))
+        """Wait until the hosts have finished what a killed controller has begun. A transfer waits for the rerun."""
+        within(180, lambda: all(is_transfer(pid) for host in self.hosts if host.pid for pid in modules(host)))
 
     def install(self) -> None:
         """Deploy the stacks for the first time."""

@@ -78,6 +78,13 @@ def never_twice(hosts, volume):
     assert max(seen) == 1
 
 
+def is_transfer(pid):
+    """Whether a process of this machine is the server or the copier of a move. Both are forks of a module."""
+    with suppress(OSError):
+        return any(os.readlink(each).endswith("/quorate-swarm-move/worker") for each in os.scandir(f"/proc/{pid}/fd"))
+    return False
+
+
 def constraints(manager, service):
     return ask(manager, "GET", f"/services/{service}")["Spec"]["TaskTemplate"]["Placement"].get("Constraints", [])
 
@@ -87,7 +94,7 @@ def assert_nothing_left(lab):
     manager = lab.host("m1")
     assert not ask(manager, "GET", "/swarm")["Spec"]["Labels"]
     labels = [label for service in ask(manager, "GET", "/services") for label in service["Spec"]["Labels"]]
-    assert not {"quorate.swarm.restoring", "quorate.swarm.placing"} & set(labels)
+    assert not {"quorate.swarm.restoring", "quorate.swarm.placing", "quorate.swarm.hold"} & set(labels)
     script = f"""find /run/quorate-swarm-move; pgrep -ax rsync; ss -Hltnp | grep python
         find /srv {VOLUMES} -name '*quorate-swarm-arrival*' -o -name '*quorate-swarm-departure*'"""
     assert [host.run(script, check=False).stdout for host in lab.hosts.values()] == [""] * len(lab.hosts)

@@ -28,7 +28,7 @@ attributes:
 options:
   state:
     description:
-      - V(recorded) records the move. A swarm has one at a time.
+      - V(recorded) records the move, and holds its tasks on the source. A swarm has one move at a time.
       - V(stopped) stops the services, unless they have changed since the plan.
       - V(verified) records that the target has a complete copy, and stops what a deployment has started.
       - V(started) starts the services on their new nodes, and waits until their tasks have run for ten seconds.
@@ -45,6 +45,10 @@ options:
     description: With O(state=returned), leave the move unfinished, so that the next run continues its copy.
     type: bool
     default: false
+  source_answers:
+    description: With O(state=returned), whether the source is up. Otherwise its tasks stay held.
+    type: bool
+    default: true
 seealso:
   - module: quorate.swarm.swarm_data_move
 """
@@ -72,6 +76,7 @@ ARGUMENTS: dict[str, t.Any] = {
     "state": {"type": "str", "required": True, "choices": STATES},
     "move": {"type": "dict", "required": True},
     "keep_copy": {"type": "bool", "default": False},
+    "source_answers": {"type": "bool", "default": True},
 }
 
 

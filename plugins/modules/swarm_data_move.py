@@ -74,6 +74,10 @@ options:
     description: RV(relay) if the data passes through the controller. V(closed) and V(cleaned) end that relay.
     type: str
     default: ""
+  keep_copy:
+    description: With O(state=cleaned), set a copy that is not in place aside instead of removing it.
+    type: bool
+    default: false
   follow:
     description: Wait for the running copy instead of starting one. The action plugin sets it, and prints the progress.
     type: bool
@@ -156,6 +160,7 @@ ARGUMENTS: dict[str, t.Any] = {
     "address": {"type": "str", "default": ""},
     "port": {"type": "int", "default": 0},
     "relay": {"type": "str", "default": ""},
+    "keep_copy": {"type": "bool", "default": False},
     "follow": {"type": "bool", "default": False},
     "transfer_timeout": {"type": "int", "default": 3600},
 }

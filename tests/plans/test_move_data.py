@@ -148,6 +148,22 @@ def test_a_rerun_without_a_target_moves_nothing_twice(site, case):
     assert not [volume for name in ("m2", "m3") for volume in data_of(site).get(name, ()) if "." in volume]
 
 
+@pytest.mark.parametrize("rerun", [{"move_data_confirmed": True}, CANCEL])
+def test_a_run_that_only_ends_the_unfinished_move_names_those_that_were_to_follow(site, case, rerun):
+    play(site, {"move_data": "db,queue", "move_data_confirmed": True}, "verified")
+    run = play(site, rerun)
+    assert not run.failures and "was also to move db, queue." in run.lines[-1] and holders(site) == {"w1": ORDERS}
+
+
+@pytest.mark.parametrize("step", ["stopped", "committed"])
+def test_the_copy_of_a_lost_source_is_kept_and_named(site, case, step):
+    play(site, case.options, step)
+    del site.world.swarms[RED]["nodes"][site.world.hosts.pop("w1")["node"]]
+    run = play(site, CANCEL)
+    assert list(data_of(site)["m2"]) == ["db.failed-move"]
+    assert "may be incomplete, and is kept in db.failed-move" in "".join(run.lines)
+
+
 def test_health_reports_a_deployment_that_drops_the_constraint(site, case):
     play(site, case.options)
     assert "data_move_undone" not in "".join(play(site, {}, role="health").lines)

@@ -111,6 +111,11 @@ def create_logger(lab, *options, script="", name="app"):
     create(lab, name, env, *options, script=f'echo -n "$ME," >> /data/log; {script}')
 
 
+def unpin(lab):
+    options = ["--detach", "--no-resolve-image", "--constraint-rm=node.hostname==w1"]
+    lab.host("m1").docker("service", "update", *options, "app")
+
+
 def python(host, directory, script):
     return host.run(["env", "-C", directory, "python3", "-"], input=script).stdout
 
@@ -212,12 +217,34 @@ def test_a_task_that_stays_unhealthy_returns_and_every_copy_is_kept(lab, move):
 @pytest.mark.parametrize("step", ["Stop the services", "Start the services, and wait until they are healthy"])
 def test_an_interrupted_move_can_be_cancelled(lab, move, playbook, step):
     create_logger(lab, ON_W1, "--mount=source=data,target=/data")
+    unpin(lab)
     assert move(interruption("kill_before", QUORATE_KILL_BEFORE=step), move_data="app", move_data_target="w2").rc < 0
     assert "data_move_unfinished" in playbook(lab, "health", check_rc=False).stdout
     succeeded(move(move_data_cancel="true"))
     assert seen_by(lab, "app") == {1: ("w1", "1@w1," if step.startswith("Stop") else "1@w1,1@w1,")}
-    assert "data" not in volumes(lab.host("w2"))
+    assert "data" not in volumes(lab.host("w2")) and constraints(lab.host("m1"), "app") == []
     assert_nothing_left(lab)
+
+
+def test_a_cancellation_without_the_source_keeps_the_copy_and_starts_no_empty_task(lab, move):
+    create_logger(lab, ON_W1, "--mount=source=data,target=/data")
+    unpin(lab)
+    kill = interruption("kill_before", QUORATE_KILL_BEFORE="Stop the services")
+    assert move(kill, move_data="app", move_data_target="w2").rc < 0
+    lab.host("w1").kill()
+    report = succeeded(move(move_data_cancel="true")).stdout
+    kept = re.search(r"data\.failed-move-\w+", report)[0]
+    assert lab.host("w2").run(f"cat {VOLUMES}/{kept}/_data/log").stdout == "1@w1," and "stays held" in report
+    lab.host("w1").start()
+    wait_until(lambda: tasks(lab, "app"), timeout=60, what="the task")
+    assert seen_by(lab, "app") == {1: ("w1", "1@w1,1@w1,")}
+
+
+def test_a_swarm_of_one_node_is_told_to_add_one(lab_factory, playbook):
+    with lab_factory(managers=1, workers=0) as lab:
+        create_logger(lab, "--mount=source=data,target=/data")
+        run = playbook(lab, "move_data", args=typed(move_data="app"), check_rc=False)
+    assert "the swarm has no other node. Add one" in failure_of(run)
 
 
 def test_a_deployment_cannot_start_the_source_during_a_move_and_is_reported_after_it(lab, move, playbook, tmp_path):
@@ -264,13 +291,14 @@ def test_a_slow_copy_passes_a_firewall_through_the_controller_and_shows_its_prog
 
 def test_rebalance_and_drain_take_the_volume_of_each_slot_along(lab, playbook):
     create_logger(lab, ON_W1, "--replicas=3", "--mount=source=data{{.Task.Slot}},target=/data")
-    lab.host("m1").docker(
-        "service", "update", "--detach", "--no-resolve-image", "--constraint-rm=node.hostname==w1", "app"
-    )
+    unpin(lab)
     refused = playbook(lab, "rebalance", args=typed(rebalance_services="app"), check_rc=False)
     assert "rebalance_move_data=true" in failure_of(refused)
     confirmed = typed(move_data_confirmed="true")
-    playbook(lab, "rebalance", args=[*typed(rebalance_services="app", rebalance_move_data="true"), *confirmed])
+    options = [*typed(rebalance_services="app", rebalance_move_data="true"), *confirmed]
+    kill = interruption("kill_before", QUORATE_KILL_BEFORE="Stop the services")
+    assert playbook(lab, "rebalance", args=options, env=kill, check_rc=False).rc < 0
+    playbook(lab, "rebalance", args=options)
     assert sorted(host for host, dummy in seen_by(lab, "app").values()) == ["m1", "w1", "w2"]
     playbook(lab, "drain_managers", args=[*typed(drain_managers_move_data="true"), *confirmed])
     seen = seen_by(lab, "app")

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 from helpers import databases
-from helpers.backup import is_healthy
+from helpers.backup import ask, is_healthy
 from helpers.interruption import halted_before, interruption
 from helpers.moving import FollowingWriter, assert_nothing_left, never_twice
 
@@ -38,13 +38,30 @@ def lab(engine):
         yield made
 
 
+def wait_until_replaced(manager, victim):
+    """Wait until Swarm has given up the node, and has tried to place its tasks elsewhere."""
+
+    def has_tried():
+        node = ask(manager, "GET", f"/nodes/{victim}")
+        tasks = (task for task in ask(manager, "GET", "/tasks") if task["DesiredState"] in ("ready", "running"))
+        return node["Status"]["State"] == "down" and all(
+            task.get("NodeID") != node["ID"] and (task["Status"]["State"] == "running" or task["Status"].get("Err"))
+            for task in tasks
+        )
+
+    wait_until(has_tried, timeout=90, what=f"the tasks of {victim}", interval=0.5)
+
+
 @pytest.mark.parametrize("step", STEPS)
 @pytest.mark.parametrize("victim", ["controller", "w1", "w2"])
 def test_a_rerun_finishes_the_move(lab, playbook, tmp_path, victim, step):
-    workers = [lab.host("w1"), lab.host("w2")]
+    """No constraint keeps the service with its data."""
+    manager, workers = lab.host("m1"), [lab.host("w1"), lab.host("w2")]
     kind = "postgresql" if step.startswith(("Copy the last", "Start")) else "sqlite"
     options = ["--restart-delay=1s", "--stop-grace-period=2s"]
-    service = databases.deploy(lab.host("m1"), kind, constraints=["node.hostname==w1"], options=options, hosts=workers)
+    service = databases.deploy(manager, kind, constraints=["node.hostname==w1"], options=options, hosts=workers)
+    manager.docker("node", "update", "--availability=pause", "m1")
+    manager.docker("service", "update", "--detach", "--no-resolve-image", "--constraint-rm=node.hostname==w1", "db")
     for host in workers:
         host.run("sync --file-system /var/lib/docker /")
 
@@ -62,8 +79,9 @@ def test_a_rerun_finishes_the_move(lab, playbook, tmp_path, victim, step):
                 lab.host(victim).kill(lose_unsynced=True)
                 first = go_on()
             assert "Traceback" not in first.stdout
+            wait_until_replaced(manager, victim)
             lab.host(victim).start()
-            wait_until(lambda: is_healthy(lab.host("m1")), timeout=60, what="the nodes")
+            wait_until(lambda: is_healthy(manager), timeout=60, what="the nodes")
         again = run()
         assert again.rc == 0, again.readable()[-5000:]
         writer.wait_for_commit()

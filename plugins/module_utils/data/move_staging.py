@@ -34,6 +34,12 @@ class MoveStaging(Leftover):
         super().__init__(volumes, location)
         self._snapshot = move_id
 
+    def require_mount(self, expected: str) -> None:
+        """After a restart, an empty mount point must not pass for the location."""
+        if trees.mount_point_of(self.location.path) != expected:
+            cause = f"it is no longer on the file system at {expected}"
+            raise Refused(f"move {self.location}", cause, "Mount that disk as before, and run again")
+
     def discard(self) -> None:
         if self._has(_KEPT):  # an interrupted return may not have set it aside yet
             self._keep_content()
@@ -140,6 +146,10 @@ class Arrival(MoveStaging):
         if not self.is_ready:
             cause = f"its records are missing in {self.workspace.path}"
             raise Refused(f"move {self.location}", cause, "Mount that disk if it is missing, or cancel the move")
+
+    def keep_partial_copy(self) -> str:
+        """Set aside a copy that is not in place. Returns its volume or path; empty if there is none."""
+        return self._keep_content() if trees.has_content(self.content) else ""
 
     def withdraw(self) -> str:
         """Undo put_in_place(). A copy that was in place is kept, and its volume or path is returned."""

@@ -50,6 +50,7 @@ class MovedData:
     target: str
     options: dict[str, str]  #: of a volume
     mount: str  #: the mount point at or above it on the source
+    target_mount: str
     is_inner: bool  #: whether other data of the move contains it
 
     def __str__(self) -> str:
@@ -81,6 +82,7 @@ class Move:
     data: list[MovedData]
     services: list[MovedService]
     sources: list[str]  #: of all moves of its run, so that a later run does not move anything twice
+    queued: list[str]  #: the names of the services that its run was to move next
     phase: Phase = Phase.COPYING
     returns: bool = False  #: whether it is being taken back
 

@@ -109,13 +109,10 @@ class Course:
 
     def summary(self) -> MoveReport:
         step, names = self.step, [each.name for each in self._move.services]
+        on_source, on_target = ("vacated", "placed") if self.has_moved else ("reinstated", "withdrawn")
         set_aside = {
-            step.source.name: self._set_aside("vacated", "source_ended")
-            if self.has_moved
-            else self._set_aside("reinstated"),
-            step.target.name: self._set_aside("placed", "target_ended")
-            if self.has_moved
-            else self._set_aside("withdrawn"),
+            step.source.name: self._set_aside(on_source, "source_ended"),
+            step.target.name: self._set_aside(on_target, "target_ended"),
         }
         report = MoveReport(names, step.source.name, step.target.name, "unfinished", {}, set_aside)
         if self.has_moved:
@@ -150,8 +147,10 @@ class Course:
             yield from self._uncleaned()
 
     def _kept_copies(self) -> t.Iterator[str]:
-        for name, places in () if self.has_moved else self.summary().set_aside.items():
-            if places:
+        if not self.has_moved and (places := self._set_aside("target_ended")):
+            yield f"The copy on {self.step.target.name} may be incomplete, and is kept in {', '.join(places)}"
+        for name, step in ((self.step.source.name, "reinstated"), (self.step.target.name, "withdrawn")):
+            if places := self._set_aside(step):
                 yield (
                     f"{self._move.names} may have accepted writes on {name} that the current data lacks. "
                     f"Both copies are kept; that one is in {', '.join(places)}"
@@ -178,7 +177,7 @@ class Course:
         """Where the services are after a failure, and what to do."""
         names, source, target = self._move.names, self.step.source.name, self.step.target.name
         if not self.succeeded("recorded"):
-            return f"This run has not changed {names}."
+            return f"This run has not stopped {names}."
         if self.step.begins_with == "abandon":
             return (
                 f"{names} stays stopped. Its data is on the former node {source}, possibly under a name with .before-move. "

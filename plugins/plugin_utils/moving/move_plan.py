@@ -18,6 +18,7 @@ class MovePlan(Plan):
     cluster_id: str
     run: Run
     moves: list[MoveStep] = dataclasses.field(default_factory=list)
+    reminders: list[str] = dataclasses.field(default_factory=list)  #: lines that the report repeats
 
     def without_moved(self, workloads: Workloads) -> Workloads:
         """The workloads that a drain will find on the nodes that these moves empty."""

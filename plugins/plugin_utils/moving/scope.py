@@ -104,6 +104,15 @@ class Scope:
         nodes = self.layout.nodes.get(name, {}).items()
         return any(key in self.layout.swarm.nodes and self.layout.data_of(Slot(name, n), key) for n, key in nodes)
 
+    def queued_after(self, group: Group) -> list[str]:
+        return sorted({name for later in self.groups[self.groups.index(group) + 1 :] for name in later.services})
+
+    def left_out(self) -> list[str]:
+        """The services that the run of the unfinished move was to move next, and that this run does not move."""
+        planned = {name for group in self.groups for name in group.services}
+        queued = self.unfinished.queued if self.unfinished else []
+        return [name for name in queued if name in self.layout.specs and name not in planned]
+
     def warnings(self) -> t.Iterator[str]:
         """What stays behind, or is in doubt."""
         if self.unfinished and self.unfinished.returns:

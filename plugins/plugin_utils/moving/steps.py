@@ -10,7 +10,9 @@ import json
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, Fate, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import Move, MovedService, Phase
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import size_text
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.layout import Layout
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.targets import Choice
@@ -127,6 +129,18 @@ def new_lines(step: MoveStep, choice: Choice) -> t.Iterator[str]:
     yield from _service_lines(step)
 
 
+def hold_lines(step: MoveStep, before: Workloads) -> t.Iterator[str]:
+    service_ids = {each.id for each in step.move.services}
+    for effect in impact_of(before, [step.move.source], Event.RESTART, service_ids=service_ids).effects:
+        if effect.fate is Fate.KEPT:
+            yield f"  service {effect.service} will be held on {step.source.name} during the copy"
+        elif effect.fate is Fate.LEAVES_DATA:
+            yield (
+                f"WARNING: service {effect.service} cannot be held on {step.source.name} during the copy "
+                f"({effect.obstacle}). If that node fails, Swarm can start it without its data"
+            )
+
+
 def _service_lines(step: MoveStep) -> t.Iterator[str]:
     for service in step.move.services:
         if service.nodes and step.move.phase is Phase.COPYING:
@@ -146,7 +160,8 @@ def unfinished_lines(step: MoveStep) -> t.Iterator[str]:
         yield f"Will continue the move of {step.title} (phase: {move.phase.value})"
         yield from _service_lines(step)
     elif not move.has_stopped:
-        yield f"Will cancel the move of {step.title}, and remove the partial copy. No service will stop"
+        copy = "remove the partial copy" if step.source.answers else "set the partial copy aside"
+        yield f"Will cancel the move of {step.title}, and {copy}. No service will stop"
     else:
         yield f"Will take back the move of {step.title}, and start the services on the data of {source}"
         if move.phase is Phase.STARTED:

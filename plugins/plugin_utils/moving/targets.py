@@ -114,11 +114,11 @@ class Targets:
         target = min(usable, key=rank)
         originals, arrivals = self._originals(group), usable[target]
         data = [
-            MovedData(old.kind, old.source, new.source, old.options, old.mount, outer != number)
+            MovedData(old.kind, old.source, new.source, old.options, old.mount, new.mount, outer != number)
             for number, (old, new, (outer, dummy)) in enumerate(zip(originals, arrivals, _nesting(originals)))
         ]
         services = [self._service(group, name, target) for name in group.services]
-        move = Move(move_id, group.source, target, data, services, self._scope.sources)
+        move = Move(move_id, group.source, target, data, services, self._scope.sources, self._scope.queued_after(group))
         self._taken.update({(target, disk): size for disk, size in _needs(originals, arrivals).items()})
         self._paths[target] += [each.path for each in arrivals]
         self._layout.apply(move)
@@ -144,6 +144,8 @@ class Targets:
         return [named] if named else sorted(self._places.keys() - set(self._scope.sources), key=self._layout.name)
 
     def _no_target(self, group: Group, obstacles: t.Mapping[str, str]) -> Refused:
+        if len(self._places) == 1:
+            return Refused(group.attempted, "the swarm has no other node", "Add one with quorate.swarm.bootstrap")
         if not obstacles:
             return Refused(group.attempted, "data leaves every node", "Add a node, or name one in move_data_target")
         reasons = [f"{self._layout.name(key)}: {text.rstrip('.')}" for key, text in obstacles.items()]

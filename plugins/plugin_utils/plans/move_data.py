@@ -31,7 +31,12 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.layout import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.move_plan import MovePlan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.request import NAME_IT, MoveRequest, parse_request
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.scope import Scope
-from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.steps import new_lines, step_of, unfinished_lines
+from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.steps import (
+    hold_lines,
+    new_lines,
+    step_of,
+    unfinished_lines,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.targets import Targets, source_inquiries
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.move_data import MoveDataOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
@@ -131,12 +136,18 @@ def plan(play: Play) -> MovePlan:
     targets, warnings = Targets(scope, play.outcomes("measured", DataMoveResult)), dict.fromkeys(scope.warnings())
     for group in scope.groups:
         move_id = f"{MOVE_ID}{point_id(moment_text(play.now))}-{len(planned.moves) + 1}"
+        before = scope.layout.workloads()
         choice = targets.choose(group, play.outcomes("inspected", DataMoveResult), move_id)
         planned.moves.append(step_of(scope.layout, choice.move))
-        planned.lines += new_lines(planned.moves[-1], choice)
+        planned.lines += [*new_lines(planned.moves[-1], choice), *hold_lines(planned.moves[-1], before)]
     if not planned.moves:
         planned.lines.append("No move is unfinished" if cancels else "No data needs to move")
     planned.lines += [f"WARNING: {warning}" for warning in warnings]
+    if names := ", ".join(scope.left_out()):
+        planned.reminders = [
+            f"WARNING: the interrupted run was also to move {names}. This run leaves that data where it is"
+        ]
+    planned.lines += planned.reminders
     return planned
 
 
@@ -171,7 +182,7 @@ def ending(play: Play) -> Ending:
     course = _course(play)
     abandons = course.step.begins_with == "abandon"
     return Ending(
-        state="cleaned" if course.is_settled else "closed",
+        state="cleaned" if course.is_settled or abandons else "closed",
         forgets=course.is_settled or abandons,
         is_forced=course.step.cancels or abandons,
     )
@@ -199,8 +210,9 @@ def expected_applications(play: Play) -> Expected:
 add_application_check(PLANNER, expected_applications, required=["__move_data_info", "__swarm_moves"])
 
 
-@PLANNER.phase(required=["__move_data_progress", "__swarm_applications"])
+@PLANNER.phase(required=[*_PROGRESS, "__swarm_applications"])
 def report(play: Play) -> Plan:
     """The run is good once the applications have passed their check."""
     failures = play.required("applications", ApplicationsPlan).failures
-    return Plan(failures=failures, stats=MoveDataStats(not failures, play.required("progress", Progress).moves))
+    stats = MoveDataStats(not failures, play.required("progress", Progress).moves)
+    return Plan(lines=play.required("moves", MovePlan).reminders, failures=failures, stats=stats)

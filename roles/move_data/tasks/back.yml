@@ -59,6 +59,7 @@
         state: returned
         move: "{{ __move_data_step.move }}"
         keep_copy: "{{ __move_data_verdict.keeps_copy }}"
+        source_answers: "{{ __move_data_step.source.answers }}"
       delegate_to: "{{ __move_data_step.manager }}"
       register: __move_data_returned
       when:

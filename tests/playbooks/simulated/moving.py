@@ -50,11 +50,11 @@ def swarm_data_move(call: Call):
         host["transfer"] = True
     if state in ("closed", "cleaned", "withdrawn", "reinstated"):
         host.pop("transfer", None)
-    if state == "cleaned":
-        host.pop("arriving", None)
     if state == "connected" and _host_of(call, move.source).get("firewall"):
         return encode(DataMoveResult(route_problem="timed out"))
     set_aside = [_act(call, move, each.source) for each in move.data]
+    if state == "cleaned":
+        host.pop("arriving", None)
     answer = encode(DataMoveResult(address=host["address"], port=40000, set_aside=list(filter(None, set_aside))))
     return {**answer, "relay": "relay"} if state == "relayed" else answer
 
@@ -78,6 +78,9 @@ def _act(call: Call, move: Move, name: str) -> str:
         return aside
     elif state == "placed" and name not in data:
         data[name] = call.host["arriving"].pop(name)
+    elif state == "cleaned" and call.options["keep_copy"] and name in call.host.get("arriving", {}):
+        data[name + FAILED] = call.host["arriving"][name]
+        return name + FAILED
     elif state == "reinstated" and name not in data:
         data[name] = data.pop(name + ASIDE)
     return ""

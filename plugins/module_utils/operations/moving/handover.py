@@ -22,11 +22,13 @@ from ...results.data_move import HandoverResult
 from ...workloads.data_location import data_label
 from ...workloads.move_record import FINISH_MOVE, HOME, MOVE, Move, MovedService, Phase, mounts_digest
 from ...workloads.node_rules import changed_spec
+from ...workloads.overrides.hold_label import HOLD
 from ...workloads.overrides.registry import original_spec, overrides_of
 from ...workloads.overrides.restoring_label import restored_point
 from ...workloads.overrides.spec_edits import with_label, without_label
 from ..data import services
 from ..workloads.placer import write_final_spec
+from .source_hold import hold_on_source, is_held_for, release_from_source
 
 #: The phases from which each step of the way forward may be taken.
 _FOLLOWS = {
@@ -85,7 +87,8 @@ class _Handover:
     def recorded(self) -> None:
         if self._move.phase is Phase.COPYING and not self._move.returns:
             self._require_as_planned()
-        self._record(self._move)
+            self._record(self._move)
+            hold_on_source(self._engine, self._move, timeout=self._host.params["wait_timeout"])
 
     def stopped(self) -> None:
         self._require_as_planned()
@@ -126,6 +129,7 @@ class _Handover:
         if self._host.params["keep_copy"]:
             self._advance(phase=Phase.COPYING, returns=False)
         else:
+            self._release_holds()
             self._advance(phase=Phase.DONE)
 
     def forgotten(self) -> None:
@@ -155,7 +159,8 @@ class _Handover:
         if service.id not in self._specs:
             return "it has been removed"
         now = self._specs[service.id]
-        if overrides_of(now) and restored_point(now) != self._move.id:
+        own = [HOLD] if is_held_for(self._move, now) else []
+        if overrides_of(now) != own and restored_point(now) != self._move.id:
             return "another operation has changed it"
         spec = original_spec(now)
         if mounts_digest(spec) != service.mounts or replicas_of(spec) != len(service.nodes):
@@ -221,6 +226,13 @@ class _Handover:
             if any(node.labels.get(name) != value for name, value in labels.items()):
                 change = functools.partial(changed_spec, labels=labels)
                 self._engine.update_node(node.id, change, attempted=f"label node {node.name}")
+
+    def _release_holds(self) -> None:
+        answers, timeout = self._host.params["source_answers"], self._host.params["wait_timeout"]
+        self.notes += [
+            f"service {name} stays held on the source, or it could start without its data. See quorate.swarm.health"
+            for name in release_from_source(self._engine, self._move, answers=answers, timeout=timeout)
+        ]
 
     def _release_pinned(self) -> bool:
         """Give the services that cannot leave their node their own specs. Returns whether none stays confined."""

@@ -12,7 +12,6 @@ from ...address import LOOPBACK
 from ...data import selinux, trees
 from ...data.lineage import lineage_file, read_lineage, replace_record
 from ...data.move_staging import Departure, discard_all
-from ...errors import Refused
 from ...host.critical import uninterrupted
 from ...module import Host
 from ...results.data_move import DataMoveResult, Origin
@@ -86,12 +85,8 @@ class Source:
         return DataMoveResult(set_aside=set_aside)
 
     def _require_same_disks(self) -> None:
-        """After a restart, an empty mount point must not pass for the data."""
         for number, departure in self._outer.items():
-            expected = self._move.data[number].mount
-            if trees.mount_point_of(departure.location.path) != expected:
-                cause = f"it is no longer on the file system at {expected}"
-                raise Refused(f"move {departure.location}", cause, "Mount that disk as before, and run again")
+            departure.require_mount(self._move.data[number].mount)
 
     def _require_data(self) -> None:
         self._require_same_disks()

@@ -40,6 +40,7 @@ class Target:
         self._outer = {number: each for number, each in enumerate(self._all) if not move.data[number].is_inner}
 
     def prepared(self) -> DataMoveResult:
+        self._require_same_disks()
         self._require_vacant()
         certificate, docker = self._session.open(), DockerCommand(self._params)
         for image in self._params["images"]:
@@ -70,6 +71,7 @@ class Target:
         return result
 
     def placed(self) -> DataMoveResult:
+        self._require_same_disks()
         for arrival in self._outer.values():
             arrival.require_ready()
         self._require_vacant()
@@ -90,6 +92,7 @@ class Target:
 
     def withdrawn(self) -> DataMoveResult:
         self._session.close()
+        self._require_same_disks()
         placed = [each for each in self._outer.values() if each.progress in ("moving", "moved")]
         require_unused(self._volumes, placed, replaces=True, timeout=self._params["wait_timeout"], verb="move")
         with uninterrupted():
@@ -99,8 +102,14 @@ class Target:
     def cleaned(self) -> DataMoveResult:
         self._session.close()
         set_aside = self._set_aside()
+        if self._params["keep_copy"]:
+            set_aside += filter(None, [arrival.keep_partial_copy() for arrival in self._outer.values()])
         discard_all(self._volumes, self._outer.values())
         return DataMoveResult(set_aside=set_aside)
+
+    def _require_same_disks(self) -> None:
+        for number, arrival in self._outer.items():
+            arrival.require_mount(self._move.data[number].target_mount)
 
     def _require_vacant(self) -> None:
         """The plan has checked this, but a copy takes time."""
@@ -113,6 +122,7 @@ class Target:
                 raise Refused(f"move {arrival.location}", "it already has content on the target", remedy)
 
     def _copy(self, *, is_final: bool) -> DataMoveResult:
+        self._require_same_disks()
         self._session.require_open()
         if not self._params["follow"]:
             if problem := self._route.problem():

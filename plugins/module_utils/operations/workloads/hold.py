@@ -58,7 +58,7 @@ def hold(engine: Engine, impact: Impact, *, timeout: float = 120) -> None:
         _require_readable_labels(engine, fragile)
     kept = [(effect, dataclasses.replace(effect.hold, since=since)) for effect in impact.effects if effect.hold]
     for effect, wanted in kept:
-        _write(engine, effect.service_id, effect.service, wanted)
+        write_hold(engine, effect.service_id, effect.service, wanted)
     restarted = _wait_for_updates(engine, [effect.service_id for effect, dummy in kept], timeout=timeout)
 
     def task_ids(effect: Effect) -> tuple[str, ...]:
@@ -67,7 +67,7 @@ def hold(engine: Engine, impact: Impact, *, timeout: float = 120) -> None:
 
     for effect, wanted in kept:
         if effect.service_id in restarted:
-            _write(engine, effect.service_id, effect.service, dataclasses.replace(wanted, tasks=task_ids(effect)))
+            write_hold(engine, effect.service_id, effect.service, dataclasses.replace(wanted, tasks=task_ids(effect)))
     for node_id in sorted({effect.node_id for effect in fragile}):
         noted = tuple(task for effect in fragile if effect.node_id == node_id for task in task_ids(effect))
         change = functools.partial(_with_node_label, Hold(node_id, since, noted))
@@ -117,7 +117,7 @@ def _with_node_label(note: Hold, spec: Json) -> dict[str, t.Any]:
     return with_label(spec, HOLD, merged.label())
 
 
-def _write(engine: Engine, service_id: str, name: str, wanted: Hold | None) -> None:
+def write_hold(engine: Engine, service_id: str, name: str, wanted: Hold | None) -> None:
     """Give a service a hold, or none."""
     change = without_hold if wanted is None else functools.partial(with_hold, hold=wanted)
     attempted = f"change the placement of service {name}"
@@ -178,7 +178,7 @@ class NodeHolds:
         """Exclude the node for a moment: Swarm then replaces the tasks there, dead ones included, and no others."""
         before = Hold.of(spec.get("Labels"))
         during = dataclasses.replace(before or Hold(self.node_id, moment_text()), node=self.node_id, reviving=True)
-        _write(self.engine, service_id, spec["Name"], during)
+        write_hold(self.engine, service_id, spec["Name"], during)
         watch(
             lambda: any(task.service_id == service_id for task in NodeHolds(self.engine, self.node_id).dead),
             lambda is_dead: not is_dead,
@@ -187,13 +187,13 @@ class NodeHolds:
             tolerate=ELECTION_ERRORS,
         )
         after = dataclasses.replace(before, reviving=False) if before and before.slots else None
-        _write(self.engine, service_id, spec["Name"], after)
+        write_hold(self.engine, service_id, spec["Name"], after)
 
     def lift(self, *, but: t.Container[str] = ()) -> None:
         """Undo the holds without waiting for the tasks, except for these service IDs."""
         for service_id in self.holds:
             if service_id not in but:
-                _write(self.engine, service_id, self.services[service_id]["Name"], None)
+                write_hold(self.engine, service_id, self.services[service_id]["Name"], None)
         if not but:
             self.forget_note()
 
@@ -245,10 +245,17 @@ def _replace_waiting(engine: Engine, service: Json, task_ids: t.AbstractSet[str]
 
     name, before = service["Spec"]["Name"], Hold.of(service["Spec"].get("Labels"))
     during = before or Hold(node_id, moment_text())
-    _write(engine, service["ID"], name, dataclasses.replace(during, constraints=(*during.constraints, _ANY_NODE)))
+    write_hold(engine, service["ID"], name, dataclasses.replace(during, constraints=(*during.constraints, _ANY_NODE)))
     timeout = _REPLACED_IN * len(task_ids)
     watch(still_wait, lambda waits: not waits, first=True, timeout=timeout, tolerate=ELECTION_ERRORS)
-    _write(engine, service["ID"], name, before)
+    write_hold(engine, service["ID"], name, before)
+
+
+def rewrite_held(engine: Engine, names: t.Mapping[str, str], *, timeout: float) -> None:
+    """Prepare these services, by ID, for their release. This engine may have another version than the one that held them."""
+    for service_id, name in names.items():
+        engine.update_service(service_id, dict, attempted=f"rewrite service {name}")
+    _wait_for_updates(engine, names, timeout=timeout)
 
 
 def release(engine: Engine, node_id: str, *, timeout: float, grace: float = REPORTED) -> list[str]:
@@ -285,9 +292,7 @@ def release(engine: Engine, node_id: str, *, timeout: float, grace: float = REPO
     held = wait(lambda seen: not late(seen), timeout - patience)
     failing = {task.service_id: task.error or task.state for task in late(held)}
     running = sorted(held.holds.keys() - failing.keys())
-    for service_id in running:  # this engine may be of another version than the one that placed the hold
-        engine.update_service(service_id, dict, attempted=f"rewrite service {held.services[service_id]['Name']}")
-    _wait_for_updates(engine, running, timeout=timeout)
+    rewrite_held(engine, {key: held.services[key]["Name"] for key in running}, timeout=timeout)
     held.lift(but=failing)
     if failing:
         causes = sorted(f"{held.services[service_id]['Name']} ({error})" for service_id, error in failing.items())
@@ -312,6 +317,8 @@ def release_leftovers(engine: Engine, *, timeout: float, here: str = "") -> list
     for node_id in sorted(wanted.intersection(nodes)):
         node, held = nodes[node_id], NodeHolds(engine, node_id)
         if (node.state, node.availability) != ("ready", "active") or IN_MAINTENANCE in node.labels:
+            continue
+        if any(each.move for each in held.records):  # a copy can take many hours
             continue
         is_recent = any(time.time() - moment(record.since) < _ABANDONED for record in held.records)
         if held.unstopped and is_recent and node_id != here:

@@ -43,6 +43,7 @@ class Hold:
     reviving: bool = False  #: whether the node is excluded for a moment, so that Swarm replaces its dead tasks
     #: Whether it was placed when a quorum returned, so that no operation is about to stop the node.
     after_outage: bool = False
+    move: str = ""  #: the ID of the move of data that needs it until its services stop
 
     @classmethod
     def of(cls, labels: t.Mapping[str, str] | None) -> Hold | None:

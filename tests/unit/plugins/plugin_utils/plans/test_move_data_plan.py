@@ -111,6 +111,19 @@ def test_only_the_tasks_of_the_named_source_move():
     assert step.move.services[0].nodes == ["id-m1", "id-w2"]
 
 
+@pytest.mark.parametrize(
+    ("options", "expected"),
+    [
+        ({"on": ["w1", "m1"]}, ["  service db will be held on w1 during the copy"]),
+        ({"constraints": ["node.hostname==w1"]}, []),
+        ({"on": ["w1", "w1", "m1"]}, ["WARNING: service db cannot be held on w1 during the copy"]),
+    ],
+)
+def test_the_plan_says_whether_a_service_is_held(options, expected):
+    plan = planned(app("db", SLOTS, **options), source="w1", found={"w2": {"room": 200}})
+    assert [line.partition(" (")[0] for line in plan.lines if "held" in line] == expected
+
+
 def test_data_that_stays_on_an_emptied_node_is_named():
     plan = planned(app("db", "db", mount("", "/scratch")), app("agent", "state", is_global=True), what="w1")
     assert "volume state on w1 will stay" in plan.lines[-1] and "/scratch will start empty" in plan.lines[-2]

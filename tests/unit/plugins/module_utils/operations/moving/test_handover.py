@@ -9,7 +9,9 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.client import Engine
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.moving import handover
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads.hold import release_leftovers
 from ansible_collections.quorate.swarm.plugins.modules import swarm_data_handover
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import FakeSwarm, api_node, api_service, managers
 from ansible_collections.quorate.swarm.tests.unit.fake_scheduler import FakeScheduler
@@ -127,3 +129,34 @@ def test_a_step_out_of_turn_is_refused(swarm):
     assert swarm.take("returned", keep_copy=True)["done"] and swarm.record == MOVE
     swarm.spec["Labels"][LABEL] = json.dumps({**MOVE, "version": 2})
     assert "newer release" in swarm.take("forgotten")["msg"] and swarm.record["version"] == 2
+
+
+@pytest.fixture
+def unpinned(swarm):
+    swarm.original["TaskTemplate"]["Placement"] = {}
+    swarm.deploy(swarm.original)
+    return {**MOVE, "services": [{**MOVE["services"][0], "former_constraints": []}]}
+
+
+def test_an_unpinned_service_cannot_leave_its_data_during_the_copy(swarm, unpinned):
+    tasks = copy.deepcopy(swarm.scheduler.swarm.tasks)
+    assert swarm.take("recorded", "recorded", move=unpinned)["done"] and swarm.scheduler.swarm.tasks == tasks
+    assert swarm.db["Spec"]["TaskTemplate"]["Placement"] == {"Constraints": ["node.id==id-w1"]}
+    assert swarm.take("stopped", "verified", "started", move=unpinned)["done"] and swarm.runs_on == ["w2"]
+    swarm.original["TaskTemplate"]["Placement"] = {"Constraints": ["node.hostname==w2"]}
+    assert swarm.db["Spec"] == swarm.original
+
+
+def test_a_cancellation_releases_the_hold(swarm, unpinned):
+    assert swarm.take("recorded", "returning", "returned", move=unpinned)["notes"] == []
+    assert swarm.db["Spec"] == swarm.db["PreviousSpec"] == swarm.original and swarm.runs_on == ["w1"]
+
+
+def test_a_backup_releases_the_hold_only_after_a_cancellation_and_the_return_of_the_source(swarm, unpinned):
+    swarm.take("recorded", move=unpinned)
+    assert release_leftovers(Engine(), timeout=1, here="id-w1") == []
+    swarm.nodes["id-w1"]["Status"]["State"] = "down"
+    assert "stays held" in swarm.take("returning", "returned", move=unpinned)["notes"][0]
+    assert swarm.db["Spec"]["TaskTemplate"]["Placement"] == {"Constraints": ["node.id==id-w1"]}
+    swarm.nodes["id-w1"]["Status"]["State"] = "ready"
+    assert release_leftovers(Engine(), timeout=1, here="id-w1") and swarm.db["Spec"] == swarm.original

@@ -25,16 +25,22 @@ class Ends(DataNode):
     def plan(self, kind):
         self.old, self.new = (self.data(name) if kind == "volume" else self.srv / name for name in ("old", "new"))
         write(self.old, CONTENT)
-        data = {"kind": "bind mount", "source": str(self.old), "target": str(self.new), "mount": "/"}
+        data = {
+            "kind": "bind mount",
+            "source": str(self.old),
+            "target": str(self.new),
+            "mount": "/",
+            "target_mount": "/",
+        }
         if kind == "volume":
             self.add_volume("old")
             data.update(kind="volume", source="old", target="new")
         elif kind == "mount point":
             self.mount(self.old)
             self.mount(self.new)
-            data["mount"] = str(self.old)
+            data.update(mount=str(self.old), target_mount=str(self.new))
         self.move = {"id": "move-1", "source": "source", "target": "target", "phase": "copying", "returns": False}
-        self.move.update(data=[{**data, "options": {}, "is_inner": False}], services=[], sources=[])
+        self.move.update(data=[{**data, "options": {}, "is_inner": False}], services=[], sources=[], queued=[])
         self.route = {}
 
     def attempt(self, end, state, **options):
@@ -171,6 +177,26 @@ def test_an_empty_directory_does_not_pass_for_a_source_that_has_vanished(ends, k
     ends.mounts.clear()
     write(ends.old, {})
     assert ("file system" if kind == "mount point" else "data is not in") in ends.attempt("source", state)["msg"]
+
+
+@pytest.mark.parametrize("state", ["prepared", "copied", "verified", "placed", "withdrawn"])
+def test_a_target_whose_disk_is_not_mounted_takes_no_step(ends, state):
+    ends.plan("mount point")
+    ends.transfer()
+    ends.step("target", "placed")
+    ends.mounts.clear()
+    ends.new.rename(ends.srv / "unmounted")
+    ends.new.mkdir()
+    assert f"no longer on the file system at {ends.new}" in ends.attempt("target", state).get("msg", "")
+
+
+@pytest.mark.parametrize("kind", KINDS)
+def test_a_partial_copy_can_be_kept(ends, kind):
+    ends.plan(kind)
+    ends.connect()
+    ends.step("target", "copied")
+    assert files(ends.aside(ends.step("target", "cleaned", keep_copy=True))) == CONTENT and files(ends.new) == {}
+    assert ends.step("target", "cleaned", keep_copy=True)["set_aside"] == []
 
 
 def test_an_inspection_names_each_obstacle(ends):

@@ -118,7 +118,7 @@ data:
     room: {description: Bytes that may be written there., type: int}
     options: {description: The driver options of a volume., type: dict}
     users: {description: The service ID of each container that uses it., type: dict}
-lacking: {description: The problem of each missing image and required path., returned: success, type: dict}
+lacking: {description: The problem of each missing image or path., returned: success, type: dict}
 certificate: {description: The certificate of this node for the transfer. It is not secret., returned: success, type: str}
 address: {description: Where the server or the relay listens., returned: success, type: str}
 port: {description: Its port., returned: success, type: int}

@@ -164,6 +164,14 @@ def test_the_copy_of_a_lost_source_is_kept_and_named(site, case, step):
     assert "may be incomplete, and is kept in db.failed-move" in "".join(run.lines)
 
 
+@pytest.mark.parametrize(("on_source", "on_target"), [({"db": ORDERS}, []), ({}, ["db.failed-move"])])
+def test_a_cancellation_keeps_the_copy_if_the_source_has_lost_its_data(site, case, on_source, on_target):
+    play(site, case.options, "stopped")
+    site.world.hosts["w1"]["data"] = dict(on_source)
+    play(site, CANCEL)
+    assert list(data_of(site).get("m2", ())) == on_target
+
+
 def test_health_reports_a_deployment_that_drops_the_constraint(site, case):
     play(site, case.options)
     assert "data_move_undone" not in "".join(play(site, {}, role="health").lines)

@@ -39,7 +39,7 @@
         state: "{{ __move_data_ending.state }}"
         move: "{{ __move_data_step.move }}"
         run: "{{ __swarm_moves.run }}"
-        keep_copy: "{{ not __move_data_step.source.answers }}"
+        keep_copy: "{{ __move_data_source_ended.done is not defined or __move_data_source_ended.lacking | length > 0 }}"
       delegate_to: "{{ __move_data_step.target.host }}"
       register: __move_data_target_ended
       when: __move_data_recorded.done is defined and __move_data_step.target.answers

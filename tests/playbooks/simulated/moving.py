@@ -56,6 +56,9 @@ def swarm_data_move(call: Call):
     if state == "cleaned":
         host.pop("arriving", None)
     answer = encode(DataMoveResult(address=host["address"], port=40000, set_aside=list(filter(None, set_aside))))
+    if state == "cleaned" and host["node"] == move.source:
+        names = (each.source for each in move.data)
+        answer["lacking"] = {name: "it has no data" for name in names if not {name, name + ASIDE} & set(host["data"])}
     return {**answer, "relay": "relay"} if state == "relayed" else answer
 
 

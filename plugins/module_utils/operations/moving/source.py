@@ -75,6 +75,8 @@ class Source:
     def cleaned(self) -> DataMoveResult:
         self._session.close()
         set_aside = self._set_aside()
+        paths = (each.current for each in self._outer.values())
+        lacking = {str(path): "it has no data" for path in paths if not trees.has_content(path)}
         if set_aside and not self._move.returns:
             for departure in self._all:
                 record = lineage_file(self._volumes, departure.location)
@@ -82,7 +84,7 @@ class Source:
                     replace_record(record, None)
                 departure.remove_if_empty()
         discard_all(self._volumes, self._outer.values())
-        return DataMoveResult(set_aside=set_aside)
+        return DataMoveResult(set_aside=set_aside, lacking=lacking)
 
     def _require_same_disks(self) -> None:
         for number, departure in self._outer.items():

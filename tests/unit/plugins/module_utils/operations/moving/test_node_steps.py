@@ -199,6 +199,16 @@ def test_a_partial_copy_can_be_kept(ends, kind):
     assert ends.step("target", "cleaned", keep_copy=True)["set_aside"] == []
 
 
+@pytest.mark.parametrize("kind", KINDS)
+def test_the_cleanup_of_a_source_tells_whether_it_has_lost_its_data(ends, kind):
+    ends.plan(kind)
+    assert ends.step("source", "cleaned")["lacking"] == {}
+    shutil.rmtree(ends.old)
+    assert list(ends.step("source", "cleaned")["lacking"]) == [str(ends.old)]
+    ends.old.mkdir(exist_ok=True)
+    assert list(ends.step("source", "cleaned")["lacking"]) == [str(ends.old)]
+
+
 def test_an_inspection_names_each_obstacle(ends):
     ends.plan("volume")
     ends.start("db.1", "old", "id-db")

@@ -108,7 +108,7 @@ class History:
     def catalog(self, **keep):
         with mock.patch(f"{Catalog.__module__}.require_restic"):
             catalog = Catalog(Repository.parse({"repository": "local:/none", "password": "x", **keep}))
-        catalog._points, catalog._volumes = self.points, self.volumes
+        object.__setattr__(catalog.repository, "restic", {"points": self.points, "volumes": self.volumes}.get)
         return catalog
 
     def _play(self, **options):
@@ -193,9 +193,9 @@ class History:
         """Turn the repository and the nodes into what release 1.0.0 would have left."""
         for snapshot in self.points.stored.values():
             manifest = {**json.loads(snapshot["files"]["manifest.json"]), "version": 1}
-            del manifest["ledger"], manifest["bind_sources"]
+            del manifest["ledger"], manifest["bind_sources"], manifest["review"], manifest["declarations"]
             for copy in manifest["copies"]:
-                del copy["lineage"], copy["path"], copy["is_proven"]
+                del copy["lineage"], copy["path"], copy["is_proven"], copy["suspect"], copy["flaw"], copy["is_drained"]
             snapshot["files"]["manifest.json"] = json.dumps(manifest).encode()
             snapshot["tags"] = [
                 tag for tag in snapshot["tags"] if not tag.startswith(("series", "contents", "snapshots"))

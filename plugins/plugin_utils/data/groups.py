@@ -17,6 +17,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage impor
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import Replica
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.commands import dumped_targets
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.exclusion import Exclusion
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.linking import linked
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.network_storage import NetworkStorage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.path_index import PathIndex
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import ServiceSettings
@@ -173,22 +174,8 @@ class NodeGroups:
 
 def _pause_groups(items: t.Sequence[DataItem]) -> list[Group]:
     """Put together what one task or container writes, and what shares a writer with that."""
-    by_writer = collections.defaultdict(list)
-    for position, item in enumerate(items):
-        for writer in _writers_of(item):
-            by_writer[writer].append(position)
-    groups, grouped = [], set()
-    for first in range(len(items)):
-        members, pending = [], [first]
-        while pending:
-            position = pending.pop()
-            if position not in grouped:
-                grouped.add(position)
-                members.append(position)
-                pending += [each for writer in _writers_of(items[position]) for each in by_writer.pop(writer, ())]
-        if members:
-            groups.append(Group("pause", [items[position].data for position in sorted(members)]))
-    return groups
+    groups = linked([_writers_of(item) for item in items])
+    return [Group("pause", [items[position].data for position in members]) for members in groups]
 
 
 def _writers_of(item: DataItem) -> set[str]:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import collections
 import dataclasses
+import enum
 import functools
 import hashlib
 import json
@@ -33,6 +34,24 @@ class Use:
     subpath: str = ""  #: the part of a volume that is mounted; empty for all of it
 
 
+class Flaw(str, enum.Enum):
+    """The kinds of reason why a copy is not good."""
+
+    SHRUNK = "shrunk"  #: it became empty, or lost most of its size
+    STAND_IN = "stand_in"  #: files in place of the dump of a failing service
+    IN_TRANSIT = "in_transit"  #: a restore or a move of its data was unfinished
+    SUBSTITUTE = "substitute"  #: what a task got in place of the data that it lost or left, which has another lineage
+    FAILED = "failed"  #: its verification failed
+    DAMAGED = "damaged"  #: the repository lacks some of its content
+    COMPANION = "companion"  #: it is sound, but was copied together with one that is not
+
+
+@dataclasses.dataclass(frozen=True)
+class Doubt:
+    flaw: Flaw
+    reason: str  #: a clause, such as `it is empty, and had 20.0 MB in 20260131T020304Z`
+
+
 @dataclasses.dataclass(frozen=True)
 class Copy(StoredData):
     """The data of one volume or bind mount of one node. The volumes of one dump share a snapshot."""
@@ -46,6 +65,9 @@ class Copy(StoredData):
     is_retired: bool = False  #: whether it was taken over although the swarm no longer has or needs that data
     excludes: list[str] = dataclasses.field(default_factory=list)  #: the patterns of the paths that it lacks
     is_network: bool = False  #: whether it is of network storage, which `node_id` has read for all nodes
+    suspect: str = ""  #: why its backup did not take it for good. judgement.py adds what became known later
+    flaw: Flaw | None = None  #: the kind of that reason
+    is_drained: bool = False  #: whether it is good although it was emptied: it is a spool, or had next to nothing
 
     @property
     def data(self) -> LocalData:
@@ -127,6 +149,49 @@ class Ledger:
 
 
 @dataclasses.dataclass(frozen=True)
+class Measure:
+    """The size of a copy, and what decides whether another size can be compared with it."""
+
+    point: str
+    size: int
+    allocated: int
+    dump_format: str  #: a digest of the command that restores it; empty for files
+    excludes: list[str]
+
+
+@dataclasses.dataclass(frozen=True)
+class Standing:
+    """What the next copy of some data is compared with. Its strings are IDs of points."""
+
+    good: Measure | None = None  #: the newest good copy that is not drained
+    last: Measure | None = None  #: the newest copy, if that is another
+    flaw: Flaw | None = None  #: of the newest copy
+    warned: str = ""  #: the last point whose backup warned of that flaw
+    drops: list[str] = dataclasses.field(default_factory=list)  #: the recent points in which it was newly emptied
+    accepts_files: bool = False  #: whether the user has given up the last dump
+    failed: list[str] = dataclasses.field(default_factory=list)  #: the points whose copy failed verification
+    cleared: str = ""  #: the newest point whose copy passed verification after a failure, or was accepted by the user
+    doubts: dict[str, Doubt] = dataclasses.field(default_factory=dict)  #: on its copies in points without a review
+
+
+@dataclasses.dataclass(frozen=True)
+class Review:
+    """What is known of the quality of a swarm's copies. Each backup continues that of the previous point."""
+
+    data: dict[str, Standing] = dataclasses.field(default_factory=dict)  #: by lineage
+    version: int = 1
+
+
+@dataclasses.dataclass(frozen=True)
+class Declarations:
+    """The values of the inventory that a restore needs: swarm_disposable_volumes and so on."""
+
+    disposable_volumes: list[str] = dataclasses.field(default_factory=list)
+    shared_volumes: list[str] = dataclasses.field(default_factory=list)
+    accepted_findings: list[str] = dataclasses.field(default_factory=list)
+
+
+@dataclasses.dataclass(frozen=True)
 class Point:
     """A recovery point. Only the snapshots that it names belong to it."""
 
@@ -143,6 +208,8 @@ class Point:
     version: int = VERSION
     ledger: Ledger | None = None  #: None in version 1
     bind_sources: list[BindSource] = dataclasses.field(default_factory=list)
+    declarations: Declarations = dataclasses.field(default_factory=Declarations)  #: empty before release 1.2.0
+    review: Review | None = None  #: None before release 1.2.0
 
     @classmethod
     def parse(cls, text: bytes, name: str) -> Point:
@@ -205,6 +272,15 @@ class Point:
     @functools.cached_property
     def _served_mounts(self) -> set[tuple[str, str]]:
         return {(use.service, use.template) for copy in self.copies for use in copy.uses if use.slots}
+
+    def is_unclaimed(self, copy: Copy, service: str) -> bool:
+        """Whether the ledger expects no task of a service to run on the data of a copy."""
+        return (copy.lineage, service) not in self._claims
+
+    @functools.cached_property
+    def _claims(self) -> set[tuple[str, str]]:
+        known = self.ledger.data if self.ledger else ()
+        return {(each.lineage, claim.service) for each in known for claim in each.claims}
 
     def hostname(self, node_id: str) -> str:
         return next((node.hostname for node in self.nodes if node.id == node_id), node_id)

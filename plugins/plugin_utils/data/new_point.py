@@ -20,6 +20,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.ledger import C
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import (
     BindSource,
     Copy,
+    Declarations,
     Ledger,
     Point,
     PointArchive,
@@ -111,6 +112,11 @@ class NewPoint:
                 self.images.selected.intersection(name for image in images for name in image.services),
             ),
             bind_sources=list(dict.fromkeys(self._bind_sources())),
+            declarations=Declarations(
+                self.shared.swarm_disposable_volumes,
+                self.shared.swarm_shared_volumes,
+                self.shared.swarm_accepted_findings,
+            ),
         )
 
     def _archive(self) -> tuple[PointArchive | None, list[str]]:

@@ -284,6 +284,17 @@ workloads:
   returned: success
   type: dict
   contains:
+    activities:
+      description:
+        - What each service is doing, by its ID. Empty unless RV(state=manager).
+        - One of V(running), V(resting), V(finished), V(stopped), V(never started) and V(failing).
+      type: dict
+      version_added: 1.2.0
+    jobs:
+      description: IDs of the services whose tasks are meant to end.
+      type: list
+      elements: str
+      version_added: 1.2.0
     services:
       description:
         - The services in Engine API format, reduced to placement, mounts and policies. Empty unless RV(state=manager).

@@ -15,6 +15,7 @@ import typing as t
 from ..encoding import Json
 from .model import Node, Task, replicas_of, seconds_since
 from .placement import ENDED, REPLACED
+from .purpose import restart_condition
 
 #: Seconds that a new task has to run before it is trusted. Twice Swarm's default delay between two restarts.
 PROBATION = 10
@@ -22,6 +23,14 @@ PROBATION = 10
 _SHORT_LIFE = 30
 #: One crash may be the restart of an engine.
 _CRASHES_OF_A_LOOP = 2
+
+
+def by_service(tasks: t.Iterable[Task]) -> dict[str, list[Task]]:
+    """Group tasks by the ID of their service. Any other key has an empty list."""
+    found = collections.defaultdict(list)
+    for task in tasks:
+        found[task.service_id].append(task)
+    return found
 
 
 def by_position(tasks: t.Iterable[Task]) -> list[list[Task]]:
@@ -69,7 +78,7 @@ def desired_count(service: Json) -> int:
 
 def is_restarted(spec: Json, state: str) -> bool:
     """Whether the restart policy of a service replaces a task that has ended in this state."""
-    condition = (spec["TaskTemplate"].get("RestartPolicy") or {}).get("Condition") or "any"
+    condition = restart_condition(spec)
     return condition == "any" or (condition == "on-failure" and state != "complete")
 
 

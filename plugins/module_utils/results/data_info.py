@@ -9,6 +9,7 @@ import dataclasses
 
 from ..data.lineage import Lineage
 from ..data.lock import Holder
+from ..engine.activity import Activity
 from ..engine.host_storage import HostStorage
 from ..engine.model import Task
 
@@ -58,6 +59,8 @@ class ServiceDataInfo:
     replicas: list[Replica]
     environment: dict[str, str] = dataclasses.field(default_factory=dict)  #: the variables that say where its data is
     tasks: list[Task] = dataclasses.field(default_factory=list)  #: with the ended ones, if it has mounts
+    activity: Activity = Activity.RUNNING
+    runs_to_completion: bool = False  #: whether it is a job of any kind
 
 
 @dataclasses.dataclass(frozen=True)

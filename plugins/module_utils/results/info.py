@@ -12,6 +12,7 @@ import dataclasses
 import typing as t
 
 from ..encoding import OMIT_NONE
+from ..engine.activity import Activity
 from ..engine.host_storage import HostStorage
 from ..engine.model import Node, Task
 from ..engine.placement import Place
@@ -157,6 +158,8 @@ class WorkloadInfo:
     nodes: list[Place]
     containers: list[str]
     shared: list[str]
+    activities: dict[str, Activity] = dataclasses.field(default_factory=dict)  #: by service ID
+    jobs: list[str] = dataclasses.field(default_factory=list)  #: IDs of the services whose tasks are meant to end
 
     @classmethod
     def of(cls, workloads: Workloads, containers: t.Iterable[str] = (), shared: t.Iterable[str] = ()) -> WorkloadInfo:
@@ -167,6 +170,8 @@ class WorkloadInfo:
             nodes=list(workloads.places),
             containers=list(containers),
             shared=list(shared),
+            activities={service["ID"]: workloads.activity(service) for service in workloads.services},
+            jobs=[service["ID"] for service in workloads.services if workloads.runs_to_completion(service)],
         )
 
 

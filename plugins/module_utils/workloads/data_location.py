@@ -16,6 +16,7 @@ import posixpath
 import typing as t
 
 from ..encoding import Json
+from ..engine.activity import has_started
 from ..engine.host_storage import DataCopy, HostStorage
 from ..engine.model import Node, Task
 from ..engine.placement import REPLACED, is_active
@@ -28,8 +29,6 @@ from .overrides.parking_label import Parking
 from .overrides.placing_label import recorded_slots
 from .workload import Workloads
 
-#: States of a task that has had a container with its volumes.
-_HAS_STARTED = ("starting", "running", "complete", "shutdown", "failed", "orphaned")
 #: The ID of the node on whose copy a task ran at the last backup, by service name, slot and data.
 Claims = t.Mapping[t.Tuple[str, int, LocalData], str]
 
@@ -73,10 +72,6 @@ class TaskData:
 def data_label(service: str, slot: int) -> str:
     """The node label that declares the data of a slot on that node to be current. Its value is the time of that decision."""
     return f"quorate.swarm.data.{service}.{slot}"
-
-
-def has_started(task: Task) -> bool:
-    return bool(task.node_id) and task.state in _HAS_STARTED
 
 
 def data_on(service: Json, slot: int, node_id: str, hostname: str, policy: Policy) -> tuple[LocalData, ...]:

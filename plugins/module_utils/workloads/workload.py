@@ -13,8 +13,11 @@ import typing as t
 from pathlib import Path
 
 from ..encoding import Json
+from ..engine.activity import Activity, activity_of, runs_to_completion
 from ..engine.model import Node, Task
 from ..engine.placement import Place, is_active
+from ..engine.purpose import PURPOSE, SCHEDULED, purpose_of
+from ..engine.running_tasks import by_service
 from ..engine.storage import (
     BACKUP,
     LocalData,
@@ -46,6 +49,10 @@ class Workloads:
     containers: t.Mapping[str, t.Sequence[str]] = dataclasses.field(default_factory=dict)
     #: By node ID, its volumes and directories that are shared storage. Likewise.
     shared: t.Mapping[str, t.Sequence[str]] = dataclasses.field(default_factory=dict)
+    #: By service ID, what a manager has concluded from the ended tasks, which `tasks` may lack.
+    activities: t.Mapping[str, Activity] = dataclasses.field(default_factory=dict)
+    #: The IDs of the jobs of any kind among those services.
+    jobs: t.Container[str] = ()
 
     @functools.cached_property
     def nodes(self) -> dict[str, Node]:
@@ -59,6 +66,19 @@ class Workloads:
             if task.service_id in found and is_active(task):
                 found[task.service_id].append(task)
         return found
+
+    @functools.cached_property
+    def _histories(self) -> dict[str, list[Task]]:
+        return by_service(self.tasks)
+
+    def activity(self, service: Json) -> Activity:
+        return self.activities.get(service["ID"]) or activity_of(service["Spec"], self._histories[service["ID"]])
+
+    def runs_to_completion(self, service: Json) -> bool:
+        """Whether a service is a job of any kind."""
+        if service["ID"] in self.activities:
+            return service["ID"] in self.jobs
+        return runs_to_completion(service["Spec"], self._histories[service["ID"]])
 
     def hostname(self, node_id: str) -> str:
         return (self.nodes[node_id].hostname if node_id in self.nodes else "") or node_id
@@ -128,6 +148,7 @@ def without_secrets(service: Json) -> dict[str, t.Any]:
         "Endpoint": _only(service.get("Endpoint") or {}, "Ports"),
         "Spec": {
             **_only(spec, "Name", "Mode", "EndpointSpec", "UpdateConfig"),
+            PURPOSE: purpose_of(spec).value,
             "Labels": {name: value for name, value in labels.items() if _is_public(name)},
             "TaskTemplate": {
                 **_only(template, "Placement", "RestartPolicy", "Resources"),
@@ -139,8 +160,8 @@ def without_secrets(service: Json) -> dict[str, t.Any]:
 
 
 def _is_public(label: str) -> bool:
-    """Whether a label is one of ours, and no command."""
-    return label.startswith("quorate.swarm.") and not label.startswith(f"{BACKUP}.")
+    """Whether a label is one that planners read, and no command."""
+    return label == SCHEDULED or (label.startswith("quorate.swarm.") and not label.startswith(f"{BACKUP}."))
 
 
 def _mount_without_secrets(mount: Json) -> dict[str, t.Any]:

@@ -5,8 +5,9 @@
 
 from __future__ import annotations
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import has_started
 from ansible_collections.quorate.swarm.plugins.module_utils.results.hold import HoldResult
-from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import Status, TaskData, has_started
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import Status, TaskData
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.hold_label import Hold
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo

@@ -16,13 +16,14 @@ from ...data.locations import OWN_VOLUME, is_started, name_of, obstacle_of, serv
 from ...data.lock import holder
 from ...data.network import remotes
 from ...encoding import Json
+from ...engine.activity import activity_of, has_started, runs_to_completion
 from ...engine.client import Engine
 from ...engine.data_environment import data_environment
 from ...engine.model import Task
 from ...engine.placement import REPLACED
+from ...engine.running_tasks import by_service
 from ...engine.storage import BACKUP, bound_path, is_system_path
 from ...results.data_info import DataInfo, ImageInfo, Replica, ServiceDataInfo, StandaloneWriter, VolumeInfo
-from ...workloads.data_location import has_started
 from ...workloads.workload import shared_storage, volumes_of
 from ..recovery.read_storage import storage_of
 
@@ -98,9 +99,7 @@ def _images(engine: Engine, containers: t.Iterable[Json]) -> list[ImageInfo]:
 
 
 def _services(engine: Engine) -> list[ServiceDataInfo]:
-    tasks = collections.defaultdict(list)
-    for task in engine.tasks():
-        tasks[task.service_id].append(task)
+    tasks = by_service(engine.tasks())
     return [service_data(service, tasks[service["ID"]]) for service in engine.services()]
 
 
@@ -122,6 +121,8 @@ def service_data(service: Json, tasks: t.Iterable[Task]) -> ServiceDataInfo:
         replicas=sorted(map(_replica, positions.values()), key=lambda each: (each.slot, each.node_id)),
         environment=data_environment(service["Spec"]),
         tasks=[dataclasses.replace(task, error="") for task in history] if container.get("Mounts") else [],
+        activity=activity_of(service["Spec"], history),
+        runs_to_completion=runs_to_completion(service["Spec"], history),
     )
 
 

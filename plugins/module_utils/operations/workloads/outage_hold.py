@@ -16,6 +16,7 @@ import time
 import typing as t
 
 from ...encoding import Json
+from ...engine.activity import has_started
 from ...engine.client import Engine
 from ...engine.model import Task
 from ...engine.placement import ENDED, REPLACED, qualifies
@@ -24,7 +25,6 @@ from ...errors import ELECTION_ERRORS, TimedOut
 from ...moment import moment_text
 from ...results.hold import HoldResult
 from ...wait import wait_for, watch
-from ...workloads.data_location import has_started
 from ...workloads.impact import Effect, Event, Fate, impact_of
 from ...workloads.overrides.hold_label import HOLD, Hold, with_hold
 from ...workloads.overrides.parking_label import PARKED

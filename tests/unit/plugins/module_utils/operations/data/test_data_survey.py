@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import Activity
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.data.survey import service_data
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import Replica, ServiceDataInfo
@@ -24,7 +25,9 @@ def test_the_settings_are_the_backup_labels():
         "quorate.swarm.backups": "other",
     }
     service = api_service("db", labels=labels, container={"Image": "postgres:16", "User": "70"})
-    assert service_data(service, []) == ServiceDataInfo("id-db", "shop", "postgres:16", "70", {"dump": "out"}, [])
+    assert service_data(service, []) == ServiceDataInfo(
+        "id-db", "shop", "postgres:16", "70", {"dump": "out"}, [], activity=Activity.NEVER_STARTED
+    )
 
 
 @pytest.mark.parametrize(

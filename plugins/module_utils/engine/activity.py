@@ -1,0 +1,118 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a service should be doing, and whether it does, by its spec and its task history. Pure, apart from the clock.
+
+A task that ends gets the desired state `shutdown`. If the restart policy allows a successor, that waits out the restart
+delay with the desired state `ready` (moby/swarmkit manager/orchestrator/restart).
+"""
+
+from __future__ import annotations
+
+import enum
+import typing as t
+
+from ..encoding import Json
+from .model import Task, is_job, replicas_of, seconds_since
+from .placement import REPLACED, is_active
+from .purpose import Purpose, is_scheduled, purpose_of, restart_policy
+from .running_tasks import by_position, is_crash_looping, is_restarted
+
+#: States of a task that has had a container with its volumes.
+_HAS_STARTED = ("starting", "running", "complete", "shutdown", "failed", "orphaned")
+#: States of a task that has ended without being told to.
+_OUTCOMES = ("complete", "failed", "rejected")
+#: Seconds after which a task that has no node is stuck.
+_SCHEDULING = 60
+
+
+class Activity(enum.Enum):
+    RUNNING = "running"  #: its tasks run, or are being replaced
+    RESTING = "resting"  #: a job between two runs
+    FINISHED = "finished"  #: a job that has done its work
+    STOPPED = "stopped"  #: scaled to 0, or global without an eligible node
+    NEVER_STARTED = "never started"  #: it should have tasks, and none that Swarm remembers has had a container
+    FAILING = "failing"  #: a task that should run does not, or the last run of a job failed
+
+    @property
+    def is_idle(self) -> bool:
+        """Whether it is a job that rightly has no running task."""
+        return self in (Activity.RESTING, Activity.FINISHED)
+
+
+#: A service has the first of these that any of its slots has.
+_PRECEDENCE = (Activity.FAILING, Activity.RUNNING, Activity.RESTING, Activity.FINISHED)
+
+
+def has_started(task: Task) -> bool:
+    return bool(task.node_id) and task.state in _HAS_STARTED
+
+
+def activity_of(spec: Json, tasks: t.Iterable[Task]) -> Activity:
+    """`tasks` are those of this service, with the ended ones."""
+    mode, positions = spec.get("Mode") or {}, _positions(tasks)
+    is_replicated = "Replicated" in mode
+    if is_replicated and not replicas_of(spec):
+        return Activity.RESTING if is_scheduled(spec) else Activity.STOPPED
+    found = {_of_position(spec, history) for history in positions}
+    activity = next((each for each in _PRECEDENCE if each in found), None)
+    if activity is None and not is_replicated:
+        return Activity.FINISHED if is_job(spec) else Activity.STOPPED
+    if activity is not Activity.RESTING and not any(has_started(task) for each in positions for task in each):
+        return Activity.NEVER_STARTED
+    return activity or Activity.FAILING
+
+
+def runs_to_completion(spec: Json, tasks: t.Iterable[Task]) -> bool:
+    """Whether a service is a job of any kind, also while it runs. Without evidence, it counts as a server."""
+    purpose = purpose_of(spec)
+    if purpose is not Purpose.UNCLEAR:
+        return purpose is Purpose.JOB
+    own = list(tasks)
+    if activity_of(spec, own).is_idle:
+        return True
+    # One exit with status 0 may have been the shutdown of a server.
+    return any(_outcomes(history)[:2] == ["complete", "complete"] for history in _positions(own))
+
+
+def idle_count(spec: Json, tasks: t.Iterable[Task]) -> int:
+    """How many slots of a service, or nodes of a global one, rightly have no running task."""
+    return sum(_of_position(spec, history).is_idle for history in _positions(tasks))
+
+
+def _positions(tasks: t.Iterable[Task]) -> list[list[Task]]:
+    return by_position(task for task in tasks if task.desired != "remove")
+
+
+def _outcomes(history: t.Iterable[Task]) -> list[str]:
+    return [task.state for task in history if task.state in _OUTCOMES]
+
+
+def _of_position(spec: Json, history: t.Sequence[Task]) -> Activity:
+    """Judge one slot, or one node of a global service. `history` begins with its current task."""
+    current, purpose = history[0], purpose_of(spec)
+    if not is_active(current):
+        return _without_task(spec, current, purpose)
+    last_outcome = next(iter(_outcomes(history)), "")
+    has_succeeded = purpose is not Purpose.SERVER and last_outcome == "complete"
+    if current.state == "running":
+        return Activity.FAILING if is_crash_looping(current, history) and not has_succeeded else Activity.RUNNING
+    if current.desired == "ready" and is_restarted(spec, "complete") and not is_job(spec):
+        # Swarm may have forgotten the last run.
+        if has_succeeded or (purpose is Purpose.JOB and not last_outcome):
+            return Activity.RESTING
+    is_stuck = current.state in ("new", "pending") and (current.error or seconds_since(current.created) > _SCHEDULING)
+    follows_a_crash = bool(_outcomes(history[1:2])) and not has_succeeded
+    return Activity.FAILING if is_stuck or follows_a_crash else Activity.RUNNING
+
+
+def _without_task(spec: Json, last: Task, purpose: Purpose) -> Activity:
+    """Judge a position whose last task has no successor."""
+    if last.state == "complete" and purpose is not Purpose.SERVER:
+        awaits_restart = last.desired not in REPLACED and is_restarted(spec, "complete") and not is_job(spec)
+        return Activity.RESTING if is_scheduled(spec) or awaits_restart else Activity.FINISHED
+    if any(mode.startswith("Global") for mode in spec.get("Mode") or ()) and last.desired in REPLACED:
+        would_restart = is_restarted(spec, last.state) and not restart_policy(spec).get("MaxAttempts")
+        if would_restart or last.state not in _OUTCOMES:  # its node is down, drained or no longer eligible
+            return Activity.STOPPED
+    return Activity.FAILING

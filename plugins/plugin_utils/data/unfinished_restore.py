@@ -29,12 +29,16 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.live_restore import ServiceStep
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.services import Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import SwarmData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import unfinished_move
 
 ATTEMPTED = "cancel the restore"
 
 
 def stopped_services(swarm: SwarmData) -> list[Service]:
-    return [service for service in swarm.services.values() if restored_point(service.spec)]
+    """The services that a restore has stopped. Those of the recorded move are left to that move."""
+    move = unfinished_move(swarm.swarm.view)
+    others = ("", move.id if move else "")
+    return [service for service in swarm.services.values() if restored_point(service.spec) not in others]
 
 
 def _homes(service: Service) -> list[tuple[int, str]]:

@@ -13,8 +13,10 @@ import time
 import typing as t
 
 from ...encoding import Json
+from ...engine.activity import Activity, activity_of
 from ...engine.model import Node, Task, replicas_of
 from ...engine.placement import constraints_of
+from ...engine.previous_spec import forget_previous_spec
 from ...engine.running_tasks import has_all_tasks
 from ...errors import ELECTION_ERRORS, Refused, TimedOut, UpdateFailed
 from ...module import Host
@@ -32,6 +34,11 @@ from ...workloads.overrides.restoring_label import (
 from ...workloads.overrides.spec_edits import with_constraints, with_replicas
 from ..workloads.placer import Placer, occupied_slots, resume_nodes, write_final_spec, write_spec
 
+#: Gets the tasks of all services, each time that they are read.
+Observer = t.Callable[[t.Sequence[Task]], None]
+#: What a service may have been doing before its stop, for which its tasks are not waited for afterwards.
+_NOT_AWAITED = tuple(each.value for each in (Activity.RESTING, Activity.FAILING, Activity.NEVER_STARTED))
+
 
 def stop(host: Host, services: t.Sequence[Json], point: str) -> DataServicesResult:
     """Scale replicated services to 0, and take global ones off the given nodes. It does not wait for the containers.
@@ -43,12 +50,19 @@ def stop(host: Host, services: t.Sequence[Json], point: str) -> DataServicesResu
     require_no_maintenance(host, services, nodes)
     for wanted in services:
         now = engine.service(wanted["id"])["Spec"]
+        if wanted.get("activity") == Activity.RUNNING.value and _has_finished(host, wanted["id"], now):
+            continue
         stopped = _stopped(now, wanted, wanted["recovery_point"] or point, [node.id for node in nodes])
         if _labels_and_replicas(stopped) != _labels_and_replicas(now):
             changed.append(now["Name"])
             if not host.check:
                 write_spec(engine, wanted["id"], stopped)
     return DataServicesResult(bool(changed), changed)
+
+
+def _has_finished(host: Host, service_id: str, spec: Json) -> bool:
+    """Whether a job has done its work since the plan was made. Scaling it down and up would run it again."""
+    return not restored_point(spec) and activity_of(spec, host.engine.tasks(service_id=service_id)) is Activity.FINISHED
 
 
 def require_no_maintenance(host: Host, services: t.Iterable[Json], nodes: t.Iterable[Node]) -> None:
@@ -65,8 +79,10 @@ def _stopped(now: Json, wanted: Json, point: str, node_ids: t.Sequence[str]) -> 
     if wanted["constraints"] not in (None, constraints_of(own)):
         notes.setdefault("former_constraints", constraints_of(own))
         own = with_constraints(own, wanted["constraints"])
+    if wanted.get("activity") in _NOT_AWAITED:  # the stop erases the task history, which shows that
+        notes.setdefault("activity", wanted["activity"])
     if "Replicated" not in own["Mode"]:
-        return with_restoring(own, point, wanted["nodes"])
+        return with_restoring(own, point, wanted["nodes"], dict(sorted(notes.items())))
     if wanted["former_nodes"] not in (None, wanted["nodes"]):
         notes.setdefault("former_nodes", wanted["former_nodes"])
     replicas = replicas_of(own)
@@ -80,10 +96,19 @@ def _labels_and_replicas(spec: Json) -> tuple[Json, int]:
     return spec.get("Labels") or {}, replicas_of(spec)
 
 
-def start(host: Host, services: t.Sequence[Json], point: str, *, probation: float = 0) -> DataServicesResult:
+def start(
+    host: Host,
+    services: t.Sequence[Json],
+    point: str,
+    *,
+    probation: float = 0,
+    unawaited: t.Collection[str] = (),
+    observe: Observer | None = None,
+) -> DataServicesResult:
     """Undo stop(), and wait until the tasks run. Raises UpdateFailed; a service that does not run stays confined.
 
-    With `probation`, the same tasks must keep running for so many seconds.
+    With `probation`, the same tasks must keep running for so many seconds. The services with the IDs `unawaited` are
+    only placed, like those that did not run before their stop. A resting job runs at once, so it starts after the others.
     """
     engine = host.engine
     specs = {wanted["id"]: engine.service(wanted["id"])["Spec"] for wanted in services}
@@ -94,14 +119,20 @@ def start(host: Host, services: t.Sequence[Json], point: str, *, probation: floa
     if host.check or not expected:
         return result
     resume_nodes(engine)
+    before = {
+        each["id"]: recorded_notes(specs[each["id"]]).get("activity") or each.get("activity") for each in services
+    }
+    unawaited = {*unawaited, *(key for key in before if before[key] in _NOT_AWAITED)}
+    resting = [key for key in stopped if before[key] == Activity.RESTING.value]
     problems, finishes = {}, {}
-    for key, spec in stopped.items():
+    for key in (key for key in stopped if key not in resting):
         try:
-            finishes[key] = _start_tasks(host, key, spec)
+            finishes[key] = _start_tasks(host, key, stopped[key])
         except TimedOut as error:
-            problems[key] = str(error)
-    awaited = expected - problems.keys()
-    late = _await_tasks(host, [each for each in services if each["id"] in awaited], probation)
+            if key not in unawaited:
+                problems[key] = str(error)
+    awaited = expected.difference(problems, unawaited)
+    late = _await_tasks(host, [each for each in services if each["id"] in awaited], probation, observe)
     for wanted in services:
         if wanted["id"] not in awaited or wanted["id"] in late:
             continue
@@ -110,6 +141,9 @@ def start(host: Host, services: t.Sequence[Json], point: str, *, probation: floa
             finishes[key]()
         elif strayed := _strayed_tasks(host, wanted, spec):
             problems[key] = strayed
+    if not problems and not late:  # else they could leave the data, or run on it without its application
+        for key in sorted(stopped.keys() & unawaited):
+            _release_unawaited(host, key, is_placed=key not in resting)
     if problems or late:
         remedy = "The data is in place. See docker service ps --no-trunc SERVICE, and run again to finish"
         raise UpdateFailed("start the services", " ".join([*problems.values(), *late.values()]), remedy)
@@ -122,11 +156,30 @@ def _start_tasks(host: Host, service_id: str, spec: Json) -> t.Callable[[], None
     if "Replicated" in spec["Mode"]:
         own, slots = without_placing(spec), recorded_slots(spec)
         Placer(engine, service_id, own, slots, timeout).start()
-        replicas = recorded_notes(spec).get("replicas", len(slots))
-        final = with_replicas(without_restoring(own), replicas)
-        return Placer(engine, service_id, final, slots, timeout).finish
-    write_spec(engine, service_id, with_restoring(spec, restored_point(spec)))
-    return functools.partial(write_final_spec, engine, service_id, without_restoring(spec))
+        return Placer(engine, service_id, _final_spec(spec), slots, timeout).finish
+    write_spec(engine, service_id, with_restoring(spec, restored_point(spec), notes=recorded_notes(spec)))
+    return functools.partial(write_final_spec, engine, service_id, _final_spec(spec))
+
+
+def _final_spec(spec: Json) -> dict[str, t.Any]:
+    if "Replicated" not in spec["Mode"]:
+        return without_restoring(spec)
+    replicas = recorded_notes(spec).get("replicas", len(recorded_slots(spec)))
+    return with_replicas(without_restoring(without_placing(spec)), replicas)
+
+
+def _release_unawaited(host: Host, service_id: str, *, is_placed: bool) -> None:
+    """Give a service its own spec back, whatever becomes of its tasks."""
+    spec = host.engine.service(service_id)["Spec"]
+    if not restored_point(spec):  # deployed meanwhile
+        return
+    if not is_placed:
+        try:
+            _start_tasks(host, service_id, spec)
+        except TimedOut as error:
+            host.warn(f"Could not {error.attempted}: {error.cause}. Swarm will choose its node.")
+    write_spec(host.engine, service_id, _final_spec(spec))
+    forget_previous_spec(host.engine, service_id, attempted=f"update the service {spec['Name']}")
 
 
 def _strayed_tasks(host: Host, wanted: Json, spec: Json) -> str:
@@ -143,13 +196,15 @@ def _strayed_tasks(host: Host, wanted: Json, spec: Json) -> str:
     )
 
 
-def _await_tasks(host: Host, services: t.Sequence[Json], probation: float) -> dict[str, str]:
+def _await_tasks(host: Host, services: t.Sequence[Json], probation: float, observe: Observer | None) -> dict[str, str]:
     """Wait until these services run. Returns the problem of each that does not, by ID."""
     names = {each["id"]: host.engine.service(each["id"])["Spec"]["Name"] for each in services}
     first_seen: dict[str, float] = {}
 
     def problems() -> dict[str, str]:
         tasks, now = host.engine.tasks(), time.monotonic()
+        if observe:
+            observe(tasks)
         found = _not_running(host, services, tasks)
         for task in tasks:
             is_running = task.service_id in names and task.state == "running"
@@ -171,6 +226,8 @@ def _not_running(host: Host, services: t.Iterable[Json], tasks: t.Sequence[Task]
         if service["ID"] not in wanted_nodes:
             continue
         own = [task for task in tasks if task.service_id == service["ID"]]
+        if own and activity_of(service["Spec"], own).is_idle:
+            continue
         # Right after the update, a global service does not yet want a task on the nodes that it was taken off.
         has_tasks = wanted_nodes[service["ID"]] <= {task.node_id for task in own if task.desired == "running"}
         if not has_all_tasks(service, own) or ("Global" in service["Spec"]["Mode"] and not has_tasks):

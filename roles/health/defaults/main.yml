@@ -1,5 +1,4 @@
 --- # written from meta/argument_specs.yml by make generate
-health_fault_tolerance: 1
 health_managers_drained: false
 health_certificate_days: 14
 health_root_ca_days: 90

@@ -47,9 +47,10 @@ argument_specs:
         type: raw
       # End of the deprecated names
       health_fault_tolerance:
-        description: Number of further manager failures that each swarm must be able to survive.
+        description:
+          - Number of further manager failures that each swarm must be able to survive. If unset it is V(1), or V(0)
+            where both the swarm and the inventory have only one manager.
         type: int
-        default: 1
       health_managers_drained:
         description: Warn about managers that are not drained.
         type: bool
@@ -89,7 +90,9 @@ argument_specs:
         choices: [manifest, files]
         default: manifest
       health_backup_hours:
-        description: Maximum age in hours of each swarm's newest valid archive, or V(0) to skip the backup checks.
+        description:
+          - Maximum age in hours of each swarm's newest valid archive, or V(0) to skip the backup checks. The archives
+            inside recovery points count too.
         type: float
         default: 0
       health_data_hours:

@@ -6,6 +6,9 @@
   ansible.builtin.include_role:
     name: quorate.swarm.health
     tasks_from: judge
+  vars:
+    # A single manager is healthy, but maintaining it is an outage.
+    __health_fault_tolerance_fixed: "{{ health_fault_tolerance | default(1) }}"
 
 - name: List the available package upgrades
   quorate.swarm.swarm_info:

@@ -76,7 +76,17 @@ def check_fault_tolerance(context: Context) -> Findings:
         remedy = "Promote two workers, or add managers with quorate.swarm.bootstrap"
         yield Finding("single_manager", "warning", what, remedy=remedy)
     yield from from_reasons(quorum.odd_reasons(health.managers), "warning")
-    yield from from_reasons(quorum.tolerance_reasons(health, context.options.fault_tolerance), "error")
+    required = context.options.fault_tolerance
+    if required is None:
+        required = 0 if health.managers == 1 and len(_listed_managers(context)) == 1 else 1
+    yield from from_reasons(quorum.tolerance_reasons(health, required), "error")
+
+
+def _listed_managers(context: Context) -> set[str]:
+    """The managers of the inventory, except those that are known to be in another swarm."""
+    play, infos = context.play, context.troubles.infos
+    others = {host for host, info in infos.items() if info.cluster_id and host not in context.swarm.infos}
+    return set(play.groups.get(play.shared.swarm_managers_group) or play.hosts) - others
 
 
 def check_zones(context: Context) -> Findings:

@@ -11,7 +11,7 @@ import typing as t
 
 @dataclasses.dataclass(frozen=True)
 class HealthOptions:
-    fault_tolerance: int = 1
+    fault_tolerance: int | None = None
     managers_drained: bool = False
     certificate_days: float = 14
     root_ca_days: float = 90

@@ -15,8 +15,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.invocation import Invocation
-from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.preflight import given_settings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.trial import Trial
+from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.preflight import (
+    given_settings,
+    has_data_repository,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.trial import Trial, found_data_repository
 
 
 class ActionModule(ansible_internals.QuickPackingAction):
@@ -27,14 +30,17 @@ class ActionModule(ansible_internals.QuickPackingAction):
         is_local = self._connection.transport.rpartition(".")[2] == "local"
         try:
             trial = decode(Trial, self._task.args)
-            given = given_settings(CompatSettings.of(self, task_vars, role=trial.role), trial.role)
+            settings = CompatSettings.of(self, task_vars, role=trial.role)
+            given = given_settings(settings, trial.role)
             options = {**self._task.args, "preflight": trial.preflight_arguments(given)}
             with ansible_internals.raw_output_hidden(self):
                 answer = self._execute_module(module_args=options, task_vars=task_vars)
             if answer.get("failed"):
                 return {**result, **answer}
             remedy = Invocation.current().remedy_for(trial) if is_local else ""
-            lines = trial.judge(decode(TrialResult, answer), given, remedy)
+            tried = decode(TrialResult, answer)
+            lines = trial.judge(tried, given, remedy)
+            result["has_data_repository"] = found_data_repository(tried) or has_data_repository(settings)
         except SwarmError as error:
             if options_to_add := error.details.get("arguments"):  # in a result, its quotes would be escaped
                 self._display.display(printable(f"  To run Ansible as you do now, add: {options_to_add}"))

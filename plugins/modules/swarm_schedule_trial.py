@@ -76,6 +76,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 lines: {description: What the trial has shown., returned: success, type: list, elements: str}
+has_data_repository: {description: Whether C(swarm_data_repository) is set., returned: success, type: bool, version_added: 1.2.0}
 """
 
 import functools

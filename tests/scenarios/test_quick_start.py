@@ -39,8 +39,11 @@ def test_the_quick_start_ends_with_a_restorable_backup(lab_factory: LabFactory, 
     (checkout / "inventory").write_text(blocks("ini"))
     assert set(re.findall(r"\w+\.example\.com", PAGE.read_text())) == set(HOSTS)
 
-    output = run_as_new_user(blocks("console"), checkout, environment(lab, home, HOSTS))
+    # The trial of the schedule is left out, and nothing is installed: this machine is the controller.
+    commands = blocks("console").replace(".schedule ", ".schedule --check -e schedule_trial=false ")
+    output = run_as_new_user(commands, checkout, environment(lab, home, HOSTS))
     assert "volume notes of w1" in output.partition("quorate.swarm.verify_backup")[2]
+    assert "will run quorate.swarm.backup_data" in output
     assert (home / "swarm-data/password").is_file()
     (archive,) = (home / "swarm-backups").rglob("*.tar.gz")
     with tarfile.open(archive) as state:

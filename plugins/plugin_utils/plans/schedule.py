@@ -24,6 +24,7 @@ RANDOM_DELAY = 900
 #: The least seconds that a data backup keeps for the steps before and after the work of the nodes.
 _LEAST_MARGIN = 300
 _TIME_LIMIT = "backup_data_time_limit"
+_BACKUP_DATA = "quorate.swarm.backup_data"
 _INPUTS = ("__schedule_paths", "__schedule_calendar", "__schedule_locks")
 
 SERVICE = """\
@@ -120,6 +121,13 @@ class _StatResult:
 
 
 @dataclasses.dataclass(frozen=True)
+class _Tried:
+    """The result of swarm_schedule_trial."""
+
+    has_data_repository: bool = False
+
+
+@dataclasses.dataclass(frozen=True)
 class _ControlHost:
     name: str
     has_systemd: bool
@@ -127,7 +135,7 @@ class _ControlHost:
     has_timer: bool
     has_inventory: bool
     calendar: _CommandResult  #: the result of `systemd-analyze calendar`
-    locks: str  #: the flock commands of the schedules that are installed
+    locks: str  #: `FILE:COMMAND` of each installed schedule; a cron job follows `FILE:#Ansible: NAME`
 
 
 @PLANNER.phase(required=_INPUTS)
@@ -153,7 +161,7 @@ def trial(play: Play) -> TrialPlan:
     return result
 
 
-@PLANNER.phase(required=_INPUTS)
+@PLANNER.phase(required=_INPUTS, optional=["__schedule_tried"])
 def plan(play: Play) -> SchedulePlan:
     """Decide for each host whether to install a timer or a cron job, and what to remove."""
     options, result = play.options_for(ScheduleOptions), SchedulePlan()
@@ -161,6 +169,8 @@ def plan(play: Play) -> SchedulePlan:
         step = ScheduleStep()
         if options.state == "present":
             step, lines = _installation(options, host)
+            if play.outcome("tried", _Tried, host.name).read_as(_Tried).has_data_repository:
+                lines += _unused_repository(options, host)
             result.lines += [f"{host.name}: {line}" for line in lines]
         if host.has_systemd and host.has_timer and step.units is None:
             step.removes.append("timer")
@@ -212,6 +222,34 @@ def _installation(options: ScheduleOptions, host: _ControlHost) -> tuple[Schedul
     if ignored:
         lines.append(f"{runner} will ignore {', '.join(ignored)}; see schedule_method")
     return step, lines
+
+
+def _unused_repository(options: ScheduleOptions, host: _ControlHost) -> list[str]:
+    """Warn if no schedule will write to the data repository. The user's own playbook may do so."""
+    if options.playbook == _BACKUP_DATA or not options.playbook.startswith("quorate.swarm."):
+        return []
+    if any(name != options.name for name in _data_schedules(options, host)):  # one of the same name is replaced
+        return []
+    return [
+        f"WARNING: swarm_data_repository is set, but {options.playbook} stores no volumes, and no schedule on this host "
+        f"will run backup_data with this inventory. To add one, run this command again with "
+        f"-e schedule_playbook={_BACKUP_DATA} -e schedule_name={options.name}-data"
+    ]
+
+
+def _data_schedules(options: ScheduleOptions, host: _ControlHost) -> t.Iterator[str]:
+    """The names of the installed schedules that run backup_data with the same inventory."""
+    job = ""
+    for line in host.locks.splitlines():
+        path, dummy, text = line.partition(":")
+        if text.startswith("#Ansible: "):
+            job = text.removeprefix("#Ansible: ")
+        elif text.endswith(_BACKUP_DATA) and any(f" -i {each} " in text for each in _inventory_spellings(options)):
+            yield posixpath.basename(path).removesuffix(".service") if path.endswith(".service") else job
+
+
+def _inventory_spellings(options: ScheduleOptions) -> tuple[str, str]:
+    return _in_exec_start([options.inventory]), in_crontab([options.inventory])
 
 
 def _random_delay(options: ScheduleOptions, host: _ControlHost) -> int:
@@ -268,8 +306,7 @@ def _locks_inventory(options: ScheduleOptions, host: _ControlHost) -> bool:
     """Whether the inventory is locked too. Where an installed schedule does so, runs must go on excluding each other."""
     if options.lock_inventory is not None:
         return options.lock_inventory
-    spellings = (_in_exec_start([options.inventory]), in_crontab([options.inventory]))
-    return any(re.search(rf"--timeout \d+ {re.escape(path)} ", host.locks) for path in spellings)
+    return any(re.search(rf"--timeout \d+ {re.escape(path)} ", host.locks) for path in _inventory_spellings(options))
 
 
 def _command(options: ScheduleOptions, host: _ControlHost) -> list[str]:
@@ -294,7 +331,7 @@ def _time_limit(options: ScheduleOptions) -> list[str]:
 
     They precede the user's arguments, of which a file may set the variable too: the last value counts.
     """
-    is_data_backup = options.playbook == "quorate.swarm.backup_data" or options.playbook.endswith("/backup_data.yml")
+    is_data_backup = options.playbook == _BACKUP_DATA or options.playbook.endswith("/backup_data.yml")
     is_given = any(re.search(rf"{_TIME_LIMIT}[\"']?\s*[=:]", str(argument)) for argument in options.arguments)
     if not is_data_backup or is_given or options.timeout <= 0:
         return []

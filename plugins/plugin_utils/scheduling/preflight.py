@@ -59,6 +59,7 @@ class Findings:
     overridden: list[str] = dataclasses.field(
         default_factory=list
     )  #: compared variables that the schedule sets with -e
+    has_data_repository: bool = False
 
     def as_line(self) -> str:
         return _MARKER + json.dumps(encode(self))
@@ -89,6 +90,7 @@ def inspect(settings: Settings, compared: t.Sequence[str], login: Json, vault_se
     if not settings.roles:
         return findings
     role = settings.roles[0]
+    findings.has_data_repository = has_data_repository(settings)
     try:
         findings.fingerprints = {name: _fingerprint(_value(settings, name)) for name in compared}
         findings.overridden = list(given_settings(settings, role))
@@ -106,6 +108,13 @@ def inspect(settings: Settings, compared: t.Sequence[str], login: Json, vault_se
     except SwarmError as error:
         findings.problem = str(error)
     return findings
+
+
+def has_data_repository(settings: Settings) -> bool:
+    try:
+        return bool(settings.get(MAIN))
+    except AnsibleError:  # it is in a vault, which a playbook that does not use it need not open
+        return True
 
 
 def _names_read_by(role: str) -> list[str]:

@@ -127,6 +127,12 @@ class Trial:
         )
 
 
+def found_data_repository(result: TrialResult) -> bool:
+    """Whether the scheduled run has a swarm_data_repository for any host."""
+    hosts = Findings.in_output(result.preflight.output) if result.preflight else []
+    return any(each.has_data_repository for each in hosts)
+
+
 def _error_of(run: TrialRun) -> str:
     """Ansible's last error, or else the last line."""
     output = re.sub(r"\x1b\[[0-9;]*m", "", run.output).strip()

@@ -18,9 +18,14 @@
   changed_when: false
   check_mode: false
 
-- name: Find out which files the installed schedules lock
+- name: Find out which files the installed schedules lock, and which of them back up data
   ansible.builtin.command:
-    argv: [grep, -rhsoE, "flock --close --timeout [0-9]+ .* -i ", /etc/systemd/system, /var/spool/cron]
+    argv:
+      - grep
+      - -rsoE
+      - "^#Ansible: .*|flock --close --timeout [0-9]+ .* -i (.* quorate[.]swarm[.]backup_data)?"
+      - /etc/systemd/system
+      - /var/spool/cron
   register: __schedule_locks
   failed_when: false
   changed_when: false
@@ -44,6 +49,7 @@
     inventory: "{{ __schedule_trials.steps[inventory_hostname].inventory }}"
     playbook: "{{ __schedule_trials.steps[inventory_hostname].playbook }}"
     arguments: "{{ __schedule_trials.steps[inventory_hostname].arguments }}"
+  register: __schedule_tried
   any_errors_fatal: true # the plan below is for all hosts
   when: inventory_hostname in __schedule_trials.steps
 

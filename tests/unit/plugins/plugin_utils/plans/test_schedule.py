@@ -19,7 +19,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import enco
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import schedule as module
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import options_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import ROLES, options_of
 from ansible_collections.quorate.swarm.tests.unit.hosts import play
 
 RELEASED = Path(__file__).parents[3] / "fixtures/released"
@@ -46,9 +46,9 @@ def planned(
     paths = {"m1": {"results": [{"stat": {"exists": exists}} for exists in (systemd, crontab, timer, inventory)]}}
     calendar = {"m1": options.pop("when", WHEN)}
     locks = {"m1": {"stdout": options.pop("installed", "")}}
-    return options.pop("phase", module.plan)(
-        play({"m1": {}}, task_results={"paths": paths, "calendar": calendar, "locks": locks}, **{**OPTIONS, **options})
-    )
+    tried = {"m1": {"has_data_repository": options.pop("has_repository", False)}}
+    results = {"paths": paths, "calendar": calendar, "locks": locks, "tried": tried}
+    return options.pop("phase", module.plan)(play({"m1": {}}, task_results=results, **{**OPTIONS, **options}))
 
 
 def test_a_timer_takes_the_place_of_a_cron_job() -> None:
@@ -240,3 +240,29 @@ def test_an_installed_data_schedule_is_updated_and_keeps_its_lock_of_the_invento
     service, dummy = encode(planned(**DATA, timer=True, installed=found[0]).steps["m1"])["units"]
     arguments = f"-i {inventory} -e backup_data_time_limit=12600 quorate.swarm.backup_data"
     assert f"{start} ansible-playbook {arguments}" in service["text"].splitlines()
+
+
+def warns(**options: Any) -> bool:
+    return any("WARNING: swarm_data_repository" in line for line in planned(**options).lines)
+
+
+def test_a_schedule_that_leaves_the_data_repository_unused_warns() -> None:
+    assert warns(has_repository=True)
+    assert not warns()
+    assert not warns(has_repository=True, playbook="quorate.swarm.backup_data")
+    assert not warns(has_repository=True, playbook="/etc/quorate/own.yml")
+
+
+@pytest.mark.parametrize("method", ["systemd", "cron"])
+def test_a_data_schedule_counts_unless_it_is_replaced_or_has_another_inventory(method: str, tmp_path: Path) -> None:
+    step = planned(method=method, name="data", playbook="quorate.swarm.backup_data").steps["m1"]
+    if step.job:
+        (tmp_path / "root").write_text(f"#Ansible: data\n0 2 * * * {step.job.job}\n")
+    else:
+        (tmp_path / "data.service").write_text(step.units[0].text)
+    tasks = yaml.safe_load((ROLES / "schedule/tasks/main.yml").read_text(encoding="utf-8"))
+    (grep,) = (task["ansible.builtin.command"]["argv"] for task in tasks if task.get("register") == "__schedule_locks")
+    installed = subprocess.check_output([*grep[:3], tmp_path], text=True)
+    assert not warns(has_repository=True, installed=installed)
+    assert warns(has_repository=True, installed=installed, name="data")
+    assert warns(has_repository=True, installed=installed.replace("in ventory", "other inventory"))

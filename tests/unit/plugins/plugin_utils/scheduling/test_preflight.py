@@ -90,3 +90,8 @@ def test_a_failed_login_quotes_sudo():
 
 def test_a_given_setting_may_use_variables_that_the_control_host_lacks():
     assert given_settings(settings("backup", {"swarm_copies": "/srv/{{ site }}"}), "backup") == {"swarm_copies": ""}
+
+
+@pytest.mark.parametrize("repository", ["~/data", "{{ vaulted }}"])
+def test_a_data_repository_that_the_playbook_does_not_use_is_noticed(repository):
+    assert findings("backup", swarm_data_repository=repository) == Findings("m1", has_data_repository=True)

@@ -14,6 +14,11 @@ import re
 import tarfile
 import typing as t
 
+#: A pull skips a layer that is already unpacked from another blob (moby#49784). Such an image runs, but cannot be exported.
+UNSAVABLE_IMAGE = (
+    "Before Engine 29.9.0, the containerd image store can pull an image without all its layers: upgrade, and pull it "
+    "again. To rely on the registry instead, give the service the backup setting image: false"
+)
 _BLOCK = tarfile.BLOCKSIZE
 _MANIFEST, _INDEX = "manifest.json", "index.json"
 #: Bytes of a member that are held in memory at most.

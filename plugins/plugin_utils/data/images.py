@@ -10,6 +10,7 @@ import dataclasses
 import re
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.data.image_archive import UNSAVABLE_IMAGE
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import ImageInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import SavedImage
@@ -27,6 +28,7 @@ class WantedImages:
     images: dict[str, SavedImage] = dataclasses.field(default_factory=dict)  #: by ID
     selected: set[str] = dataclasses.field(default_factory=set)  #: the services whose image the user has asked for
     failures: list[str] = dataclasses.field(default_factory=list)
+    notes: list[str] = dataclasses.field(default_factory=list)  #: warnings
     skipped: list[str] = dataclasses.field(
         default_factory=list
     )  #: those that are not saved, and may be lost with the swarm
@@ -48,6 +50,11 @@ def wanted_images(selection: Selection, selectors: t.Sequence[Selector]) -> Want
         found = {node_id: image for node_id, own in images.items() if (image := own.of(service))}
         if not is_selected and setting is None and dumping[name]:
             found = {node_id: image for node_id, image in found.items() if node_id in dumping[name]}
+            if lacking := sorted(swarm.nodes[node_id].hostname for node_id in dumping[name].difference(found)):
+                wanted.notes.append(
+                    f"image {service.facts.image} is not saved from {', '.join(lacking)}, whose engine does not list it, "
+                    f"and the dump of service {name} cannot be restored without it. {UNSAVABLE_IMAGE}"
+                )
         elif not is_selected:
             if risk := _risk(service, found.values(), swarm.nodes.values()):
                 at_risk.setdefault((service.facts.image.partition("@")[0], risk), []).append(name)
@@ -61,7 +68,7 @@ def wanted_images(selection: Selection, selectors: t.Sequence[Selector]) -> Want
             is_lossy = is_selected and "@" in service.facts.image and not swarm.facts[node_id].keeps_digests
             wanted.images[image.id] = dataclasses.replace(
                 known,
-                tags=sorted({*known.tags, *_tags(service.facts.image)}),
+                tags=sorted({*known.tags, *tags_of_image(service.facts.image)}),
                 services=sorted({*known.services, name}),
                 node_ids=list(dict.fromkeys([*known.node_ids, node_id])),
                 limitation=known.limitation or (_digest_is_lost(service) if is_lossy else ""),
@@ -114,10 +121,10 @@ class _NodeImages:
         if _IMAGE_ID.fullmatch(name):
             start = f"sha256:{name.removeprefix('sha256:')}"
             return next((image for image in self._images if image.id.startswith(start)), None)
-        return self._by_name.get(_tags(name)[0])
+        return self._by_name.get(tags_of_image(name)[0])
 
 
-def _tags(reference: str) -> list[str]:
+def tags_of_image(reference: str) -> list[str]:
     """The tag under which a loaded image is found again. An image that is named by its ID needs none."""
     name, dummy, digest = reference.partition("@")
     if _IMAGE_ID.fullmatch(name):

@@ -69,3 +69,12 @@ def test_an_image_of_several_services_is_skipped_in_one_line():
     play = data_play(*services, images={"w1": [ImageInfo(NEW, ["shop:1"], ["id-api", "id-web"])]})
     (line,) = wanted_images(Selection(swarm_of(play), play.shared), []).skipped
     assert line.startswith("image shop:1 (api, web): ")
+
+
+@pytest.mark.parametrize(("label", "warnings"), [({}, 1), ({"image": "false"}, 0)])
+def test_the_image_of_a_dump_that_the_engine_does_not_list_is_a_warning(label, warnings):
+    db = app("db", "db", image="db:1", backup="true", dump="out", restore="in")
+    play = data_play(db, volumes={"w1": ["db"]}, images={}, swarm_data_services={"db": label})
+    found = wanted_images(Selection(swarm_of(play), play.shared), [])
+    assert (len(found.notes), found.failures) == (warnings, [])
+    assert all(word in note for note in found.notes for word in ("db:1", "w1", "image: false", "29.9.0"))

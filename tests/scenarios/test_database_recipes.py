@@ -217,6 +217,23 @@ def test_checks_fail_on_damaged_empty_and_missing_databases(site):
         assert re.search(symptom, verdicts[name]["problem"]), verdicts[name]
 
 
+def test_the_postgresql_check_passes_despite_timeouts_and_an_index_that_it_cannot_compute(site):
+    container = site.deploy("postgresql", "tuned", POSTGRESQL).container()
+    container.fill(5)
+    container.sql("""
+        CREATE FUNCTION inner_key(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT $1 + 1';
+        CREATE FUNCTION outer_key(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN inner_key($1); END';
+        CREATE INDEX ON accounts (outer_key(id));
+        ALTER DATABASE postgres SET statement_timeout = 1;
+        ALTER DATABASE postgres SET transaction_timeout = 1;
+        ALTER DATABASE postgres SET default_transaction_read_only = on;
+    """)
+    site.run("backup_data")
+    verdict = site.verify()["tuned-data"]
+    assert verdict["result"] == "checked"
+    assert "function inner_key(integer) does not exist" in verdict["limitation"]
+
+
 def test_pasted_commands_of_the_first_release(site):
     def edited(kind):
         labels = pasted_labels(kind)

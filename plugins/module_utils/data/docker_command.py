@@ -20,7 +20,7 @@ from pathlib import Path
 
 from ..errors import CopyFailed
 from .freezer import Freezer
-from .image_archive import ImageArchive
+from .image_archive import UNSAVABLE_IMAGE, ImageArchive
 from .programs import Program, output_of, running, started, with_messages
 from .scripts import ENDING_TIME, Script
 from .streams import Delivered
@@ -33,6 +33,8 @@ _ONE_OFF = "quorate-swarm-one-off"
 #: The exit status of docker run if the engine could not create the container.
 _NOT_STARTED = 125
 _CHUNK = 1 << 20
+#: Starts a line in which a check names what it has not covered (docs/recipes.md).
+_LIMITED = "quorate.swarm limited check: "
 
 Write = t.Callable[[bytes], object]
 
@@ -109,11 +111,12 @@ class DockerCommand:
         if problem:
             raise CopyFailed(attempted, problem, remedy)
 
-    def check(self, container: OneOff, text: str, *, attempted: str, remedy: str) -> None:
-        """Run a script without input. Raises CopyFailed."""
+    def check(self, container: OneOff, text: str, *, attempted: str, remedy: str) -> list[str]:
+        """Run a script without input, and return what it says that it could not check. Raises CopyFailed."""
         script = Script(text)
-        with self._one_off(container, script, script.check_arguments, attempted, remedy):
+        with self._one_off(container, script, script.check_arguments, attempted, remedy) as program:
             pass
+        return [line[len(_LIMITED) :] for line in program.said.splitlines() if line.startswith(_LIMITED)]
 
     @contextlib.contextmanager
     def _one_off(
@@ -154,12 +157,12 @@ class DockerCommand:
     @contextlib.contextmanager
     def save(self, image_id: str, *, attempted: str) -> t.Iterator[t.Iterator[bytes]]:
         """Yield an image as a tar stream. Raises CopyFailed at the end of the block, unless the stream was whole."""
-        archive, remedy = ImageArchive(), "Check the free space and the log of the engine"
+        archive, remedy = ImageArchive(), f"Check the free space and the log of the engine. {UNSAVABLE_IMAGE}"
         argv = [*self._docker, "save", "--", image_id]
         with running(argv, attempted=attempted, remedy=remedy, timeout=self._timeout) as output:
             yield filter(None, map(archive.feed, _chunks(output)))
         if archive.problem:
-            raise CopyFailed(attempted, archive.problem, f"{remedy}, or pull the image again")
+            raise CopyFailed(attempted, archive.problem, remedy)
 
     def load(
         self, send: t.Callable[[Write], Delivered], *, attempted: str, on_id: t.Callable[[str], None] | None = None

@@ -16,6 +16,11 @@ fail() {
     exit 1
 }
 
+# Tell the user what a check that passes has not covered.
+limited() {
+    printf 'quorate.swarm limited check: %s\n' "$1"
+}
+
 has() {
     command -v "$1" >/dev/null
 }

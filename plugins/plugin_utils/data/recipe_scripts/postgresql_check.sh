@@ -38,10 +38,25 @@ fi
 
 as_user postgres pg_ctl start --wait --log="$work/log" --options="$(printf '%s ' "$@")" >/dev/null ||
     fail "The server does not start on the copy: $(tail -n 5 "$work/log")"
-if has pg_amcheck; then
-    pg_amcheck --all --install-missing --heapallindexed
-else
+
+# Only the options of a session override those of ALTER DATABASE. Which timeouts exist depends on the version.
+export PGOPTIONS='-c statement_timeout=0 -c default_transaction_read_only=off -c lc_messages=C'
+timeouts=$(psql -XAtc "SELECT string_agg('-c ' || name || '=0', ' ') FROM pg_settings
+    WHERE name ~ '^(lock|transaction|idle_.*)_timeout$'")
+PGOPTIONS="$PGOPTIONS $timeouts"
+
+if ! has pg_amcheck; then
     pg_dumpall >/dev/null
+elif ! pg_amcheck --all --install-missing --heapallindexed >"$work/report" 2>&1; then
+    # pg_amcheck restricts the search path, so it cannot compute an index whose function uses a name without its schema.
+    unresolved='ERROR: +(function|operator|type|relation|collation|text search).* does not exist'
+    if ! grep -E "$unresolved" "$work/report" >"$work/unresolved" ||
+        grep ERROR: "$work/report" | grep -Ev "$unresolved" >/dev/null; then
+        fail "$(cat "$work/report")"
+    fi
+    pg_amcheck --all --install-missing
+    limited "an index was not compared with its table, because pg_amcheck cannot compute its expression \
+($(sed -n '1s/.*ERROR: *//p' "$work/unresolved"))"
 fi
 
 count="SELECT count(*) FROM pg_tables WHERE schemaname NOT IN ('pg_catalog', 'information_schema')"

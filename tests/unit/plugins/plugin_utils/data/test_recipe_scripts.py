@@ -243,3 +243,33 @@ def test_the_sqlite_example_restores_only_a_whole_database(dash, tmp_path, missi
     script = guarded(example("sqlite")["restore"].replace("/data", str(dash.mount)), is_pgdata_known=True)
     result = dash.run(script, content[: len(content) - missing])
     assert (result.returncode != 0, b"ends early" in result.stderr) == (missing > 0, missing > 0)
+
+
+def library(path, schema):
+    """A database with the table notes, and a table that needs code of the application. Returns the root page of each."""
+    with contextlib.closing(database(path, 50)) as connection:
+        connection.create_collation("own", lambda one, other: (one > other) - (one < other))
+        connection.create_function("folded", 1, str.lower, deterministic=True)
+        connection.executescript(f"CREATE TABLE [it's] {schema}; INSERT INTO [it's] VALUES ('a'), ('b')")
+        return dict(connection.execute("SELECT name, rootpage FROM sqlite_master"))
+
+
+OWN_COLLATION = "(a TEXT COLLATE own UNIQUE)"
+
+
+@pytest.mark.parametrize(
+    "schema", [OWN_COLLATION, "(a); CREATE INDEX i ON [it's] (folded(a))", "(a COLLATE own PRIMARY KEY) WITHOUT ROWID"]
+)
+def test_the_sqlite_check_names_a_table_that_needs_the_application(container, schema):
+    library(container.mount / "app.db", schema)
+    (line,) = container.output(SQLITE.script("check")).decode().splitlines()
+    assert line.startswith("quorate.swarm limited check: table 'it''s' of ")
+
+
+@pytest.mark.parametrize("table", ["notes", "it's"])
+def test_the_limited_sqlite_check_finds_damage(dash, table):
+    pages = library(dash.mount / "app.db", OWN_COLLATION)
+    with (dash.mount / "app.db").open("r+b") as file:
+        file.seek((pages[table] - 1) * 4096)
+        file.write(b"U" * 4096)
+    assert "is damaged" in dash.error(SQLITE.script("check"))

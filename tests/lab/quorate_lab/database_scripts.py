@@ -175,3 +175,50 @@ exec mariadb "$@" --skip-ssl --protocol=socket --execute='SELECT 1'
 MYSQL_PWD=$(password) exec mariadb -h 127.0.0.1 -u root --skip-ssl --batch --skip-column-names --unbuffered app
 """,
 }
+
+MYSQL = {
+    "etc/my.cnf": """\
+[mysqld]
+basedir = /opt/mysql
+lc_messages_dir = /opt/mysql/share/mysql
+datadir = /var/lib/mysql
+socket = /run/mysqld/mysqld.sock
+pid_file = /run/mysqld/mysqld.pid
+skip-name-resolve
+loose_mysqlx = off
+performance_schema = off
+innodb_buffer_pool_size = 64M
+innodb_redo_log_capacity = 16M
+innodb_use_native_aio = 0
+""",
+    "usr/local/bin/password": """\
+#!/bin/sh
+exec setting MYSQL_ROOT_PASSWORD
+""",
+    "usr/local/bin/entrypoint": """\
+#!/bin/sh
+set -e
+[ "$1" = mysqld ] || exec "$@"
+if [ "$(id -u)" = 0 ]; then
+    find /var/lib/mysql ! -user mysql -exec chown -h mysql: {} +
+    exec gosu mysql "$0" "$@"
+fi
+if [ ! -d /var/lib/mysql/mysql ]; then
+    cat > /tmp/first.sql <<EOF
+ALTER USER root@localhost IDENTIFIED BY '$(password)';
+CREATE USER root@'%' IDENTIFIED BY '$(password)';
+GRANT ALL ON *.* TO root@'%';
+CREATE DATABASE app;
+USE app;
+$(new-database)
+EOF
+    "$@" --initialize-insecure --init-file=/tmp/first.sql
+fi
+ln -sf /var/run/mysqld/mysqld.sock /var/lib/mysql/mysql.sock
+exec "$@"
+""",
+    "usr/local/bin/sql": """\
+#!/bin/sh
+MYSQL_PWD=$(password) exec mysql -h 127.0.0.1 -u root --batch --skip-column-names --unbuffered app
+""",
+}

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Small container images of real databases, made from Debian packages, for want of a registry.
+"""Small container images of real databases, made from packages of Debian or conda-forge, for want of a registry.
 
-PostgreSQL and MariaDB follow the official images: the same directories, user IDs and variables, and an entrypoint that
+PostgreSQL, MariaDB and MySQL follow the official images: the same directories, user IDs and variables, and an entrypoint that
 creates the data directory and, as root, drops privileges with gosu. SQLite stands for an application with its own user.
 """
 
@@ -22,7 +22,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from . import database_scripts, image
+from . import conda, database_scripts, image
 from .errors import LabError
 from .lab import Host
 from .process import execute
@@ -51,6 +51,8 @@ class Database:
     suite: str = "trixie"
     #: Of that directory in the image, which a new volume inherits.
     mode: int = 0o700
+    #: Packages of conda-forge, which are installed in /opt/NAME of the Debian tree.
+    conda_packages: tuple[str, ...] = ()
 
     @property
     def image(self) -> str:
@@ -119,7 +121,20 @@ MARIADB = Database(
     config={"Volumes": {"/var/lib/mysql": {}}},
     mode=0o755,
 )
-DATABASES = {database.name: database for database in (SQLITE, POSTGRESQL, POSTGRESQL_18, MARIADB)}
+MYSQL = Database(
+    name="mysql",
+    packages=(),
+    conda_packages=("mysql-server=8.4", "mysql-client=8.4"),
+    keep=_below("opt/mysql", "bin/mysqld bin/mysql share/mysql/english/* share/mysql/charsets/*"),
+    scripts=database_scripts.MYSQL,
+    user="mysql",
+    uid=999,
+    directory="/var/lib/mysql",
+    command="mysqld",
+    config={"Env": [f"PATH={PATH}:/opt/mysql/bin"], "Volumes": {"/var/lib/mysql": {}}},
+    mode=0o1777,
+)
+DATABASES = {database.name: database for database in (SQLITE, POSTGRESQL, POSTGRESQL_18, MARIADB, MYSQL)}
 
 
 def load(host: Host, name: str) -> str:
@@ -138,6 +153,8 @@ def build(home: Path, name: str) -> Path:
     """Return the image *name* as an archive for `docker load`. It is built once, below *home*. Raises LabError."""
     database = DATABASES[name]
     tree = image.plain_tree(home, name, database.suite, ("busybox", *database.packages))
+    if database.conda_packages:
+        conda.install(tree / "opt" / name, *database.conda_packages)
     recipe = repr((database, PATH, TOOLS, database_scripts.COMMON))
     # Kept in the tree, so that it is removed with it.
     archive = tree / f"image-{hashlib.sha256(recipe.encode()).hexdigest()[:8]}.tar"

@@ -4,7 +4,7 @@
 
 """Real databases as services: a bank whose accounts sum to zero, a client that keeps writing, and what a copy holds.
 
-*kind* is sqlite, postgresql, postgresql18 or mariadb. Times are those of time.time(), which all hosts of a lab share.
+*kind* is sqlite, postgresql, postgresql18, mariadb or mysql. Times are those of time.time(), which all hosts of a lab share.
 """
 
 from __future__ import annotations
@@ -32,7 +32,11 @@ RECIPES = Path(__file__).resolve().parents[3] / "docs/examples/data"
 PASTED_EXAMPLES = Path(__file__).resolve().parents[2] / "unit/fixtures/pasted_examples"
 LABEL = "quorate.swarm.backup"
 PASSWORD = "lab-database-password"
-PASSWORD_VARIABLES = {"postgresql": "POSTGRES_PASSWORD", "mariadb": "MARIADB_ROOT_PASSWORD"}
+PASSWORD_VARIABLES = {
+    "postgresql": "POSTGRES_PASSWORD",
+    "mariadb": "MARIADB_ROOT_PASSWORD",
+    "mysql": "MYSQL_ROOT_PASSWORD",
+}
 
 #: Statements that add {rows} rows of 1 KiB of random hexadecimal digits.
 FILL = {
@@ -46,6 +50,7 @@ INTEGRITY = {
     "sqlite": "echo 'PRAGMA integrity_check;' | sql | tee /dev/stderr | grep -qx ok",
     "postgresql": 'PGPASSWORD=$(password) pg_amcheck -U "$(superuser)" --install-missing --heapallindexed postgres',
     "mariadb": 'report=$(MYSQL_PWD=$(password) mariadb-check -h 127.0.0.1 -u root --skip-ssl --extended --silent app) && echo "$report" && [ -z "$report" ]',
+    "mysql": "echo 'CHECK TABLE origin, accounts, ledger;' | sql | tee /dev/stderr | grep -c 'status.OK$' | grep -qx 3",
 }
 for table in (PASSWORD_VARIABLES, FILL, INTEGRITY):
     table["postgresql18"] = table["postgresql"]

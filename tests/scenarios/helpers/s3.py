@@ -6,11 +6,9 @@
 
 from __future__ import annotations
 
-import fcntl
 import os
 import re
 import secrets
-import shutil
 import subprocess
 import tempfile
 from collections.abc import Iterator
@@ -20,8 +18,8 @@ from pathlib import Path
 
 import pytest
 
-from quorate_lab import Lab
-from quorate_lab.process import execute, wait_until
+from quorate_lab import Lab, conda
+from quorate_lab.process import wait_until
 
 BUCKET = "backups"
 
@@ -42,18 +40,10 @@ class Bucket:
 
 def _rclone(home: Path) -> Path:
     """The rclone of conda-forge, installed once below *home*. Skips the test if that needs micromamba and there is none."""
-    prefix = home / "programs/rclone"
-    prefix.parent.mkdir(exist_ok=True)
-    with prefix.with_suffix(".lock").open("w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
-        if not (prefix / "installed").exists():
-            if not shutil.which("micromamba"):
-                pytest.skip("the S3 server is rclone from conda-forge: install micromamba")
-            shutil.rmtree(prefix, ignore_errors=True)
-            create = ["micromamba", "create", "--yes", f"--prefix={prefix}", "--override-channels", "-c", "conda-forge"]
-            execute([*create, "rclone>=1.68"], timeout=600)
-            (prefix / "installed").touch()
-    return prefix / "bin/rclone"
+    try:
+        return conda.install(home / "programs/rclone", "rclone>=1.68") / "bin/rclone"
+    except conda.NoMicromamba as error:
+        pytest.skip(str(error))
 
 
 @contextmanager

@@ -27,7 +27,9 @@ from .session import Session
 NO_LIMIT = 365 * 86400
 #: The first that combines --sparse and --inplace.
 _OLDEST = (3, 1, 3)
-_OPTIONS = "--archive --hard-links --acls --xattrs --sparse --numeric-ids --inplace --delete".split()
+#: With both options, an older receiver keeps the former bytes where a file now ends in zeros (rsync's issue 450).
+_WRITES_FINAL_ZEROS = (3, 3, 0)
+_OPTIONS = "--archive --hard-links --acls --xattrs --numeric-ids --inplace --delete".split()
 #: Holes would otherwise cross the network as zeros.
 _COMPRESSED = ("--compress", "--compress-level=1")
 #: Exit statuses for files that shrink or vanish while they are read.
@@ -36,14 +38,17 @@ _BYTES_DONE = re.compile(rb"\r *(\d+) +\d+%")
 _REMEDY = "Check the network, the free space, and that the target's file system has ACLs and extended attributes"
 
 
-def require_rsync() -> None:
+def require_rsync() -> tuple[int, ...]:
+    """Return the version of this host's rsync. Raises MissingLibrary."""
     attempted, remedy = "move data", "Install rsync 3.1.3 or newer"
     if not find_program("rsync"):
         raise missing_requirement(attempted, "rsync")
     printed = output_of(["rsync", "--version"], attempted=attempted, remedy=remedy, timeout=30)
     found = re.match(r"rsync +version v?(\d+)\.(\d+)\.(\d+)", printed)
-    if not found or tuple(map(int, found.groups())) < _OLDEST:
+    version = tuple(map(int, found.groups())) if found else ()
+    if version < _OLDEST:
         raise MissingLibrary(attempted, f"rsync is too old ({' '.join(printed.split()[:3])})", remedy)
+    return version
 
 
 @dataclasses.dataclass(frozen=True)
@@ -84,13 +89,19 @@ class Mirror:
     def approach(self, progress: t.Callable[[int], None], *, reads_all: bool) -> None:
         """Copy data that is in use. Without `reads_all`, files of equal size and time count as unchanged."""
         try:
-            self._copy(["--checksum"] if reads_all else [], progress)
+            self._copy(["--sparse", "--checksum"] if reads_all else ["--sparse"], progress)
         except CopyFailed as error:
             if error.details.get("status") not in _SOURCE_CHANGED:
                 raise
 
     def complete(self, progress: t.Callable[[int], None]) -> None:
         """Copy data that nothing writes to. Contents are compared, because a write through mmap may change no timestamp."""
+        if require_rsync() >= _WRITES_FINAL_ZEROS:
+            self._copy(["--sparse", "--checksum"], progress)
+            return
+        # Once all sizes are right, a pass without --sparse writes only the blocks that differ, and so keeps the holes.
+        # Leaving out --inplace instead would rewrite each changed file whole, and need room for it.
+        self._copy(["--sparse", "--size-only"], progress)
         self._copy(["--checksum"], progress)
 
     def verify(self) -> None:

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import contextlib
+import filecmp
 import os
 import shutil
 import socket
@@ -12,7 +13,7 @@ import threading
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.transfer import channel, server, session
+from ansible_collections.quorate.swarm.plugins.module_utils.transfer import channel, rsync, server, session
 from ansible_collections.quorate.swarm.plugins.module_utils.transfer.rsync import Mirror, Route
 from ansible_collections.quorate.swarm.plugins.module_utils.wait import wait_for
 from ansible_collections.quorate.swarm.tests.unit.data_node import files, write
@@ -61,6 +62,32 @@ def test_only_the_last_pass_and_the_verification_see_a_change_that_keeps_size_an
     mirror.complete(progress.append)
     mirror.verify()
     assert files(mirror.path) == {"a": "two", "b": "one"} and 3 in progress
+
+
+@pytest.mark.parametrize("assumes_old_rsync", [False, True])
+def test_zeros_replace_the_end_of_a_file_and_holes_stay(route, tmp_path, monkeypatch, assumes_old_rsync):
+    if assumes_old_rsync:
+        monkeypatch.setattr(rsync, "require_rsync", lambda: (3, 2, 7))
+    mirror = Mirror("volume db", route.remote_shell(), "tree", tmp_path / "new", True, False)
+
+    def put(name, offset, content):
+        (tmp_path / "old" / name).touch()
+        with (tmp_path / "old" / name).open("r+b") as file:
+            file.seek(offset)
+            file.write(content)
+
+    for name in ("same size", "grown"):
+        put(name, 8 << 20, b"records\1")
+    mirror.approach(print, reads_all=False)
+    names = ("same size", "grown", "new")
+    for name in names:
+        put(name, 8 << 20, b"records\0")
+    put("grown", 16 << 20, b"\0")
+    mirror.complete(print)
+    for name in names:
+        assert filecmp.cmp(tmp_path / "old" / name, mirror.path / name, shallow=False)
+        assert (mirror.path / name).stat().st_blocks < 256
+    mirror.verify()
 
 
 def test_a_single_file_is_copied(route, tmp_path):

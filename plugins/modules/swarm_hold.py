@@ -133,7 +133,7 @@ def _change_node(host: Host) -> HoldResult:
             held.lift()
         elif not host.check:
             release(engine, held.node_id, timeout=params["wait_timeout"])
-        return HoldResult(changed=bool(held.records), services=held.names, impact=[])
+        return HoldResult(changed=bool(held.names or held.note), services=held.names, impact=[])
     if node is None:
         raise Refused(f"hold the tasks of {params['node']}", "the swarm has no such node", "Correct the name or the ID")
     workloads = read_workloads(engine, Policy.from_options(params), here=node.id if node == found.this_node else "")

@@ -25,6 +25,7 @@ from ...errors import ELECTION_ERRORS, Refused, TimedOut
 from ...moment import moment, moment_text
 from ...wait import watch
 from ...workloads.impact import Effect, Impact
+from ...workloads.move_record import Move
 from ...workloads.node_rules import IN_MAINTENANCE
 from ...workloads.overlooked import nodes_with_room, waiting_tasks
 from ...workloads.overrides.hold_label import HOLD, Hold, with_hold, without_hold
@@ -56,7 +57,9 @@ def hold(engine: Engine, impact: Impact, *, timeout: float = 120) -> None:
     fragile = [effect for effect in impact.effects if effect.may_stay_dead]
     if fragile:
         _require_readable_labels(engine, fragile)
-    kept = [(effect, dataclasses.replace(effect.hold, since=since)) for effect in impact.effects if effect.hold]
+    kept = [
+        (effect, _renewed(engine, effect.service_id, effect.hold, since)) for effect in impact.effects if effect.hold
+    ]
     for effect, wanted in kept:
         write_hold(engine, effect.service_id, effect.service, wanted)
     restarted = _wait_for_updates(engine, [effect.service_id for effect, dummy in kept], timeout=timeout)
@@ -72,6 +75,13 @@ def hold(engine: Engine, impact: Impact, *, timeout: float = 120) -> None:
         noted = tuple(task for effect in fragile if effect.node_id == node_id for task in task_ids(effect))
         change = functools.partial(_with_node_label, Hold(node_id, since, noted))
         engine.update_node(node_id, change, attempted=f"record the tasks of node {node_id}")
+
+
+def _renewed(engine: Engine, service_id: str, wanted: Hold, since: str) -> Hold:
+    """The hold to write. If it replaces that of a move on the same node, the move still owns it."""
+    earlier = Hold.of(engine.service(service_id)["Spec"].get("Labels"))
+    owner = earlier.move if earlier and earlier.node == wanted.node else ""
+    return dataclasses.replace(wanted, since=since, move=wanted.move or owner)
 
 
 def _require_readable_labels(engine: Engine, fragile: t.Collection[Effect]) -> None:
@@ -138,10 +148,18 @@ class NodeHolds:
         self.records = [*self.holds.values(), *([self.note] if self.note else [])]
         self.tasks = [task for task in engine.tasks() if task.service_id in self.services] if self.records else []
 
+    @functools.cached_property
+    def of_move(self) -> set[str]:
+        """The IDs of the services that the unfinished move holds here. Only that move releases them."""
+        if not any(each.move for each in self.holds.values()):
+            return set()
+        move = Move.of(self.engine.swarm()["Spec"].get("Labels"))
+        return {key for key, each in self.holds.items() if move and (each.move, each.node) == (move.id, move.source)}
+
     @property
     def names(self) -> list[str]:
-        """Names of the held services."""
-        return sorted(self.services[service_id]["Name"] for service_id in self.holds)
+        """Names of the held services that a release frees."""
+        return sorted(self.services[service_id]["Name"] for service_id in self.holds.keys() - self.of_move)
 
     @property
     def unstopped(self) -> list[Task]:
@@ -190,10 +208,11 @@ class NodeHolds:
         write_hold(self.engine, service_id, spec["Name"], after)
 
     def lift(self, *, but: t.Container[str] = ()) -> None:
-        """Undo the holds without waiting for the tasks, except for these service IDs."""
-        for service_id in self.holds:
-            if service_id not in but:
-                write_hold(self.engine, service_id, self.services[service_id]["Name"], None)
+        """Undo the holds without waiting for the tasks, except for these service IDs and those of a move."""
+        for service_id, held in self.holds.items():
+            remaining = dataclasses.replace(held, after_outage=False) if service_id in self.of_move else None
+            if service_id not in but and remaining != held:
+                write_hold(self.engine, service_id, self.services[service_id]["Name"], remaining)
         if not but:
             self.forget_note()
 
@@ -318,7 +337,7 @@ def release_leftovers(engine: Engine, *, timeout: float, here: str = "") -> list
         node, held = nodes[node_id], NodeHolds(engine, node_id)
         if (node.state, node.availability) != ("ready", "active") or IN_MAINTENANCE in node.labels:
             continue
-        if any(each.move for each in held.records):  # a copy can take many hours
+        if held.of_move:  # a copy can take many hours
             continue
         is_recent = any(time.time() - moment(record.since) < _ABANDONED for record in held.records)
         if held.unstopped and is_recent and node_id != here:

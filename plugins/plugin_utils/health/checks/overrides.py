@@ -12,7 +12,7 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import replicas_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import constraints_of
-from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import is_being_moved
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import FINISH_MOVE, is_being_moved
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.draining_label import (
     DRAINING,
     drained_nodes,
@@ -92,6 +92,8 @@ def _holds(context: Context) -> Findings:
         what = f"an operation has held tasks on this node since {since} ({', '.join(sorted(holds))})"
         release = module_command(context.swarm.host, "swarm_hold", f"node={node_id} state=absent")
         remedy = f"If that operation was interrupted, run it again, or bring the node back and run: {release}"
+        if any(hold.move for hold in holds.values()):
+            remedy = f"A move of data needs the hold. Unless it is still running: {FINISH_MOVE}"
         yield Finding(*_OWN_IDS[HOLD], what, context.workloads.hostname(node_id), remedy=remedy)
 
 

@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.client import Engine
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.moving import handover
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads.hold import release_leftovers
-from ansible_collections.quorate.swarm.plugins.modules import swarm_data_handover
+from ansible_collections.quorate.swarm.plugins.modules import swarm_data_handover, swarm_hold
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import FakeSwarm, api_node, api_service, managers
 from ansible_collections.quorate.swarm.tests.unit.fake_scheduler import FakeScheduler
 
@@ -160,3 +160,12 @@ def test_a_backup_releases_the_hold_only_after_a_cancellation_and_the_return_of_
     assert swarm.db["Spec"]["TaskTemplate"]["Placement"] == {"Constraints": ["node.id==id-w1"]}
     swarm.nodes["id-w1"]["Status"]["State"] = "ready"
     assert release_leftovers(Engine(), timeout=1, here="id-w1") and swarm.db["Spec"] == swarm.original
+
+
+@pytest.mark.parametrize("force", [False, True])
+def test_a_stop_of_the_engine_of_the_source_leaves_the_hold_to_the_move(swarm, unpinned, run_module, force):
+    swarm.take("recorded", move=unpinned)
+    assert not run_module(swarm_hold.main, node="w1", state="present").get("failed")
+    assert run_module(swarm_hold.main, node="w1", state="absent", force=force)["services"] == []
+    assert swarm.db["Spec"]["TaskTemplate"]["Placement"] == {"Constraints": ["node.id==id-w1"]}
+    assert swarm.take("returning", "returned", move=unpinned)["done"] and swarm.db["Spec"] == swarm.original
